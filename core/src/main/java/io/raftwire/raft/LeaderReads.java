@@ -38,13 +38,12 @@ final class LeaderReads {
 
   /** Takes a read, from this member's application or forwarded by a follower. */
   void request(Message request) {
-    if (core.members().isSingleton()) {
-      respond(request, core.log().committed());
-    } else if (!hasCommittedInTerm()) {
-      // Earlier leaders may have committed more than this one knows of.
-      core.postponedReads().add(request);
-    } else {
+    if (hasCommittedInTerm()) {
       confirm(request);
+    } else {
+      // Earlier leaders may have committed more than this one knows of. Unlike in etcd, the only
+      // voter waits too: a crash may have taken its commit index, which is not synced.
+      core.postponedReads().add(request);
     }
   }
 
@@ -65,13 +64,18 @@ final class LeaderReads {
 
   private void confirm(Message request) {
     long index = core.log().committed();
-    if (core.config().readOnlyOption() == ReadOnlyOption.LEASE_BASED) {
+    if (isOnlyVoter() || core.config().readOnlyOption() == ReadOnlyOption.LEASE_BASED) {
       respond(request, index);
       return;
     }
     unconfirmed.add(new Read(request, index));
     acks.put(core.id(), requested());
     broadcastHeartbeat.run();
+  }
+
+  /** If the one voter is another member, it can take over without a word to this one. */
+  private boolean isOnlyVoter() {
+    return core.members().isSingleton() && core.members().voters().contains(core.id());
   }
 
   private long requested() {

@@ -42,6 +42,39 @@ class RawNodeTest {
   // Reads.
 
   @Test
+  void theOnlyVoterReadsWhatItHadCommittedBeforeACrash() {
+    // All three entries were committed, but the disk knows that only of the first.
+    TestMember member = TestMember.of(1).log(1, 1, 1).state(1, 1, 1).start(1);
+    member.node.campaign();
+    member.storage.setHardState(member.node.ready().hardState());
+    member.node.advance();
+    assertThat(member.role()).isEqualTo(RaftRole.LEADER);
+
+    member.node.readIndex(DATA);
+
+    member.work();
+    assertThat(member.reads).containsExactly(new ReadState(4, DATA));
+  }
+
+  @Test
+  void aRemovedLeaderAsksTheOneVoterThatIsLeft() {
+    TestMember leader =
+        TestMember.of(2).start(1, bound -> 0, config -> config.stepDownOnRemoval(false)).lead();
+    leader.node.proposeConfChange(
+        ConfChange.newBuilder().setType(ConfChangeType.ConfChangeRemoveNode).setNodeId(1).build());
+    leader.acceptAll(leader.work());
+    leader.work();
+    assertThat(leader.node.status().members().getVotersList()).containsExactly(2L);
+
+    leader.node.readIndex(DATA);
+
+    assertThat(leader.work())
+        .extracting(Message::getType)
+        .containsExactly(MessageType.MsgHeartbeat);
+    assertThat(leader.reads).isEmpty();
+  }
+
+  @Test
   void aReadIsConfirmedByAQuorumThatAnswersLater() {
     TestMember leader = TestMember.of(3).start(1).lead();
 
