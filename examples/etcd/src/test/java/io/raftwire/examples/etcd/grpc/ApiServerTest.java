@@ -28,6 +28,7 @@ class ApiServerTest {
   private static final int MAX_BYTES = 1_000_000;
   private static final Int64Value NUMBER = Int64Value.getDefaultInstance();
 
+  private final CountDownLatch begun = new CountDownLatch(1);
   private final CountDownLatch cancelled = new CountDownLatch(1);
   private final AtomicLong produced = new AtomicLong();
   private final ApiServer.Running server =
@@ -52,7 +53,10 @@ class ApiServerTest {
             Method.streaming(
                 "test/never",
                 NUMBER,
-                (call, numbers) -> Flux.<Int64Value>never().doOnCancel(cancelled::countDown)),
+                (call, numbers) ->
+                    Flux.<Int64Value>never()
+                        .doOnRequest(n -> begun.countDown())
+                        .doOnCancel(cancelled::countDown)),
             Method.streaming(
                 "test/many",
                 NUMBER,
@@ -111,9 +115,8 @@ class ApiServerTest {
 
   @Test
   void aCancelledCallCancelsItsAnswers() throws Exception {
-    call("never", 1).subscribe().dispose();
     var call = call("never", 1).subscribe();
-    StepVerifier.create(call("next", 1)).expectNextCount(1).expectComplete().verify();
+    assertThat(begun.await(30, TimeUnit.SECONDS)).isTrue();
     call.dispose();
     assertThat(cancelled.await(30, TimeUnit.SECONDS)).isTrue();
   }
