@@ -18,6 +18,10 @@ public final class Interruption {
    * @param elsewhere ends with an error or not at all
    */
   public static <T> Flux<T> on(Mono<Void> elsewhere, Flux<T> answers) {
+    return Flux.defer(() -> forOneSubscriber(elsewhere, answers));
+  }
+
+  private static <T> Flux<T> forOneSubscriber(Mono<Void> elsewhere, Flux<T> answers) {
     AtomicReference<@Nullable Throwable> reason = new AtomicReference<>();
     // takeUntilOther cancels the answers only if the other one ends without an error.
     Mono<Void> signal =

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.examples.etcd.api.Host;
 import io.raftwire.examples.etcd.apply.EtcdStore;
 import io.raftwire.examples.etcd.bolt.SnapshotDigest;
+import io.raftwire.examples.etcd.grpc.Interruption;
 import io.raftwire.examples.etcd.mvcc.KvHash;
 import io.raftwire.examples.etcd.mvcc.KvRead;
 import io.raftwire.examples.etcd.mvcc.KvStore;
@@ -188,10 +189,10 @@ public final class EtcdReplica {
    * @param from the first revision; 0 for all to come
    */
   public Flux<Watch.Batch> watch(ByteString key, ByteString end, long from) {
-    return WatchFlux.of(
-            () -> keys().watches(), key, end, new Watch.Options(from, false, event -> true))
-        .takeUntilOther(over.asMono())
-        .takeUntilOther(differences.asFlux().flatMap(Mono::error));
+    Watch.Options options = new Watch.Options(from, false, event -> true);
+    Mono<Void> differs = differences.asFlux().next().flatMap(Mono::error);
+    return Interruption.on(
+        over.asMono().or(differs), WatchFlux.of(() -> keys().watches(), key, end, options));
   }
 
   // ---- whether it is right ----------------------------------------------------------------------

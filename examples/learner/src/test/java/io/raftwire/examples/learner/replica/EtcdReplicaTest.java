@@ -106,7 +106,11 @@ class EtcdReplicaTest {
             new KvHash(ours.value() + 1, ours.revision(), ours.compactRevision()));
     ApiServer.Running member = member(theirs::get);
     EtcdReplica compared = replicaOf(member);
+    CompletableFuture<Void> watch = new CompletableFuture<>();
+    compared.watch(KEY, ByteString.EMPTY, 0).subscribe(batch -> {}, watch::completeExceptionally);
     assertThat(compared.check().toFuture()).failsWithin(SOON); // It has no database to give.
+    assertThat(watch).isCompletedExceptionally();
+    assertThat(node.store().keys().watches().count()).isZero();
     assertThatThrownBy(compared::revision).isInstanceOf(ReplicaException.class);
     theirs.set(ours);
     assertThat(compared.check().block(SOON)).isTrue();
