@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.raftwire.examples.etcd.EtcdError;
 import io.raftwire.examples.etcd.EtcdException;
+import io.raftwire.examples.etcd.Messages;
 import io.raftwire.examples.etcd.auth.Auth;
 import io.raftwire.examples.etcd.auth.Caller;
 import io.raftwire.examples.etcd.backend.Backend;
@@ -14,7 +15,6 @@ import io.raftwire.examples.etcd.backend.Bucket;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.RangeRequest;
 import io.raftwire.examples.etcd.etcdserverpb.RangeResponse;
-import io.raftwire.examples.etcd.etcdserverpb.Request;
 import io.raftwire.examples.etcd.etcdserverpb.ResponseHeader;
 import io.raftwire.examples.etcd.etcdserverpb.TxnRequest;
 import io.raftwire.examples.etcd.etcdserverpb.TxnResponse;
@@ -148,13 +148,9 @@ public final class EtcdStore {
 
   private static InternalRaftRequest parse(ByteString data) {
     try {
-      return InternalRaftRequest.parseFrom(data);
+      return Messages.parseEntry(data);
     } catch (InvalidProtocolBufferException e) {
-      try {
-        return InternalRaftRequest.newBuilder().setV2(Request.parseFrom(data)).build();
-      } catch (InvalidProtocolBufferException neither) {
-        throw new IllegalArgumentException("An entry that is no request of etcd's", e);
-      }
+      throw new IllegalArgumentException("An entry that is no request of etcd's", e);
     }
   }
 

@@ -5,9 +5,9 @@ package io.raftwire.examples.etcd.grpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftwire.examples.etcd.EtcdError.Status;
+import io.raftwire.examples.etcd.Messages;
 import java.util.ArrayList;
 import java.util.List;
 import reactor.core.publisher.Flux;
@@ -20,14 +20,14 @@ final class MessageReader<T extends Message> {
 
   static final int HEAD = 5;
 
-  private final Parser<? extends Message> parser;
+  private final T example;
   private final int maxBytes;
   private final ClientMemory.Request memory;
   private ByteString pending = ByteString.EMPTY;
 
   private MessageReader(T example, int maxBytes, ClientMemory.Request memory) {
     this.memory = memory;
-    parser = example.getParserForType();
+    this.example = example;
     this.maxBytes = maxBytes;
   }
 
@@ -60,7 +60,7 @@ final class MessageReader<T extends Message> {
       if (pending.size() - HEAD < length) {
         break;
       }
-      messages.add(parse(pending.substring(HEAD, HEAD + length)));
+      messages.add(parse(example, pending.substring(HEAD, HEAD + length)));
       pending = pending.substring(HEAD + length);
       bytes += length;
     }
@@ -85,10 +85,9 @@ final class MessageReader<T extends Message> {
         "grpc: received message larger than max (" + length + " vs. " + maxBytes + ")");
   }
 
-  @SuppressWarnings("unchecked") // The parser came from such a message.
-  private T parse(ByteString message) {
+  static <T extends Message> T parse(T example, ByteString message) {
     try {
-      return (T) parser.parseFrom(message);
+      return Messages.parse(example, message);
     } catch (InvalidProtocolBufferException e) {
       throw new GrpcException(
           Status.INTERNAL, "grpc: error unmarshalling request: " + e.getMessage());

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftwire.examples.etcd.EtcdError;
 import io.raftwire.examples.etcd.EtcdException;
+import io.raftwire.examples.etcd.Messages;
 import io.raftwire.examples.etcd.apply.Outcome;
 import io.raftwire.examples.etcd.apply.Quota;
 import io.raftwire.examples.etcd.auth.Auth;
@@ -76,9 +77,9 @@ final class Requests {
 
   private static InternalRaftRequest parse(ByteString request) {
     try {
-      return InternalRaftRequest.parseFrom(request);
+      return Messages.parseEntry(request);
     } catch (InvalidProtocolBufferException e) {
-      return InternalRaftRequest.getDefaultInstance(); // Of etcd's second version.
+      throw new IllegalStateException("The store has applied an entry that does not parse", e);
     }
   }
 

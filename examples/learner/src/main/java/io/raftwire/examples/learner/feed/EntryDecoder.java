@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.raftwire.examples.etcd.Messages;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.Request;
 import io.raftwire.raftpb.ConfChange;
@@ -50,12 +51,7 @@ public final class EntryDecoder {
   }
 
   private static Content request(ByteString data) throws InvalidProtocolBufferException {
-    InternalRaftRequest request;
-    try {
-      request = InternalRaftRequest.parseFrom(data);
-    } catch (InvalidProtocolBufferException e) {
-      return v2(Request.parseFrom(data)); // As etcd tells the two apart.
-    }
+    InternalRaftRequest request = Messages.parseEntry(data);
     for (Map.Entry<FieldDescriptor, Object> field : request.getAllFields().entrySet()) {
       boolean body = field.getKey().getJavaType() == FieldDescriptor.JavaType.MESSAGE;
       if (body && !field.getKey().getName().equals("header")) {

@@ -10,6 +10,7 @@ import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.PutRequest;
 import io.raftwire.examples.etcd.etcdserverpb.RequestOp;
 import io.raftwire.examples.etcd.etcdserverpb.TxnRequest;
+import io.raftwire.examples.etcd.testing.Transactions;
 import io.raftwire.raftpb.ConfChangeSingle;
 import io.raftwire.raftpb.ConfChangeType;
 import io.raftwire.raftpb.ConfChangeV2;
@@ -35,6 +36,15 @@ class EntryDecoderTest {
 
   private static FeedEvent event(EntryType type, String hex) {
     return event(type, ByteString.copyFrom(HexFormat.of().parseHex(hex)));
+  }
+
+  @Test
+  void theDeepestTransactionIsPrinted() {
+    InternalRaftRequest request =
+        InternalRaftRequest.newBuilder().setTxn(Transactions.nestedPut(300, "deep")).build();
+    FeedEvent event = event(EntryType.EntryNormal, request.toByteString());
+    assertThat(TEXT.line(event)).contains("key=\"deep\"");
+    assertThat(JSON.line(event)).contains("\"key\":\"ZGVlcA==\"");
   }
 
   static Stream<Arguments> golden() {

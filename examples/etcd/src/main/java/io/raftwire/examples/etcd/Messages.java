@@ -1,0 +1,63 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.etcd;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
+import io.raftwire.examples.etcd.etcdserverpb.Request;
+
+/**
+ * Parses etcd's messages. By default etcd takes 128 transactions inside each other, while
+ * protobuf-java's {@code parseFrom} gives up after 50.
+ */
+public final class Messages {
+
+  /** Two levels for each transaction. A thread's stack has room for that many. */
+  private static final int MAX_DEPTH = 600;
+
+  private Messages() {}
+
+  /**
+   * Parses a request or an answer of the client API.
+   *
+   * @param type any message of the expected type
+   * @throws InvalidProtocolBufferException if it is damaged, or nests more than 300 transactions
+   */
+  public static <T extends Message> T parse(T type, ByteString data)
+      throws InvalidProtocolBufferException {
+    return parse(type, data, MAX_DEPTH);
+  }
+
+  @SuppressWarnings("unchecked") // The parser comes from such a message.
+  private static <T extends Message> T parse(T type, ByteString data, int maxDepth)
+      throws InvalidProtocolBufferException {
+    CodedInputStream input = data.newCodedInput();
+    input.setRecursionLimit(maxDepth);
+    T message = (T) type.getParserForType().parseFrom(input);
+    input.checkLastTagWas(0);
+    return message;
+  }
+
+  /**
+   * Parses the data of a normal log entry. A request from before etcd 3 comes back in the field
+   * {@code v2} (etcd's server.go, applyEntryNormal).
+   *
+   * @throws InvalidProtocolBufferException if it is a request of neither kind
+   */
+  public static InternalRaftRequest parseEntry(ByteString data)
+      throws InvalidProtocolBufferException {
+    try {
+      // The entry adds one level to whatever the API has let in.
+      return parse(InternalRaftRequest.getDefaultInstance(), data, MAX_DEPTH + 1);
+    } catch (InvalidProtocolBufferException e) {
+      Request old = Request.parseFrom(data);
+      if (old.getMethod().isEmpty()) {
+        throw e; // Almost anything parses as an old request, and would be skipped as one.
+      }
+      return InternalRaftRequest.newBuilder().setV2(old).build();
+    }
+  }
+}
