@@ -151,7 +151,10 @@ public final class EtcdCluster implements AutoCloseable {
     return members.size();
   }
 
-  /** A member that runs. */
+  /**
+   * A member that runs; {@link EtcdServer#client} calls it without the network. After a restart it
+   * is a new one, so ask for it and its client again.
+   */
   public EtcdServer member(int member) {
     EtcdServer server = members.get(member);
     if (server == null) {

@@ -29,6 +29,10 @@ public final class Threads {
   /** For watches, which keep theirs as long as they are open. */
   static final Scheduler WATCHES = threads("etcd-watches", Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE);
 
+  /** For subscribers in this process, which may take their time over an answer. */
+  public static final Scheduler SUBSCRIBERS =
+      threads("etcd-client", Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE);
+
   private Threads() {}
 
   private static Scheduler threads(String name, int most) {

@@ -14,16 +14,11 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import io.raftwire.examples.etcd.EtcdError;
 import io.raftwire.examples.etcd.EtcdError.Status;
-import io.raftwire.examples.etcd.EtcdException;
 import java.net.InetSocketAddress;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.MonoSink;
 import reactor.netty.DisposableServer;
 import reactor.netty.FutureMono;
 import reactor.netty.http.HttpProtocol;
@@ -48,11 +43,7 @@ public final class ApiServer {
   private final ConnectionLimit limit = ConnectionLimit.ofThisProcess();
   private final AtomicLong calls = new AtomicLong();
   private final long maxCalls = Runtime.getRuntime().maxMemory() / CALL_BYTES;
-
-  /** Those who are to hear that the server stops. A sink would copy them for each new one. */
-  private final Set<MonoSink<Void>> open = ConcurrentHashMap.newKeySet();
-
-  private volatile boolean closed;
+  private final OpenCalls open = new OpenCalls();
   private volatile boolean paused;
 
   private ApiServer(Routes routes, PortSettings settings) {
@@ -178,7 +169,7 @@ public final class ApiServer {
       GrpcExchange exchange =
           new GrpcExchange(request, response, routes.maxMessageBytes(), memory, received);
       return room
-          ? exchange.answer(routes.byName(request.uri()), stopped())
+          ? exchange.answer(routes.byName(request.uri()), open.onStop())
           : exchange.end(TOO_MANY);
     }
     JsonExchange exchange =
@@ -199,28 +190,12 @@ public final class ApiServer {
       if (page != null) {
         return exchange.answer(page);
       }
-      return room ? exchange.answer(routes.byPath(path), stopped()) : exchange.refuse(TOO_MANY);
+      return room ? exchange.answer(routes.byPath(path), open.onStop()) : exchange.refuse(TOO_MANY);
     } catch (IllegalArgumentException e) {
       // The path, or what is behind it, has a percent sign and no number.
       return exchange.refuse(
           new Failure(Status.INVALID_ARGUMENT, "malformed URI: " + e.getMessage()));
     }
-  }
-
-  /** Ends with an error when the server stops, and not before. */
-  private Mono<Void> stopped() {
-    return Mono.create(
-        call -> {
-          open.add(call);
-          call.onDispose(() -> open.remove(call));
-          if (closed) {
-            stop(call);
-          }
-        });
-  }
-
-  private static void stop(MonoSink<Void> call) {
-    call.error(new EtcdException(EtcdError.STOPPED));
   }
 
   private Running running(DisposableServer server) {
@@ -236,8 +211,7 @@ public final class ApiServer {
         if (paused) {
           connections.forEach(Frozen::drop);
         }
-        closed = true;
-        open.forEach(ApiServer::stop);
+        open.stop();
         return FutureMono.from(connections.close()).onErrorComplete();
       }
 

@@ -15,8 +15,8 @@ import reactor.core.publisher.Mono;
 import reactor.netty.http.HttpProtocol;
 import reactor.netty.http.client.HttpClient;
 
-/** Calls a gRPC server. A call that is refused ends with a {@link RefusedException}. */
-public final class GrpcClient {
+/** Calls a gRPC server over the network. Answers come on an event loop. */
+public final class GrpcClient implements GrpcChannel {
 
   private static final int CONNECT_MILLIS = 3_000;
 
@@ -49,17 +49,12 @@ public final class GrpcClient {
     this.http = http;
   }
 
-  /** The same, with one more header in each call. */
+  @Override
   public GrpcClient with(String header, String value) {
     return new GrpcClient(http.headers(headers -> headers.set(header, value)));
   }
 
-  /**
-   * Calls a method; the end of the requests does not end the call.
-   *
-   * @param method such as {@code etcdserverpb.KV/Range}
-   * @param answer an empty one
-   */
+  @Override
   public <O extends Message> Flux<O> call(
       String method, O answer, Flux<? extends Message> requests) {
     return send(method, answer, requests.map(GrpcExchange::frame));
@@ -77,8 +72,8 @@ public final class GrpcClient {
   }
 
   private static <O> Mono<O> check(HttpHeaders headers) {
-    String status = headers.get("grpc-status", "0");
-    return status.equals("0")
+    int status = Integer.parseInt(headers.get("grpc-status", "0"));
+    return status == 0
         ? Mono.empty()
         : Mono.error(new RefusedException(status, headers.get("grpc-message", "")));
   }

@@ -7,7 +7,10 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportRecorder;
+import io.raftwire.examples.etcd.api.Threads;
 import io.raftwire.examples.etcd.grpc.ApiServer;
+import io.raftwire.examples.etcd.grpc.GrpcChannel;
+import io.raftwire.examples.etcd.grpc.InProcessServer;
 import io.raftwire.examples.etcd.grpc.Routes;
 import io.raftwire.http.tls.CertificateWatch;
 import io.raftwire.http.tls.PeerTls;
@@ -25,6 +28,7 @@ final class ClientPort {
   private final ServerConfig config;
   private final @Nullable CertificateWatch certificates;
   private final List<ApiServer.Running> servers = new CopyOnWriteArrayList<>();
+  private final InProcessServer inProcess = new InProcessServer(Threads.SUBSCRIBERS);
 
   ClientPort(ServerConfig config, MemberId id) {
     this.config = config;
@@ -38,6 +42,7 @@ final class ClientPort {
     if (certificates != null) {
       certificates.start();
     }
+    inProcess.start(forClients);
     return bind("client", config.listenClientUrls, forClients)
         .then(bind("metrics", config.listenMetricsUrls, forMonitors));
   }
@@ -72,6 +77,11 @@ final class ClientPort {
         cause);
   }
 
+  /** For clients in this process. */
+  GrpcChannel channel() {
+    return inProcess.channel();
+  }
+
   /** Where clients are served, in the order of the listen URLs. */
   List<InetSocketAddress> addresses() {
     int count = config.listenClientUrls == null ? 0 : config.listenClientUrls.urls().size();
@@ -91,11 +101,13 @@ final class ClientPort {
 
   /** Has all connections hang. */
   void pause() {
+    inProcess.pause();
     servers.forEach(ApiServer.Running::pause);
   }
 
   /** Ends {@link #pause}. */
   void resume() {
+    inProcess.resume();
     servers.forEach(ApiServer.Running::resume);
   }
 
@@ -103,6 +115,7 @@ final class ClientPort {
     if (certificates != null) {
       certificates.stop();
     }
+    inProcess.close();
     return Flux.fromIterable(servers).flatMap(ApiServer.Running::close).then();
   }
 }

@@ -10,6 +10,7 @@ import io.raftwire.examples.etcd.api.Operations;
 import io.raftwire.examples.etcd.api.Session;
 import io.raftwire.examples.etcd.apply.Outcome;
 import io.raftwire.examples.etcd.apply.Rules;
+import io.raftwire.examples.etcd.client.EtcdClient;
 import io.raftwire.examples.etcd.grpc.Routes;
 import io.raftwire.examples.etcd.member.DataDirLock;
 import io.raftwire.examples.etcd.member.EtcdMemberFormat;
@@ -55,6 +56,7 @@ import reactor.core.scheduler.Schedulers;
  * EtcdServer server = EtcdServer.create(config);
  * server.start().block();
  * server.ready().block();
+ * server.client().put("colour", "blue").block();
  * }</pre>
  */
 public final class EtcdServer {
@@ -248,6 +250,16 @@ public final class EtcdServer {
    */
   public Mono<Void> onEnd() {
     return ended.asMono();
+  }
+
+  /**
+   * A client that calls this member inside the process, from its start to its stop. It needs no
+   * client URL and no closing. Users, permissions and limits on requests hold as over the network.
+   * Answers come on threads that all such clients share: a slow subscriber may delay other
+   * subscribers, but not the member.
+   */
+  public EtcdClient client() {
+    return new EtcdClient(clients.channel());
   }
 
   /** What the client API reads. */

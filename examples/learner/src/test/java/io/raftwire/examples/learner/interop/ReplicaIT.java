@@ -12,17 +12,21 @@ import io.raftwire.examples.etcd.api.ReplicaApi;
 import io.raftwire.examples.etcd.apply.Member;
 import io.raftwire.examples.etcd.backend.Bucket;
 import io.raftwire.examples.etcd.backend.LmdbBackend;
+import io.raftwire.examples.etcd.client.EtcdClient;
 import io.raftwire.examples.etcd.grpc.ApiServer;
+import io.raftwire.examples.etcd.grpc.GrpcClient;
 import io.raftwire.examples.etcd.mvcc.Watch;
 import io.raftwire.examples.etcd.mvccpb.Event;
 import io.raftwire.examples.etcd.mvccpb.KeyValue;
 import io.raftwire.examples.etcd.testing.Ports;
+import io.raftwire.examples.etcd.testing.Transactions;
 import io.raftwire.examples.learner.cluster.Enrolment;
 import io.raftwire.examples.learner.cluster.EtcdApi;
 import io.raftwire.examples.learner.cluster.Identity;
 import io.raftwire.examples.learner.node.LearnerConfig;
 import io.raftwire.examples.learner.replica.EtcdReplica;
 import io.raftwire.examples.learner.replica.ReplicaException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -103,6 +107,16 @@ class ReplicaIT {
         .verify(SOON);
     assertThat(watched.subList(0, 300)).isEqualTo(cluster.keysInOrder("key"));
     assertThat(watched.get(300)).isEqualTo("later-00000");
+  }
+
+  @Test
+  void theDeepestTransactionThatEtcdTakesIsApplied() {
+    EtcdClient real = new EtcdClient(new GrpcClient(URI.create(cluster.endpoint(0)), null));
+    real.txn(Transactions.nestedPut(128, "deep")).block(SOON);
+    replica.upToDate().block(SOON);
+
+    assertThat(replica.get(ByteString.copyFromUtf8("deep")).blockOptional(SOON)).isPresent();
+    assertThat(replica.check().block(SOON)).isTrue();
   }
 
   @Test

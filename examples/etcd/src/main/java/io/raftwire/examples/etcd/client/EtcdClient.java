@@ -1,0 +1,142 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.etcd.client;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.raftwire.examples.etcd.etcdserverpb.AuthenticateRequest;
+import io.raftwire.examples.etcd.etcdserverpb.AuthenticateResponse;
+import io.raftwire.examples.etcd.etcdserverpb.CompactionRequest;
+import io.raftwire.examples.etcd.etcdserverpb.CompactionResponse;
+import io.raftwire.examples.etcd.etcdserverpb.DeleteRangeRequest;
+import io.raftwire.examples.etcd.etcdserverpb.DeleteRangeResponse;
+import io.raftwire.examples.etcd.etcdserverpb.LeaseGrantRequest;
+import io.raftwire.examples.etcd.etcdserverpb.LeaseGrantResponse;
+import io.raftwire.examples.etcd.etcdserverpb.LeaseKeepAliveRequest;
+import io.raftwire.examples.etcd.etcdserverpb.LeaseKeepAliveResponse;
+import io.raftwire.examples.etcd.etcdserverpb.LeaseRevokeRequest;
+import io.raftwire.examples.etcd.etcdserverpb.LeaseRevokeResponse;
+import io.raftwire.examples.etcd.etcdserverpb.PutRequest;
+import io.raftwire.examples.etcd.etcdserverpb.PutResponse;
+import io.raftwire.examples.etcd.etcdserverpb.RangeRequest;
+import io.raftwire.examples.etcd.etcdserverpb.RangeResponse;
+import io.raftwire.examples.etcd.etcdserverpb.TxnRequest;
+import io.raftwire.examples.etcd.etcdserverpb.TxnResponse;
+import io.raftwire.examples.etcd.etcdserverpb.WatchCreateRequest;
+import io.raftwire.examples.etcd.etcdserverpb.WatchRequest;
+import io.raftwire.examples.etcd.etcdserverpb.WatchResponse;
+import io.raftwire.examples.etcd.grpc.GrpcChannel;
+import io.raftwire.examples.etcd.grpc.RefusedException;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Keys, watches and leases of one member, with the messages of etcd's rpc.proto. All other methods
+ * are on its {@link #channel}.
+ *
+ * <pre>{@code
+ * EtcdClient etcd = cluster.member(0).client();
+ * etcd.put("colour", "blue").then(etcd.get("colour")).block(); // "blue"
+ * }</pre>
+ *
+ * <p>Each subscriber makes one call, from any thread. Nothing is retried, and no other member is
+ * tried. If the member refuses a call, it fails with a {@link RefusedException}. A write that times
+ * out or is cancelled, or whose member stops, may still take effect.
+ */
+public final class EtcdClient {
+
+  private final GrpcChannel channel;
+
+  /** A client of the member at the other end of a channel. */
+  public EtcdClient(GrpcChannel channel) {
+    this.channel = channel;
+  }
+
+  /** For the rest of etcd's API, such as {@code etcdserverpb.Cluster/MemberList}. */
+  public GrpcChannel channel() {
+    return channel;
+  }
+
+  /** Logs in, and gives a client that calls as this user until its token expires. */
+  public Mono<EtcdClient> authenticate(String user, String password) {
+    AuthenticateRequest request =
+        AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
+    return call("Auth/Authenticate", AuthenticateResponse.getDefaultInstance(), request)
+        .map(answer -> new EtcdClient(channel.with("token", answer.getToken())));
+  }
+
+  /** The value of a key, both in UTF-8; empty if there is no such key. Linearizable. */
+  public Mono<String> get(String key) {
+    return range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build())
+        .filter(found -> found.getKvsCount() > 0)
+        .map(found -> found.getKvs(0).getValue().toStringUtf8());
+  }
+
+  /** Reads a key or a range of keys. */
+  public Mono<RangeResponse> range(RangeRequest request) {
+    return call("KV/Range", RangeResponse.getDefaultInstance(), request);
+  }
+
+  /** Writes a key and its value in UTF-8. */
+  public Mono<PutResponse> put(String key, String value) {
+    return put(
+        PutRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(key))
+            .setValue(ByteString.copyFromUtf8(value))
+            .build());
+  }
+
+  /** Writes a key. */
+  public Mono<PutResponse> put(PutRequest request) {
+    return call("KV/Put", PutResponse.getDefaultInstance(), request);
+  }
+
+  /** Deletes a key or a range of keys. */
+  public Mono<DeleteRangeResponse> deleteRange(DeleteRangeRequest request) {
+    return call("KV/DeleteRange", DeleteRangeResponse.getDefaultInstance(), request);
+  }
+
+  /** Compares, and then runs one of two branches, all at one revision. */
+  public Mono<TxnResponse> txn(TxnRequest request) {
+    return call("KV/Txn", TxnResponse.getDefaultInstance(), request);
+  }
+
+  /** Drops the history before a revision. */
+  public Mono<CompactionResponse> compact(CompactionRequest request) {
+    return call("KV/Compact", CompactionResponse.getDefaultInstance(), request);
+  }
+
+  /**
+   * Watches a key or a range, as fast as the subscriber asks. The first answer says {@code
+   * created}. If the member ends the watch, such as after a compaction, the last answer says {@code
+   * canceled} and why.
+   */
+  public Flux<WatchResponse> watch(WatchCreateRequest request) {
+    WatchRequest create = WatchRequest.newBuilder().setCreateRequest(request).build();
+    return stream("Watch/Watch", WatchResponse.getDefaultInstance(), create)
+        .takeUntil(WatchResponse::getCanceled);
+  }
+
+  /** Makes a lease. Its keys are deleted when it ends. */
+  public Mono<LeaseGrantResponse> leaseGrant(LeaseGrantRequest request) {
+    return call("Lease/LeaseGrant", LeaseGrantResponse.getDefaultInstance(), request);
+  }
+
+  /** Renews a lease once. The answer has its time to live in seconds, 0 if it has ended. */
+  public Mono<LeaseKeepAliveResponse> leaseKeepAlive(LeaseKeepAliveRequest request) {
+    return call("Lease/LeaseKeepAlive", LeaseKeepAliveResponse.getDefaultInstance(), request);
+  }
+
+  /** Ends a lease now. */
+  public Mono<LeaseRevokeResponse> leaseRevoke(LeaseRevokeRequest request) {
+    return call("Lease/LeaseRevoke", LeaseRevokeResponse.getDefaultInstance(), request);
+  }
+
+  private <O extends Message> Mono<O> call(String method, O answer, Message request) {
+    return stream(method, answer, request).single();
+  }
+
+  private <O extends Message> Flux<O> stream(String method, O answer, Message request) {
+    return channel.call("etcdserverpb." + method, answer, Flux.just(request));
+  }
+}

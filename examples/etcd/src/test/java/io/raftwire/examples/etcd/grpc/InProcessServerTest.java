@@ -1,0 +1,108 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.etcd.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.StringValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import reactor.core.publisher.Flux;
+import reactor.core.scheduler.Schedulers;
+import reactor.test.StepVerifier;
+import reactor.test.publisher.TestPublisher;
+
+@Timeout(60)
+class InProcessServerTest {
+
+  private static final StringValue HELLO = StringValue.of("hello");
+
+  private final InProcessServer server = new InProcessServer(Schedulers.immediate());
+  private final List<StringValue> received = new ArrayList<>();
+
+  private void start(Method.Handler<StringValue, StringValue> handler) {
+    server.start(new Routes(100, List.of(Method.streaming("Test/Call", HELLO, handler)), Map.of()));
+  }
+
+  private void startEcho() {
+    start((call, requests) -> requests.doOnNext(received::add));
+  }
+
+  private Flux<StringValue> call(Flux<StringValue> requests) {
+    return server.channel().call("Test/Call", HELLO, requests);
+  }
+
+  @Test
+  void itServesFromItsStartToItsClose() {
+    Flux<StringValue> call = call(Flux.just(HELLO));
+    StepVerifier.create(call).verifyErrorMessage("14 the member has not been started");
+    startEcho();
+    StepVerifier.create(call).expectNext(HELLO).verifyComplete();
+    server.close();
+    StepVerifier.create(call).verifyErrorMessage("14 etcdserver: server stopped");
+    assertThat(received).hasSize(1);
+  }
+
+  @Test
+  void unknownMethodsAndLargeRequestsAreRefused() {
+    startEcho();
+    StepVerifier.create(server.channel().call("Test/Other", HELLO, Flux.just(HELLO)))
+        .verifyErrorMessage("12 unknown method /Test/Other");
+    StepVerifier.create(call(Flux.just(StringValue.of("x".repeat(99)))))
+        .verifyErrorMessage("8 grpc: received message larger than max (101 vs. 100)");
+  }
+
+  @Test
+  void aCallerGetsItsOwnErrorBack() {
+    startEcho();
+    StepVerifier.create(call(Flux.error(new ArithmeticException())))
+        .verifyError(ArithmeticException.class);
+  }
+
+  @Test
+  void aSlowCallerHoldsBackItsAnswers() {
+    startEcho();
+    StepVerifier.create(call(Flux.just(HELLO).repeat(1000)), 1)
+        .expectNext(HELLO)
+        .thenCancel()
+        .verify();
+    assertThat(received).hasSizeLessThan(5);
+  }
+
+  @Test
+  void noRequestGetsInDuringAPause() {
+    startEcho();
+    server.pause();
+    CompletableFuture<StringValue> answer = call(Flux.just(HELLO)).single().toFuture();
+    assertThat(received).isEmpty();
+    server.resume();
+    assertThat(answer).isCompletedWithValue(HELLO);
+  }
+
+  @Test
+  void noErrorGetsOutDuringAPause() {
+    TestPublisher<StringValue> answers = TestPublisher.create();
+    start((call, requests) -> answers.flux());
+    CompletableFuture<StringValue> answer = call(Flux.just(HELLO)).single().toFuture();
+    server.pause();
+    answers.error(new ArithmeticException());
+    assertThat(answer).isNotDone();
+    server.resume();
+    assertThat(answer).isCompletedExceptionally();
+  }
+
+  @Test
+  void closingCancelsWhoeverAnswers() {
+    TestPublisher<StringValue> answers = TestPublisher.create();
+    start((call, requests) -> answers.flux());
+    StepVerifier.create(call(Flux.just(HELLO)))
+        .then(server::pause)
+        .then(server::close)
+        .verifyError(RefusedException.class);
+    answers.assertCancelled();
+  }
+}
