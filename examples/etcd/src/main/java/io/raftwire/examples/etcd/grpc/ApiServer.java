@@ -145,6 +145,7 @@ public final class ApiServer {
 
   private Mono<Void> answer(
       HttpServerRequest request, HttpServerResponse response, boolean secure) {
+    request.withConnection(call -> ClosedStreams.watch(call.channel()));
     boolean room = calls.incrementAndGet() <= maxCalls;
     ClientMemory.Request received = memory.request();
     return answer(request, response, secure, room, received)

@@ -10,7 +10,9 @@ import com.google.protobuf.BytesValue;
 import com.google.protobuf.Int64Value;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.net.Socket;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -119,6 +121,27 @@ class ApiServerTest {
     assertThat(begun.await(30, TimeUnit.SECONDS)).isTrue();
     call.dispose();
     assertThat(cancelled.await(30, TimeUnit.SECONDS)).isTrue();
+  }
+
+  @Test
+  void aLostConnectionCancelsACallThatHasNotReadItsRequests() throws Exception {
+    String settings = "000000 04 00 00000000";
+    String headers =
+        "000022 01 04 00000001 83 86 040b"
+            + hex("/test/never")
+            + "0f10 10"
+            + hex("application/grpc");
+    String request = "000005 00 00 00000001 0000000000";
+    String all = hex("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n") + settings + headers + request.repeat(3);
+    try (Socket socket = new Socket(server.address().getAddress(), server.address().getPort())) {
+      socket.getOutputStream().write(HexFormat.of().parseHex(all.replace(" ", "")));
+      assertThat(begun.await(30, TimeUnit.SECONDS)).isTrue();
+    }
+    assertThat(cancelled.await(30, TimeUnit.SECONDS)).isTrue();
+  }
+
+  private static String hex(String text) {
+    return HexFormat.of().formatHex(text.getBytes(UTF_8));
   }
 
   @Test

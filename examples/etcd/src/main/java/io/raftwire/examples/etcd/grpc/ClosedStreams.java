@@ -1,0 +1,53 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.etcd.grpc;
+
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2FrameCodec;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.handler.codec.http2.Http2StreamChannel;
+import io.netty.util.AttributeKey;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Ends a call when its HTTP/2 stream is reset, or its connection is lost. Netty keeps a stream's
+ * channel open until all its frames are read, so a call that asks for no more requests would never
+ * hear that its client is gone. One for each connection, on its event loop.
+ */
+final class ClosedStreams extends Http2ConnectionAdapter {
+
+  private static final AttributeKey<ClosedStreams> KEY =
+      AttributeKey.valueOf(ClosedStreams.class, "key");
+
+  private final Map<Integer, Channel> calls = new HashMap<>();
+
+  private ClosedStreams() {}
+
+  /** Looks after a call whose headers have just come. Does nothing for HTTP/1.1. */
+  static void watch(Channel call) {
+    if (call instanceof Http2StreamChannel channel
+        && channel.stream().state() != Http2Stream.State.CLOSED) {
+      of(channel.parent()).calls.put(channel.stream().id(), call);
+    }
+  }
+
+  private static ClosedStreams of(Channel connection) {
+    ClosedStreams streams = connection.attr(KEY).get();
+    if (streams == null) {
+      streams = new ClosedStreams();
+      connection.attr(KEY).set(streams);
+      connection.pipeline().get(Http2FrameCodec.class).connection().addListener(streams);
+    }
+    return streams;
+  }
+
+  @Override
+  public void onStreamClosed(Http2Stream stream) {
+    Channel call = calls.remove(stream.id());
+    if (call != null && call.isOpen()) {
+      call.close();
+    }
+  }
+}
