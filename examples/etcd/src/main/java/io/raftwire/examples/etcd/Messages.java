@@ -21,7 +21,7 @@ public final class Messages {
   private Messages() {}
 
   /**
-   * Parses a request or an answer of the client API.
+   * Parses a request or an answer of the client API, or a stored part of one.
    *
    * @param type any message of the expected type
    * @throws InvalidProtocolBufferException if it is damaged, or nests more than 300 transactions

@@ -29,9 +29,12 @@ public final class Threads {
   /** For watches, which keep theirs as long as they are open. */
   static final Scheduler WATCHES = threads("etcd-watches", Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE);
 
-  /** For subscribers in this process, which may take their time over an answer. */
+  /**
+   * For the answers to callers in this process. Reactor refuses {@code block()} here, since the
+   * answer that it waits for could need the same thread.
+   */
   public static final Scheduler SUBSCRIBERS =
-      threads("etcd-client", Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE);
+      Schedulers.newParallel("etcd-client", Schedulers.DEFAULT_POOL_SIZE, true);
 
   private Threads() {}
 

@@ -4,8 +4,8 @@ package io.raftwire.examples.etcd.auth;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import com.google.protobuf.Message;
+import io.raftwire.examples.etcd.Messages;
 import io.raftwire.examples.etcd.authpb.Role;
 import io.raftwire.examples.etcd.authpb.User;
 import io.raftwire.examples.etcd.backend.Backend;
@@ -65,11 +65,11 @@ final class AuthTables {
 
   @Nullable User user(ByteString name) {
     ByteString value = backend.get(Bucket.AUTH_USERS, name);
-    return value == null ? null : read(value, User.parser());
+    return value == null ? null : read(value, User.getDefaultInstance());
   }
 
   List<User> users() {
-    return all(Bucket.AUTH_USERS, User.parser());
+    return all(Bucket.AUTH_USERS, User.getDefaultInstance());
   }
 
   void put(User user) {
@@ -82,11 +82,11 @@ final class AuthTables {
 
   @Nullable Role role(ByteString name) {
     ByteString value = backend.get(Bucket.AUTH_ROLES, name);
-    return value == null ? null : read(value, Role.parser());
+    return value == null ? null : read(value, Role.getDefaultInstance());
   }
 
   List<Role> roles() {
-    return all(Bucket.AUTH_ROLES, Role.parser());
+    return all(Bucket.AUTH_ROLES, Role.getDefaultInstance());
   }
 
   void put(Role role) {
@@ -97,15 +97,16 @@ final class AuthTables {
     backend.delete(Bucket.AUTH_ROLES, name);
   }
 
-  private <T extends MessageLite> List<T> all(Bucket bucket, Parser<T> parser) {
+  private <T extends Message> List<T> all(Bucket bucket, T type) {
     List<T> all = new ArrayList<>();
-    backend.scan(bucket, ByteString.EMPTY, null, (key, value) -> all.add(read(value, parser)));
+    backend.scan(bucket, ByteString.EMPTY, null, (key, value) -> all.add(read(value, type)));
     return all;
   }
 
-  private static <T extends MessageLite> T read(ByteString value, Parser<T> parser) {
+  private static <T extends Message> T read(ByteString value, T type) {
     try {
-      return parser.parseFrom(value);
+      // They hold parts of a request, with whatever unknown fields the client has sent.
+      return Messages.parse(type, value);
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("A stored user or role cannot be read", e);
     }

@@ -17,6 +17,7 @@ public interface GrpcChannel {
    *
    * @param method such as {@code etcdserverpb.KV/Range}
    * @param answer an empty one
+   * @param requests must not block, and neither must whoever takes the answers
    */
   <O extends Message> Flux<O> call(String method, O answer, Flux<? extends Message> requests);
 }

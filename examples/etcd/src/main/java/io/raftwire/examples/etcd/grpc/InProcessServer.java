@@ -17,7 +17,8 @@ import reactor.core.scheduler.Scheduler;
 
 /**
  * Serves methods to callers in this process, without a port (etcd's api/v3client). They get the
- * same checks and the same errors as the clients of an {@link ApiServer}. Any thread.
+ * same checks and the same errors as the clients of an {@link ApiServer}. For a deadline they use
+ * Reactor's {@code timeout}, not the header. Any thread.
  */
 public final class InProcessServer {
 

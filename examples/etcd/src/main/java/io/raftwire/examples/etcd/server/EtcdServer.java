@@ -255,8 +255,7 @@ public final class EtcdServer {
   /**
    * A client that calls this member inside the process, from its start to its stop. It needs no
    * client URL and no closing. Users, permissions and limits on requests hold as over the network.
-   * Answers come on threads that all such clients share: a slow subscriber may delay other
-   * subscribers, but not the member.
+   * Answers come on threads that all such clients share, and that must not be blocked.
    */
   public EtcdClient client() {
     return new EtcdClient(clients.channel());

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
 import io.raftwire.examples.etcd.EtcdCluster;
 import io.raftwire.examples.etcd.EtcdError;
 import io.raftwire.examples.etcd.EtcdExtension;
@@ -140,10 +141,38 @@ class EtcdClientTest {
   }
 
   @Test
-  void aSubscriberThatBlocksDoesNotHoldUpTheMember() {
+  void aSlowSubscriberDoesNotHoldUpTheMember() {
     EtcdClient other = Way.NETWORK.client();
-    Way.IN_PROCESS.client().put("a", "1").doOnNext(done -> other.put("a", "2").block()).block();
+    Way.IN_PROCESS
+        .client()
+        .put("a", "1")
+        .map(done -> other.put("a", "2").toFuture().join())
+        .block();
     assertThat(other.get("a").block()).isEqualTo("2");
+  }
+
+  @Test
+  void aSubscriberThatCouldWaitForItselfIsRefused() {
+    EtcdClient client = Way.IN_PROCESS.client();
+    assertThatThrownBy(() -> client.put("a", "1").map(done -> client.get("a").block()).block())
+        .hasMessageContaining("not supported in thread etcd-client");
+  }
+
+  @Test
+  void whatTheApiLetsInTheStoreCanReadAgain() {
+    UnknownFieldSet nested = UnknownFieldSet.getDefaultInstance();
+    for (int depth = 0; depth < 599; depth++) {
+      nested =
+          UnknownFieldSet.newBuilder()
+              .addField(9, UnknownFieldSet.Field.newBuilder().addGroup(nested).build())
+              .build();
+    }
+    AuthUserAddRequest.Builder add = AuthUserAddRequest.newBuilder().setName("ann");
+    add.getOptionsBuilder().setNoPassword(true).setUnknownFields(nested);
+    auth(Way.NETWORK.client(), "UserAdd", add);
+
+    assertThat(etcd.cluster().member(0).host().store().auth().users().list().getUsersList())
+        .containsExactly("ann");
   }
 
   @Test
