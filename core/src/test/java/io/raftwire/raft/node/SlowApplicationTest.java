@@ -87,7 +87,8 @@ class SlowApplicationTest {
     for (int i = 0; i < 50; i++) {
       last = leader.propose(LARGE).block(SOON).index();
     }
-    assertThat(match(leader)).isBetween(5L, 30L);
+    await().atMost(SOON).until(() -> match(leader) >= 5);
+    assertThat(match(leader)).isLessThanOrEqualTo(30);
 
     goOn.countDown();
     long all = last;

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ class EtcdClusterTest {
 
       cluster.stop(0);
       assertThatThrownBy(() -> cluster.member(0)).hasMessage("m1 is stopped");
+      assertThat(client(cluster, 1).get("a").block()).isEqualTo("1"); // Waits for the next leader.
       client(cluster, 1).put("a", "2").block();
       cluster.restart(0);
       assertThatThrownBy(() -> cluster.restart(0)).hasMessageContaining("m1 runs");
@@ -112,7 +114,11 @@ class EtcdClusterTest {
 
   @Test
   void aClusterGoesOnFromItsDirectory(@TempDir Path directory) {
-    List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
+    List<Integer> ports =
+        Stream.generate(Ports::free)
+            .filter(port -> port % 2 == 0 && Ports.isFree(port + 1))
+            .limit(3)
+            .toList();
     try (EtcdCluster cluster = EtcdCluster.start(directory, ports)) {
       client(cluster, 0).put("a", "1").block();
     }

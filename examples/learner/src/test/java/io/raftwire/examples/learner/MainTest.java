@@ -37,6 +37,13 @@ class MainTest {
     return new Result(Main.run(command, args), text.toString());
   }
 
+  private Result join(String endpoint) {
+    return run(
+        "--endpoints=" + endpoint,
+        "--data-dir=" + directory,
+        "--listen-peer-urls=http://127.0.0.1:" + Ports.free());
+  }
+
   @Test
   void helpIsForStrangers() {
     Result help = run("--help");
@@ -99,7 +106,7 @@ class MainTest {
 
   @Test
   void unreachableEndpointsAreNamed() {
-    Result result = run("--endpoints", "http://127.0.0.1:1", "--data-dir", directory.toString());
+    Result result = join("http://127.0.0.1:1");
 
     assertThat(result.code()).isEqualTo(1);
     assertThat(result.text()).contains("http://127.0.0.1:1", "expected: an etcd client URL");
@@ -107,7 +114,7 @@ class MainTest {
 
   @Test
   void endpointsNeedNoScheme() {
-    Result result = run("--endpoints", "127.0.0.1:1", "--data-dir", directory.toString());
+    Result result = join("127.0.0.1:1");
 
     assertThat(result.code()).isEqualTo(1);
     assertThat(result.text()).contains("http://127.0.0.1:1", "expected: an etcd client URL");

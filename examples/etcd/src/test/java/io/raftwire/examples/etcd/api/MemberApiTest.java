@@ -60,6 +60,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -394,6 +395,7 @@ class MemberApiTest {
   void aLockIsHandedOnInTheOrderOfArrival() {
     LockResponse first = lock().blockLast(LIMIT);
     var impatient = lock().subscribe();
+    await().atMost(LIMIT).until(() -> member.store().keys().watches().count() == 1); // It waits.
     StepVerifier.create(lock())
         .then(() -> awaitKeys(3))
         .then(impatient::dispose)
@@ -430,27 +432,31 @@ class MemberApiTest {
 
   @Test
   void whoObservesAnElectionHearsOfEachLeader() {
+    AtomicReference<CampaignResponse> first = new AtomicReference<>();
     StepVerifier.create(
             call(
                     "v3electionpb.Election/Observe",
                     LeaderResponse.getDefaultInstance(),
                     LeaderRequest.newBuilder().setName(QUEUE).build())
                 .map(leader -> leader.getKv().getValue().toStringUtf8()))
-        .then(() -> reign("one"))
+        .then(() -> first.set(campaign("one")))
         .expectNext("one")
-        .then(() -> reign("two"))
+        .then(() -> resign(first.get()))
+        .then(() -> campaign("two"))
         .expectNext("two")
         .thenCancel()
         .verify(LIMIT);
   }
 
-  private void reign(String name) {
-    CampaignResponse won =
-        call(
-                "v3electionpb.Election/Campaign",
-                CampaignResponse.getDefaultInstance(),
-                CampaignRequest.newBuilder().setName(QUEUE).setValue(utf8(name)).build())
-            .blockLast(LIMIT);
+  private CampaignResponse campaign(String name) {
+    return call(
+            "v3electionpb.Election/Campaign",
+            CampaignResponse.getDefaultInstance(),
+            CampaignRequest.newBuilder().setName(QUEUE).setValue(utf8(name)).build())
+        .blockLast(LIMIT);
+  }
+
+  private void resign(CampaignResponse won) {
     call(
             "v3electionpb.Election/Resign",
             ResignResponse.getDefaultInstance(),

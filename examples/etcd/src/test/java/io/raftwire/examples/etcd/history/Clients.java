@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.history;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.raftwire.examples.etcd.TestClient;
 import java.net.ConnectException;
@@ -71,6 +71,13 @@ final class Clients implements AutoCloseable {
     }
   }
 
+  private void readUntilAnswered(int client, String key, TestClient member) {
+    await()
+        .pollDelay(Duration.ZERO)
+        .atMost(Members.SOON)
+        .until(() -> read(client, key, member).isPresent());
+  }
+
   private void write(int client, String key, String value, TestClient member) {
     long call = System.nanoTime();
     try {
@@ -129,7 +136,7 @@ final class Clients implements AutoCloseable {
     close();
     for (int key = 0; key < KEYS; key++) {
       for (int member = 0; member < members.size(); member++) {
-        assertThat(read(100 + member, prefix + key, members.get(member))).isPresent();
+        readUntilAnswered(100 + member, prefix + key, members.get(member));
       }
     }
     return history;

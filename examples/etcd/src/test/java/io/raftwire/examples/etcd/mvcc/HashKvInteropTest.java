@@ -56,7 +56,8 @@ class HashKvInteropTest {
         if (round % 100 == 0) {
           compareHashes(member);
           long from = Math.max(1, store.compactRevision()) + 1;
-          compact(member, random.nextLong(from, store.revision() + 1), remembersHashes);
+          // Not the newest revision: its turn comes below, and etcd compacts none twice.
+          compact(member, random.nextLong(from, store.revision()), remembersHashes);
         }
       }
       store = new KvStore(backend, new LeasedKeys());

@@ -5,6 +5,7 @@ package io.raftwire.examples.etcd.server;
 import static io.raftwire.examples.etcd.server.Members.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -52,11 +53,16 @@ class CorruptionCheckTest {
     Settings settings = new Settings(false, Duration.ZERO, OFTEN);
     try (Members members = begin(settings)) {
       long id = corrupt(members, "c");
-      start(members, "c", settings);
+      members.read("a", "key"); // Waits for the next leader.
       members.propose(
           "a",
           InternalRaftRequest.newBuilder()
               .setCompaction(CompactionRequest.newBuilder().setRevision(4)));
+      // Only a majority can say who is wrong.
+      for (EtcdServer sound : members.all()) {
+        await().atMost(SOON).until(() -> !sound.host().store().keys().compactionHashes().isEmpty());
+      }
+      start(members, "c", settings);
       assertThat(alarms(members)).extracting(AlarmMember::getMemberID).containsExactly(id);
     }
   }

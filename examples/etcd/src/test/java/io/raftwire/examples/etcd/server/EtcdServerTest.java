@@ -162,6 +162,7 @@ class EtcdServerTest {
       members.start("a", "b", "c");
       members.put("a", "key", "1");
       assertThat(members.read("b", "key")).isEqualTo("1");
+      assertThat(members.read("c", "key")).isEqualTo("1");
       assertThat(members.get("c").host().store().members().all())
           .extracting(Member::name)
           .containsExactlyInAnyOrder("a", "b", "c");
@@ -169,6 +170,7 @@ class EtcdServerTest {
       String leader = members.leader();
       members.stop(leader);
       String other = Stream.of("a", "b", "c").filter(one -> !one.equals(leader)).findAny().get();
+      assertThat(members.read(other, "key")).isEqualTo("1"); // Waits for the next leader.
       members.put(other, "key", "2");
       members.start(leader);
       assertThat(members.read(leader, "key")).isEqualTo("2");
@@ -182,6 +184,7 @@ class EtcdServerTest {
       members.start("a", "b", "c");
       members.put("a", "key", "1");
       members.stop("c");
+      assertThat(members.read("a", "key")).isEqualTo("1"); // Waits for the next leader.
       for (int i = 0; i < 200; i++) {
         members.put("a", "key " + i % 20, "value " + i);
       }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.server;
 
+import static org.awaitility.Awaitility.await;
+
 import com.google.protobuf.ByteString;
 import io.raftwire.PeerUrls;
 import io.raftwire.examples.etcd.apply.Outcome;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -97,12 +100,13 @@ final class Members implements AutoCloseable {
     running.remove(name).stop().block(SOON);
   }
 
+  /** Waits until there is one. */
   String leader() {
-    return running.entrySet().stream()
-        .filter(member -> member.getValue().status().isLeader())
-        .map(Map.Entry::getKey)
-        .findFirst()
-        .orElseThrow();
+    return await().atMost(SOON).until(this::leaderNow, Optional::isPresent).orElseThrow();
+  }
+
+  private Optional<String> leaderNow() {
+    return running.keySet().stream().filter(name -> get(name).status().isLeader()).findFirst();
   }
 
   Outcome put(String at, String key, String value) {

@@ -4,6 +4,7 @@ package io.raftwire.examples.etcd.server;
 
 import static io.raftwire.examples.etcd.server.Members.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftwire.ClusterId;
@@ -48,7 +49,7 @@ class MixedClusterInteropTest {
         assertThat(ours.read("b", "key")).isEqualTo("from the real one");
         requireSameHashes(real);
 
-        ours.get(ours.leader()).operations().transferLeadership(id).block(SOON);
+        handOverTo(id);
         followTheRealOne(real);
         requireSameHashes(real);
         requireCompared();
@@ -57,6 +58,7 @@ class MixedClusterInteropTest {
             Map.of("targetID", Long.toUnsignedString(id("a"))));
       }
 
+      assertThat(ours.read("a", "other 19")).isEqualTo("value 199");
       // So long that only a snapshot brings it back.
       for (int i = 0; i < 200; i++) {
         ours.put("a", "key " + i % 20, "value " + i);
@@ -72,6 +74,22 @@ class MixedClusterInteropTest {
         }
       }
     }
+  }
+
+  /** A handover that takes longer than an election is given up, so it may need another try. */
+  private void handOverTo(long id) {
+    await()
+        .atMost(SOON)
+        .ignoreExceptions()
+        .until(
+            () -> {
+              for (EtcdServer member : ours.all()) {
+                if (member.status().isLeader()) {
+                  member.operations().transferLeadership(id).block(SOON);
+                }
+              }
+              return ours.all().stream().allMatch(member -> member.host().leader() == id);
+            });
   }
 
   private void followTheRealOne(RealMember real) throws Exception {

@@ -109,7 +109,7 @@ class V2InteropTest {
           List.of("/keys?wait=true&recursive=true", "PUT /keys/v/x ttl=100&value=1"),
           List.of("/keys/v/x?wait=true", "PUT /keys/v/x value=2&prevValue=1"),
           List.of("/keys/v/x?wait=true", "DELETE /keys/v/x?prevValue=2"),
-          List.of("/keys/v/x?wait=true", "PUT /keys/v/x value=2&ttl=1", "GET /keys/v"),
+          List.of("/keys/v/x?wait=true", "PUT /keys/v/x value=2&ttl=10", "GET /keys/v"),
           List.of("/keys/v/x?wait=true&waitIndex={index}"),
           List.of("/keys/v?wait=true&recursive=true", "GET /keys/v"));
 

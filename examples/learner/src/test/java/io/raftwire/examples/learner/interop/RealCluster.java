@@ -139,12 +139,19 @@ abstract class RealCluster {
         CompletableFuture.runAsync(Tried.run(() -> cluster.put("killed", 3_000)));
     learner.awaitKey("killed-00500", SOON);
     learner.killNow();
+    int beforeKill = learner.events().size();
     learner = startLearner();
     puts.join();
     List<String> expected = cluster.keysInOrder("killed");
     learner.awaitKey(expected.get(2_999), SOON);
 
-    List<JsonNode> events = learner.events();
+    // A kill between a page and its cursor has that page printed again, and nothing older.
+    List<JsonNode> all = learner.events();
+    List<JsonNode> events = all.stream().distinct().toList();
+    assertThat(Feeds.putKeys(all, "orphan")).hasSize(500);
+    Feeds.assertConsecutive(all.subList(0, beforeKill));
+    assertThat(all.stream().skip(beforeKill).map(event -> event.path("index").asLong()))
+        .doesNotHaveDuplicates();
     Feeds.assertConsecutive(events);
     assertThat(Feeds.putKeys(events, "killed")).isEqualTo(expected);
     assertThat(events.get(0).path("index").asLong()).isEqualTo(1);
@@ -153,6 +160,7 @@ abstract class RealCluster {
   @Test
   @Order(4)
   void membersMoveComeAndGo() throws Exception {
+    int last = learner.events().size() - 1;
     int follower = (cluster.leader() + 1) % cluster.size();
     MemberId id = cluster.id(follower);
     String url = cluster.peerUrl(id).replace("127.0.0.1", "localhost");
@@ -169,7 +177,7 @@ abstract class RealCluster {
 
     cluster.put("moved", 100);
     learner.awaitKey(cluster.keysInOrder("moved").get(99), SOON);
-    Feeds.assertConsecutive(learner.events());
+    Feeds.assertConsecutive(learner.events().stream().skip(last).toList());
   }
 
   @Test
