@@ -53,8 +53,9 @@ public final class HttpClients {
 
   private HttpClient client(ConnectionProvider provider, LoopResources loops, Duration timeout) {
     return HttpClient.create(provider)
-        .runOn(loops)
+        // First, or runOn makes a resolver of its own, and caches it with the loops for good.
         .resolver(names)
+        .runOn(loops)
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.SO_KEEPALIVE, true);
