@@ -19,23 +19,21 @@ final class OpenCalls {
 
   /** Ends with etcd's "server stopped" when the server stops, and not before. */
   Mono<Void> onStop() {
-    return Mono.create(
-        call -> {
-          calls.add(call);
-          call.onDispose(() -> calls.remove(call));
-          if (stopped) {
-            end(call);
-          }
-        });
+    // Not by call.error(), which logs an error if the call has just been cancelled.
+    return Mono.<Void>create(
+            call -> {
+              calls.add(call);
+              call.onDispose(() -> calls.remove(call));
+              if (stopped) {
+                call.success();
+              }
+            })
+        .then(Mono.error(() -> new EtcdException(EtcdError.STOPPED)));
   }
 
   /** Ends the calls that are open, and all later ones. */
   void stop() {
     stopped = true;
-    calls.forEach(OpenCalls::end);
-  }
-
-  private static void end(MonoSink<Void> call) {
-    call.error(new EtcdException(EtcdError.STOPPED));
+    calls.forEach(MonoSink::success);
   }
 }
