@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** A real member of etcd, asked by way of its JSON gateway and etcdctl. */
 public final class RealMember implements AutoCloseable {
@@ -83,10 +84,10 @@ public final class RealMember implements AutoCloseable {
     start();
   }
 
-  /** Starts it again after it was killed. */
-  public void start() throws IOException {
+  /** Starts it again after it was killed. These flags override those that it had. */
+  public void start(String... flags) throws IOException {
     process =
-        new ProcessBuilder(command)
+        new ProcessBuilder(Stream.concat(command.stream(), Stream.of(flags)).toList())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .start();

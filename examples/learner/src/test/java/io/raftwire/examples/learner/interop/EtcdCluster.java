@@ -110,8 +110,8 @@ final class EtcdCluster implements AutoCloseable {
     nodes.get(node).kill();
   }
 
-  void restart(int node) throws IOException {
-    nodes.get(node).start();
+  void restart(int node, String... flags) throws IOException {
+    nodes.get(node).start(flags);
   }
 
   List<String> log(int node) throws IOException {

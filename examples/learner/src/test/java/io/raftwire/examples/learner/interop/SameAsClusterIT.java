@@ -59,6 +59,7 @@ class SameAsClusterIT {
   private static final int REQUESTS = 1000;
   private static final int AT_A_TIME = 8;
   private static final int UNSOUND = 2;
+  private static final String SMALL_QUOTA = "--quota-backend-bytes=" + (4 << 20);
 
   private final long seed = Long.getLong("seed", System.nanoTime());
   private final Random random = new Random(seed);
@@ -90,9 +91,7 @@ class SameAsClusterIT {
     is34 = version.equals("3.4");
     System.out.println("-Dseed=" + seed);
     double minutes = Double.parseDouble(System.getProperty("raftwire.minutes", "0.5"));
-    cluster =
-        EtcdCluster.start(
-            version, directory.resolve("etcd"), 3, "http", "--quota-backend-bytes=" + (4 << 20));
+    cluster = EtcdCluster.start(version, directory.resolve("etcd"), 3, "http", SMALL_QUOTA);
     EtcdApi.Login root = new EtcdApi.Login("root", "p");
     List<URI> urls = Stream.of(0, 1, 2).map(cluster::endpoint).map(URI::create).toList();
     urls.forEach(url -> members.add(new EtcdApi(List.of(url), null, root)));
@@ -102,8 +101,16 @@ class SameAsClusterIT {
       users.ask(cluster.endpoint(0), "root", request).block(SOON);
     }
     long end = System.nanoTime() + (long) (minutes * Duration.ofMinutes(1).toNanos());
+    long earlier = 0;
     for (int round = 1; round <= 3 || System.nanoTime() < end; round++) {
       round(round);
+      if (round % 50 == 0) {
+        long now = replica.upToDate().block(SOON);
+        assertThat(now - earlier)
+            .as("writes that the cluster took in 50 rounds")
+            .isGreaterThan(2_000);
+        earlier = now;
+      }
     }
     System.out.println("revision " + replica.revision());
   }
@@ -153,7 +160,8 @@ class SameAsClusterIT {
           .flatMap(request -> send(request, victim), AT_A_TIME)
           .blockLast();
       if (victim >= 0) {
-        cluster.restart(victim);
+        // One that has gone another way may never get below its quota, and would stop all writes.
+        cluster.restart(victim, is34 ? "--quota-backend-bytes=-1" : SMALL_QUOTA);
         await().ignoreExceptions().atMost(SOON).until(() -> leader() >= 0);
       }
       quiet();
