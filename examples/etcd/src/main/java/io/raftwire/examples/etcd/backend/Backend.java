@@ -49,7 +49,7 @@ public interface Backend extends AutoCloseable {
    */
   View view();
 
-  /** How many bytes the files have, and how many of them are in use. */
+  /** How many bytes the files have, and how many of them are in use, as of the last commit. */
   Size size();
 
   /** Ends all reads, open views among them. What was not committed is gone. */

@@ -44,6 +44,9 @@ final class Lmdb implements AutoCloseable {
   /** Reads at the same time, open views among them; each takes 64 bytes of the lock file. */
   private static final int READERS = 4096;
 
+  /** What each file begins with. */
+  private static final int META_PAGES = 2;
+
   private static final PutFlags[] ANYWHERE = {};
   private static final PutFlags[] AT_THE_END = {PutFlags.MDB_APPEND};
   private static final Comparator<ByteString> ORDER =
@@ -156,17 +159,21 @@ final class Lmdb implements AutoCloseable {
         () -> {
           Txn<byte[]> txn = beginRead();
           try {
-            long used = 0;
+            Stat names = env.stat();
+            long used = META_PAGES + pages(names);
             for (Dbi<byte[]> table : tables.values()) {
-              Stat stat = table.stat(txn);
-              used += stat.branchPages + stat.leafPages + stat.overflowPages;
+              used += pages(table.stat(txn));
             }
-            int pageSize = env.stat().pageSize;
+            int pageSize = names.pageSize;
             return new Size((env.info().lastPageNumber + 1) * pageSize, used * pageSize);
           } finally {
             endRead(txn);
           }
         });
+  }
+
+  private static long pages(Stat table) {
+    return table.branchPages + table.leafPages + table.overflowPages;
   }
 
   /** Closes it when the last view is closed; there are no new ones. Waits for that. */

@@ -56,6 +56,7 @@ public final class StoreKeeper implements AutoCloseable {
   private volatile Opened opened;
   private volatile Consumer<Duration> commitRecorder = took -> {};
   private long committedNanos = System.nanoTime();
+  private boolean commitScheduled;
   private boolean compacting;
   private volatile boolean abandoned;
   private boolean closed;
@@ -183,7 +184,7 @@ public final class StoreKeeper implements AutoCloseable {
   /** Does a part of what there is to compact. Between two of them, entries are applied. */
   private synchronized void compactSome() {
     compacting = false;
-    if (closed) {
+    if (closed || abandoned) {
       return;
     }
     try {
@@ -204,7 +205,33 @@ public final class StoreKeeper implements AutoCloseable {
     if (opened.backend().isFull()
         || System.nanoTime() - committedNanos > COMMIT_INTERVAL.toNanos()) {
       commit();
+    } else if (!commitScheduled) {
+      commitScheduled = true;
+      Schedulers.boundedElastic()
+          .schedule(this::commitRest, COMMIT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
+  }
+
+  /** If no entry follows: status, meters and the quota know only the size of what is committed. */
+  private synchronized void commitRest() {
+    commitScheduled = false;
+    if (closed || abandoned) {
+      return;
+    }
+    try {
+      commitIfDue();
+    } catch (RuntimeException e) {
+      // Nothing is lost. The next entry tries again, and stops the member if that fails too.
+      log.warn("not committed: {}", e.toString());
+    }
+  }
+
+  /** For those who come between two entries, of which the first may be applied only in part. */
+  private void commitForCopy() {
+    if (abandoned) {
+      throw new IllegalStateException("the store is closed: " + directory.current());
+    }
+    commit();
   }
 
   private void commit() {
@@ -243,7 +270,7 @@ public final class StoreKeeper implements AutoCloseable {
   public void write(Path file) throws IOException {
     Backend.View view;
     synchronized (this) {
-      commit();
+      commitForCopy();
       view = opened.backend().view();
     }
     try (view) {
@@ -262,8 +289,8 @@ public final class StoreKeeper implements AutoCloseable {
    * meanwhile; reads go on.
    */
   public synchronized void defragment() throws IOException {
+    commitForCopy();
     NoRoomException.check(directory.current(), store().size().inUse());
-    commit();
     LmdbBackend backend = opened.backend();
     LmdbBackend copy;
     try {

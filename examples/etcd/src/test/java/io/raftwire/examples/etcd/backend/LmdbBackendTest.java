@@ -157,6 +157,13 @@ class LmdbBackendTest extends BackendContract {
   }
 
   @Test
+  void aNewFileHasNoFreeSpace() throws IOException {
+    try (Backend backend = open(other)) {
+      assertThat(backend.size().inUse()).isEqualTo(Files.size(other.resolve("data.mdb")));
+    }
+  }
+
+  @Test
   void refusesEmptyKeys() {
     try (Backend backend = open(other)) {
       assertThatIllegalArgumentException()

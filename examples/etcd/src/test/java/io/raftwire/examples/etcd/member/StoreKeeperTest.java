@@ -5,6 +5,7 @@ package io.raftwire.examples.etcd.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
@@ -24,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -191,6 +193,8 @@ class StoreKeeperTest {
             })
         .poll();
     assertThatThrownBy(() -> applyPut(2, 1)).isInstanceOf(OutOfMemoryError.class);
+    assertThatIllegalStateException().isThrownBy(keeper::defragment);
+    assertThatIllegalStateException().isThrownBy(() -> keeper.write(directory.resolve("snapshot")));
     keeper.close();
     keeper = new StoreKeeper(directory, Rules.DEFAULT);
     assertThat(keeper.store().appliedIndex()).isLessThan(2);
@@ -212,6 +216,13 @@ class StoreKeeperTest {
       applyPut(index, 1 << 20);
     }
     assertThat(commits).hasValueGreaterThanOrEqualTo(2);
+  }
+
+  @Test
+  void theLastEntriesCountForTheSizeThoughNoneFollows() {
+    applyPut(2, 1 << 20);
+    applyPut(3, 1 << 20);
+    await().atMost(Duration.ofSeconds(30)).until(() -> keeper.store().size().inUse() > 2 << 20);
   }
 
   @Test
