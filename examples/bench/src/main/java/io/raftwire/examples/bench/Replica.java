@@ -9,12 +9,15 @@ import io.raftwire.examples.etcd.etcdserverpb.PutRequest;
 import io.raftwire.examples.etcd.etcdserverpb.PutResponse;
 import io.raftwire.examples.etcd.etcdserverpb.RangeRequest;
 import io.raftwire.examples.etcd.etcdserverpb.RangeResponse;
+import io.raftwire.examples.etcd.etcdserverpb.TxnRequest;
+import io.raftwire.examples.etcd.etcdserverpb.TxnResponse;
 import io.raftwire.examples.etcd.grpc.ApiServer;
 import io.raftwire.examples.etcd.grpc.GrpcClient;
 import io.raftwire.examples.learner.cluster.Enrolment;
 import io.raftwire.examples.learner.cluster.EtcdApi;
 import io.raftwire.examples.learner.node.LearnerConfig;
 import io.raftwire.examples.learner.replica.EtcdReplica;
+import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,7 +38,7 @@ import reactor.core.publisher.Mono;
     name = "replica",
     description = {
       "Joins a cluster of etcd as a learner, and compares reads from its replica with reads from a"
-          + " member. It writes keys that begin with \"bench/\", and leaves the cluster at the"
+          + " member. It writes a million keys that begin with \"bench/\", and leaves the cluster at the"
           + " end.",
       ""
     },
@@ -43,7 +46,8 @@ import reactor.core.publisher.Mono;
     mixinStandardHelpOptions = true)
 final class Replica implements Callable<Integer> {
 
-  private static final int KEYS = 10_000;
+  private static final int KEYS = 1_000_000;
+  private static final int KEYS_AT_A_TIME = 100;
   private static final ByteString VALUE = ByteString.copyFrom(new byte[100]);
   private static final int CLIENTS = 16;
   private static final int SECONDS = 5;
@@ -86,10 +90,19 @@ final class Replica implements Callable<Integer> {
 
   private static void measure(EtcdReplica replica, GrpcClient member) {
     Flux.range(0, KEYS)
-        .flatMap(number -> put(member, key(number)), CLIENTS)
+        .map(Replica::key)
+        .buffer(KEYS_AT_A_TIME)
+        .flatMap(keys -> putAll(member, keys), CLIENTS)
         .reduce(Math::max)
         .flatMap(replica::reached)
         .block();
+    System.gc();
+    System.out.printf(
+        "%,d keys of %d bytes: %d MiB of heap, %d MiB in the store's file%n",
+        KEYS,
+        VALUE.size(),
+        ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20,
+        replica.host().store().size().total() >> 20);
     System.out.printf("%-28s%12s%12s%12s%n", "", "reads/s", "median, µs", "p99, µs");
     read("replica, in this process", 1, () -> replica.get(anyKey()));
     ApiServer.Running server =
@@ -154,6 +167,17 @@ final class Replica implements Callable<Integer> {
     PutRequest request = PutRequest.newBuilder().setKey(key).setValue(VALUE).build();
     return member
         .call("etcdserverpb.KV/Put", PutResponse.getDefaultInstance(), Flux.just(request))
+        .next()
+        .map(answer -> answer.getHeader().getRevision());
+  }
+
+  /** The same for many keys, in one transaction. */
+  private static Mono<Long> putAll(GrpcClient member, List<ByteString> keys) {
+    TxnRequest.Builder request = TxnRequest.newBuilder();
+    keys.forEach(
+        key -> request.addSuccessBuilder().getRequestPutBuilder().setKey(key).setValue(VALUE));
+    return member
+        .call("etcdserverpb.KV/Txn", TxnResponse.getDefaultInstance(), Flux.just(request.build()))
         .next()
         .map(answer -> answer.getHeader().getRevision());
   }
