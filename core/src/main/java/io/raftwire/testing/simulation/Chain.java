@@ -84,7 +84,9 @@ class Chain implements StateMachine<ByteString, Long> {
 
   private static State decode(byte[] bytes) {
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
-    return new State(buffer.getLong(), buffer.getLong());
+    State state = new State(buffer.getLong(), buffer.getLong());
+    // Damage to the padding must show too.
+    return Arrays.equals(bytes, encode(state)) ? state : new State(state.index, ~state.hash);
   }
 
   /** The same with a store of its own, which is one file that is replaced atomically. */

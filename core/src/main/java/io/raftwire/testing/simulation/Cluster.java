@@ -5,6 +5,7 @@ package io.raftwire.testing.simulation;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.node.Members;
+import io.raftwire.raftpb.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,18 +34,26 @@ final class Cluster {
   /** Called when a node records an event. */
   Consumer<Incarnation> onEvent = incarnation -> {};
 
+  /** Called when a node sends a message. */
+  Consumer<Message> onSend = message -> {};
+
   Cluster(EventLoop loop, Application<?, ?, ?> application) {
     this.loop = loop;
     this.application = application;
     this.settings = new Settings(loop, !application.realFiles());
     this.history = new History(loop, settings.retainedRequestIds);
-    this.consensus = new Consensus(loop);
-    this.network = new Network(loop, settings, consensus::sent);
+    this.consensus = new Consensus(loop, settings);
+    this.network = new Network(loop, settings, this::sent);
     for (int i = 1; i <= settings.size; i++) {
       Host host = newHost();
       initialMembers.put(host.id, host.urls);
     }
     consensus.requested(List.of(), initialMembers.keySet(), 1);
+  }
+
+  private void sent(Message message) {
+    consensus.sent(message);
+    onSend.accept(message);
   }
 
   /** Adds a host that is down. Only the second may have priority 0. */

@@ -8,43 +8,104 @@ import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Checks elections and configurations, as far as messages, statuses and log entries show them. */
 final class Consensus {
 
-  private record Ballot(long voter, long term) {}
+  private record Ballot(long member, long term) {}
+
+  /** A response to a heartbeat, on which the leader of a term may base its lease. */
+  private record Promise(long term, long time) {}
 
   private final EventLoop loop;
+  private final long leaseNanos;
   private final Map<Long, Long> leaders = new HashMap<>();
   private final Map<Ballot, Long> votes = new HashMap<>();
+  private final Set<Ballot> transfers = new HashSet<>();
+
+  // By member.
+  private final Map<Long, Long> votedTerms = new HashMap<>();
+  private final Map<Long, Promise> promises = new HashMap<>();
+
+  // By term: the last known index of an earlier term in the leader's log, and its first commit
+  // index.
+  private final Map<Long, Long> inheritedIndexes = new HashMap<>();
+  private final Map<Long, Long> inheritedCommits = new HashMap<>();
+
   private final NavigableMap<Long, Members> configurations = new TreeMap<>();
 
   // Per member, the number of requests to add or remove it that have not failed definitely.
   private final Map<MemberId, Integer> additions = new TreeMap<>();
   private final Map<MemberId, Integer> removals = new TreeMap<>();
 
-  Consensus(EventLoop loop) {
+  Consensus(EventLoop loop, Settings settings) {
     this.loop = loop;
+    this.leaseNanos = (settings.electionTimeout - settings.heartbeat) / 8 * 7;
+  }
+
+  static boolean isVote(Message message) {
+    return message.getType() == MessageType.MsgVoteResp && !message.getReject();
   }
 
   void sent(Message message) {
     MessageType type = message.getType();
     if (type == MessageType.MsgApp || type == MessageType.MsgHeartbeat) {
       leads(message.getFrom(), message.getTerm());
-    } else if (type == MessageType.MsgVoteResp && !message.getReject()) {
+      if (type == MessageType.MsgApp) {
+        checkCommit(message);
+      }
+    } else if (type == MessageType.MsgHeartbeatResp) {
+      promises.put(message.getFrom(), new Promise(message.getTerm(), loop.now()));
+    } else if (type == MessageType.MsgVote && !message.getContext().isEmpty()) {
+      transfers.add(new Ballot(message.getFrom(), message.getTerm()));
+    } else if (isVote(message)) {
       votes(message.getFrom(), message.getTerm(), message.getTo());
+      checkPromise(message);
     }
+  }
+
+  /** Checks that only an entry of the leader's term advances the commit index (thesis, 3.6.2). */
+  private void checkCommit(Message append) {
+    long term = append.getTerm();
+    long commit = append.getCommit();
+    long inherited =
+        inheritedIndexes.merge(term, append.getLogTerm() < term ? append.getIndex() : 0, Math::max);
+    if (commit <= inherited && inheritedCommits.computeIfAbsent(term, key -> commit) != commit) {
+      loop.violation(
+          "the leader of term "
+              + term
+              + " committed an earlier term's index "
+              + commit
+              + " by counting replicas");
+    }
+  }
+
+  private void checkPromise(Message vote) {
+    Promise promise = promises.get(vote.getFrom());
+    if (promise != null
+        && promise.term < vote.getTerm()
+        && loop.now() - promise.time < leaseNanos
+        && !transfers.contains(new Ballot(vote.getTo(), vote.getTerm()))) {
+      loop.violation(
+          "member " + vote.getFrom() + " voted during the lease of term " + promise.term);
+    }
+  }
+
+  /** Returns the last term in which a member has voted, or 0. */
+  long votedTerm(MemberId id) {
+    return votedTerms.getOrDefault(id.value(), 0L);
   }
 
   void leads(long member, long term) {
     Long other = leaders.putIfAbsent(term, member);
     if (other == null) {
-      // Only now: a candidate requests votes before its own is durable, and may forget that one.
       votes(member, term, member);
     } else if (other != member) {
       loop.violation("term " + term + " has two leaders: " + other + " and " + member);
@@ -52,6 +113,7 @@ final class Consensus {
   }
 
   private void votes(long voter, long term, long candidate) {
+    votedTerms.merge(voter, term, Math::max);
     Long other = votes.putIfAbsent(new Ballot(voter, term), candidate);
     if (other != null && other != candidate) {
       loop.violation("member " + voter + " voted twice in term " + term);

@@ -30,6 +30,12 @@ final class Disk {
   /** Whether the next fsync fails. */
   boolean failNextSync;
 
+  /** Whether an operation has ever failed. */
+  boolean failed;
+
+  /** Whether a durable state machine's store reports an index beyond the log. */
+  boolean storeAhead;
+
   /** The path of a durable state machine's store, or empty. */
   List<String> store = List.of();
 
@@ -64,6 +70,7 @@ final class Disk {
 
   void checkSpace() throws IOException {
     if (full) {
+      failed = true;
       loop.count(Counter.DISK_FULL);
       throw new InjectedFault("No space left on device", true);
     }
@@ -72,6 +79,7 @@ final class Disk {
   void sync(Inode inode) throws IOException {
     if (failNextSync) {
       failNextSync = false;
+      failed = true;
       loop.count(Counter.FSYNC_FAILED);
       inode.loseUnsynced(loop, 0.5);
       throw new InjectedFault("Input/output error", true);

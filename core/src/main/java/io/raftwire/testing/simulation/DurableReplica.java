@@ -35,7 +35,7 @@ final class DurableReplica<C, R extends @Nullable Object, S extends StateMachine
     long index = store.open(application.realFiles() ? cluster.realFiles.store(disk) : directory);
     open = true;
     recovered(index, false);
-    return index;
+    return disk.storeAhead ? index + 1_000_000 : index;
   }
 
   @Override

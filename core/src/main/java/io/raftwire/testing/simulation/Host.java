@@ -32,6 +32,9 @@ final class Host {
   /** Whether the directory has lost any data, so that the node may fail. */
   boolean damaged;
 
+  /** The damage, if the node must detect it at its start. */
+  @Nullable String evidentDamage;
+
   /** Whether the node is never started again, because it was removed or refused. */
   boolean retired;
 

@@ -93,6 +93,9 @@ final class Incarnation implements NodeRecorder {
     if (host.swappedWith != null) {
       process.violation("started on the directory of another member");
     }
+    if (host.evidentDamage != null) {
+      process.violation("started with " + host.evidentDamage);
+    }
     if (!host.started && !host.initial()) {
       loop.count(Counter.MEMBER_JOINED);
     }
@@ -190,6 +193,11 @@ final class Incarnation implements NodeRecorder {
 
   @Override
   public void status(NodeStatus status) {
+    // The term is 0 until the log has been read.
+    long voted = cluster.consensus.votedTerm(host.id);
+    if (status.term() > 0 && status.term() < voted && !host.damaged) {
+      process.violation("has forgotten its vote in term " + voted);
+    }
     if (!process.alive() || !status.isLeader()) {
       return;
     }

@@ -2,7 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation;
 
+import io.raftwire.MemberId;
 import io.raftwire.raft.node.spi.Environment.Pool;
+import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.MessageType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -39,6 +42,7 @@ final class Nemesis {
             this::swap,
             this::wipe,
             this::flipBit,
+            this::replaceStore,
             this::shortenLog);
     double share = loop.pick(List.of(0.15, 0.4, 1.0));
     faults.stream().filter(fault -> loop.chance(share)).forEach(enabled::add);
@@ -65,6 +69,25 @@ final class Nemesis {
   void rareState(Incarnation target) {
     if (active && loop.chance(crashAtRareState)) {
       crashInSystemCall(target);
+    }
+  }
+
+  /** Sometimes cuts a voter's power after its vote, or isolates a leader during its transfer. */
+  void sent(Message message) {
+    if (!active || crashAtRareState == 0) {
+      return;
+    }
+    if (Consensus.isVote(message) && loop.chance(crashAtRareState)) {
+      strike(message, sender -> sender.host.crash(true));
+    } else if (message.getType() == MessageType.MsgTimeoutNow && loop.chance(0.5)) {
+      strike(message, this::isolate);
+    }
+  }
+
+  private void strike(Message message, Consumer<Incarnation> fault) {
+    Incarnation sender = cluster.host(MemberId.of(message.getFrom())).current;
+    if (sender != null) {
+      loop.after(0, () -> fault.accept(sender));
     }
   }
 
@@ -205,10 +228,13 @@ final class Nemesis {
   private void wipe(Incarnation target) {
     Host host = target.host;
     // An initial member is recognized only by those with which it has exchanged a request.
+    // A sole one founds a new cluster.
     boolean known =
         !host.initial()
-            || cluster.initialMembers.keySet().stream()
-                .allMatch(id -> id.equals(host.id) || cluster.network.link(host.id, id).greeted);
+            || (cluster.initialMembers.size() > 1
+                && cluster.initialMembers.keySet().stream()
+                    .allMatch(
+                        id -> id.equals(host.id) || cluster.network.link(host.id, id).greeted));
     if (known && intact(host) && operator.doom(host)) {
       note(target, Counter.DIRECTORY_WIPED);
       host.crash(false);
@@ -234,8 +260,19 @@ final class Nemesis {
     }
   }
 
+  private void replaceStore(Incarnation target) {
+    Host host = target.host;
+    if (target.replica instanceof DurableReplica && intact(host) && operator.doom(host)) {
+      note(target, Counter.STORE_AHEAD);
+      host.crash(false);
+      host.disk.storeAhead = true;
+      host.evidentDamage = "a store that is ahead of its log";
+    }
+  }
+
   private void shortenLog(Incarnation target) {
     Host host = target.host;
+    boolean recovered = target.running;
     if (intact(host) && operator.doom(host)) {
       target.stop(
           () -> {
@@ -245,6 +282,10 @@ final class Nemesis {
               Inode segment = log.children.lastEntry().getValue();
               segment.truncate((int) loop.between(0, segment.usedBytes()));
               segment.sync();
+              // Otherwise the cut may have hit only a torn tail, or a log that is open again.
+              if (recovered && !host.disk.failed && host.current == null) {
+                host.evidentDamage = "a shortened log";
+              }
             }
           });
     }

@@ -110,7 +110,7 @@ final class Operator {
     return host;
   }
 
-  private void replace(Incarnation via, Set<MemberId> remove, List<Host> hosts) {
+  void replace(Incarnation via, Set<MemberId> remove, List<Host> hosts) {
     Map<MemberId, PeerUrls> add = new TreeMap<>();
     hosts.forEach(host -> add.put(host.id, host.urls));
     consensus.requested(remove, add.keySet(), 1);

@@ -159,6 +159,10 @@ class Replica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
     enter("snapshot");
     injectFault(false);
     long index = observe("snapshot");
+    Incarnation current = host.current;
+    if (current != null && index > current.node.status().appliedIndex()) {
+      process.violation("a snapshot during the replay contains the later index " + index);
+    }
     try {
       Writer writer = new Writer(machine.snapshot(), index);
       writers.add(writer);
@@ -172,6 +176,9 @@ class Replica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
   @Override
   public final void restore(Path snapshot) throws Exception {
     enter("restore");
+    if (cluster.network.fault(cluster.settings.restoreFailure)) {
+      throwAt(1);
+    }
     injectFault(true);
     if (machine instanceof Chain chain) {
       machine.restore(snapshot);

@@ -4,6 +4,7 @@ package io.raftwire.testing.simulation;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.node.ReadConsistency;
+import io.raftwire.raft.node.spi.Environment.Pool;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One seed, in three phases: faults; service by a healed majority while the rest stay broken; and
- * the convergence of all members.
+ * One seed, in phases: faults; service by a healed majority while the rest stay broken; the
+ * convergence of all members; and sometimes a drill, which is a single fault with a known outcome.
  */
 final class Run {
 
@@ -44,6 +45,10 @@ final class Run {
       injectFaults();
       serveWithMajority();
       converge();
+      if (!loop.failed() && loop.chance(0.25)) {
+        loop.pick(List.<Runnable>of(this::stallLeader, this::readSlowly, this::removeUnsafely))
+            .run();
+      }
     } finally {
       cluster.incarnations.forEach(incarnation -> incarnation.process.kill());
       List.copyOf(cluster.incarnations).forEach(Incarnation::release);
@@ -55,6 +60,7 @@ final class Run {
     loop.note(cluster.settings.toString());
     double eager = loop.pick(List.of(0.0, 0.0, 0.0, 0.3));
     cluster.onEvent = nemesis::rareState;
+    cluster.onSend = nemesis::sent;
     cluster.onStart =
         incarnation -> {
           String machine = incarnation.replica.machine.getClass().getSimpleName();
@@ -178,6 +184,72 @@ final class Run {
         });
     await(() -> "requests do not terminate on " + busy(), () -> busy().isEmpty());
     await(() -> "disk use is not bounded: " + oversized(), () -> oversized().isEmpty());
+  }
+
+  /** A leader whose disk or state machine hangs must give way, even if the others still serve. */
+  private void stallLeader() {
+    List<MemberId> voters = cluster.voters();
+    long able = voters.stream().filter(id -> cluster.host(id).priority > 0).count();
+    if (able - 1 <= voters.size() / 2 || cluster.leaders().isEmpty()) {
+      return;
+    }
+    loop.count(Counter.DRILL_STALLED_LEADER);
+    Incarnation leader = cluster.leaders().get(0);
+    Pool pool = loop.pick(List.of(Pool.LOG, Pool.APPLY));
+    loop.note(leader.process + " hangs in " + pool);
+    leader.process.scheduler(pool).hang();
+    await(
+        () -> leader.process + " keeps leading while it hangs in " + pool,
+        () -> {
+          workload.propose(leader, () -> {});
+          return !leader.node.status().isLeader();
+        });
+  }
+
+  /** A follower's read must succeed although it takes longer than a heartbeat interval. */
+  private void readSlowly() {
+    loop.count(Counter.DRILL_SLOW_READS);
+    loop.note("all links are slow");
+    forEachLink(cluster.hosts, link -> link.extraDelay = cluster.settings.heartbeat / 3);
+    Set<MemberId> read = new TreeSet<>();
+    await(
+        () -> "only " + read + " serve reads over slow links",
+        () -> {
+          for (Incarnation each : cluster.up()) {
+            if (each.running && !read.contains(each.host.id)) {
+              workload.read(each, ReadConsistency.LINEARIZABLE, () -> read.add(each.host.id));
+            }
+          }
+          return read.containsAll(cluster.voters());
+        });
+  }
+
+  /** With a minority down, a removal that leaves no running majority must be refused. */
+  private void removeUnsafely() {
+    // A late message would make a member that is down look active.
+    if (cluster.settings.duplication > 0 || cluster.settings.reordering > 0) {
+      return;
+    }
+    loop.run(cluster.timeouts(4));
+    List<MemberId> voters = loop.shuffled(cluster.voters());
+    List<MemberId> down = voters.subList(0, (voters.size() - 1) / 2);
+    Incarnation via = cluster.host(voters.get(down.size())).current;
+    if (down.isEmpty() || via == null) {
+      return;
+    }
+    loop.count(Counter.DRILL_UNSAFE_REMOVAL);
+    for (MemberId id : down) {
+      cluster.host(id).downUntil = Long.MAX_VALUE;
+      cluster.host(id).crash(false);
+    }
+    loop.run(cluster.timeouts(1));
+    operator.replace(via, new TreeSet<>(voters.subList(2 * down.size(), voters.size())), List.of());
+    await(() -> "a removal does not terminate on " + via.process, () -> via.outstanding == 0);
+    List<MemberId> rest = cluster.voters();
+    if (rest.stream().filter(id -> !down.contains(id)).count() <= rest.size() / 2) {
+      loop.violation(
+          "a removal lost the quorum: of the voters " + rest + ", " + down + " are down");
+    }
   }
 
   private List<SimulatedProcess> busy() {

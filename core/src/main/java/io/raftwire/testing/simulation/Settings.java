@@ -29,6 +29,7 @@ final class Settings {
   final double duplication;
   final double reordering;
   final double clockDrift;
+  final double restoreFailure;
   private final long threadLatency;
   private final long diskLatency;
   private final long applyLatency;
@@ -55,6 +56,7 @@ final class Settings {
     duplication = loop.pick(List.of(0.0, 0.0, 0.02, 0.2));
     reordering = loop.pick(List.of(0.0, 0.0, 0.02, 0.2));
     clockDrift = loop.pick(List.of(0.0, 0.01, 0.045));
+    restoreFailure = loop.pick(List.of(0.0, 0.0, 0.0, 0.3));
     threadLatency = heartbeat / loop.pick(List.of(50, 1000));
     diskLatency = electionTimeout / loop.pick(List.of(8, 30, 500));
     applyLatency = electionTimeout / loop.pick(List.of(10, 100, 1000));

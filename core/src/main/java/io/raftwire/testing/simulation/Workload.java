@@ -77,15 +77,14 @@ final class Workload {
     } else if (kind < 98) {
       read(target, loop.pick(List.of(ReadConsistency.values())), () -> {});
     } else {
-      loop.note(target.process + " snapshot()");
-      target.outstanding++;
-      target
-          .node
-          .snapshot()
-          .doFinally(signal -> target.outstanding--)
-          .onErrorComplete()
-          .subscribe();
+      snapshot(target);
     }
+  }
+
+  private void snapshot(Incarnation target) {
+    loop.note(target.process + " snapshot()");
+    target.outstanding++;
+    target.node.snapshot().doFinally(signal -> target.outstanding--).onErrorComplete().subscribe();
   }
 
   /** Proposes a new command, and runs an action if it is applied. */
@@ -217,6 +216,15 @@ final class Workload {
 
   /** Attaches subscribers to a node that is about to start. */
   void subscribe(Incarnation target) {
+    if (loop.chance(0.1)) {
+      // With the first change of the status, when the log is still being replayed.
+      target
+          .node
+          .statuses()
+          .skip(1)
+          .next()
+          .subscribe(status -> target.process.run(() -> snapshot(target)));
+    }
     if (loop.chance(0.5)) {
       target.node.applied().subscribe(new Feed(target));
     }

@@ -21,7 +21,7 @@ class ConsensusTest {
       new Members(Map.of(ID, Member.of(ID, Network.urls(ID, 2380), true)), Set.of());
 
   private final EventLoop loop = new EventLoop(1, null);
-  private final Consensus consensus = new Consensus(loop);
+  private final Consensus consensus = new Consensus(loop, new Settings(loop, true));
 
   @Test
   void findsTwoLeadersInATerm() {
