@@ -25,7 +25,7 @@ public record EntryId(long term, long index) {
    * Returns whether a log with this last entry is at least as up-to-date as one with the other
    * (Raft paper, section 5.4.1).
    */
-  boolean isUpToDateWith(EntryId other) {
+  public boolean isUpToDateWith(EntryId other) {
     return Unsigned.less(other.term, term)
         || (term == other.term && !Unsigned.less(index, other.index));
   }

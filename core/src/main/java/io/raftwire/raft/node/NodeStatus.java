@@ -14,7 +14,8 @@ import java.util.Optional;
  * @param term its current term
  * @param commitIndex the highest index that it knows to be committed
  * @param appliedIndex the highest index that it has applied
- * @param readyToLead whether it is the leader and has applied all entries of earlier terms
+ * @param readyToLead whether it is the leader, has applied all entries of earlier terms, and does
+ *     not lead merely as a last resort with {@linkplain RaftNodeBuilder#priority priority} 0
  * @param members the configuration in effect on this node
  */
 public record NodeStatus(

@@ -202,8 +202,12 @@ final class Incarnation implements NodeRecorder {
       return;
     }
     cluster.consensus.leads(host.id.value(), status.term());
-    if (host.priority == 0) {
-      process.violation("leads with priority 0");
+    if (host.priority == 0
+        && status.readyToLead()
+        && status.members().all().values().stream()
+            .anyMatch(
+                other -> other.voter() && other.priority() > 0 && !other.id().equals(host.id))) {
+      process.violation("is ready to lead with priority 0");
     }
     if (status.readyToLead() && readyTerm != status.term()) {
       readyTerm = status.term();

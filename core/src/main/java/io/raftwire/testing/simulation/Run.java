@@ -30,7 +30,6 @@ final class Run {
   private final Nemesis nemesis;
   private final Set<MemberId> healthy = new TreeSet<>();
   private final Set<MemberId> served = new TreeSet<>();
-  private boolean waived;
 
   Run(EventLoop loop, Application<?, ?, ?> application) {
     this.loop = loop;
@@ -99,7 +98,7 @@ final class Run {
         () -> {
           healMajority();
           healthy.forEach(id -> probe(cluster.host(id)));
-          return waived || !served.isEmpty();
+          return !served.isEmpty();
         });
     if (!served.isEmpty() && !healthy.containsAll(cluster.voters())) {
       loop.count(Counter.SERVED_BESIDE_BROKEN_MEMBERS);
@@ -132,13 +131,7 @@ final class Run {
   }
 
   private void healMajority(List<MemberId> voters) {
-    // A member with priority 0 may have the longest log, so it cannot be part of the majority.
     List<MemberId> able = new ArrayList<>(loop.shuffled(voters));
-    able.removeIf(id -> cluster.host(id).priority == 0);
-    if (able.size() <= voters.size() / 2 && !waived) {
-      loop.count(Counter.LIVENESS_WAIVED);
-      waived = true;
-    }
     able.removeIf(id -> cluster.host(id).damaged || cluster.host(id).retired);
     for (MemberId id : able) {
       if (able.stream().filter(healthy::contains).count() <= voters.size() / 2) {

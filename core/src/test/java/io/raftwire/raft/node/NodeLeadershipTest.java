@@ -29,6 +29,21 @@ class NodeLeadershipTest extends ClusterFixture {
   }
 
   @Test
+  void aVoterWithPriorityZeroPassesOnItsLongerLog() {
+    startWithPriorities(1, 1, 0);
+    int leader = cluster.leader();
+    int lagging = 3 - leader;
+    cluster.stop(lagging);
+    add(3, 5);
+    cluster.kill(leader);
+
+    cluster.restart(lagging);
+
+    assertThat(cluster.leader()).isEqualTo(lagging);
+    assertThat(read(lagging)).isEqualTo(5);
+  }
+
+  @Test
   void transfersTheLeadershipFromAnyMemberToVotersThatMayLead() {
     startWithPriorities(1, 1, 0);
     int target = 3 - cluster.leader();

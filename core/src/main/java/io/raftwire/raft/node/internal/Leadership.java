@@ -21,7 +21,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the leadership with a member that can use it (Raft thesis, section 3.10). A member that is
  * stalled or stopping does not campaign, and transfers the leadership if it has it; so does a
- * leader for a member with a higher priority. Accessed on the Raft thread.
+ * leader for a member with a higher priority.
+ *
+ * <p>A voter with priority 0 can have the longest log, and then blocks every election that needs
+ * its vote (section 3.6.1). So it campaigns as a last resort, and transfers the leadership at once,
+ * which brings the successor's log up to date. Accessed on the Raft thread.
  */
 final class Leadership {
 
@@ -32,6 +36,7 @@ final class Leadership {
   private static final int MAX_APPLY_STALL = 3;
   private static final int TRANSFER_TIMEOUT = 2;
   private static final int PRIORITY_DELAY = 2;
+  private static final int LAST_RESORT_WINDOW = 4;
   private static final int MAX_BACKOFF_SHIFT = 6;
 
   private record Transfer(Request<Void> request, MemberId to, long deadline) {}
@@ -46,7 +51,9 @@ final class Leadership {
   private long applyProgress;
   private int applyStalledTicks;
   private boolean stalled;
-  private int stalledLeaderTicks;
+  private int unfitLeaderTicks;
+  // Since this member first refused its vote to a candidate with a shorter log; -1 if it has not.
+  private int blockingTicks = -1;
   private long lastAttempt;
   private long postponedAt;
   private int attempts;
@@ -70,14 +77,19 @@ final class Leadership {
   void tick() {
     detectStall();
     transfers.removeIf(this::advance);
-    stalledLeaderTicks = stalled && state.isLeader() ? stalledLeaderTicks + 1 : 0;
-    if (stalledLeaderTicks > TRANSFER_TIMEOUT * config.electionTicks()
-        && peers.members().all().values().stream().anyMatch(this::isSuccessor)) {
+    if (blockingTicks >= 0 && ++blockingTicks > LAST_RESORT_WINDOW * config.electionTicks()) {
+      blockingTicks = -1;
+    }
+    boolean lastResort = config.foreign() == null && blockingTicks > config.electionTicks();
+    state.raft.setMayLead((isEligible() || lastResort) && !stalled && !stopping);
+    boolean unfit = stalled || !isEligible();
+    unfitLeaderTicks = unfit && state.isLeader() ? unfitLeaderTicks + 1 : 0;
+    if (unfitLeaderTicks > TRANSFER_TIMEOUT * config.electionTicks() && hasSuccessor()) {
       // The member that could take over may be out of reach, while heartbeats prevent its election.
       log.warn("{}: the leadership could not be transferred; stepping down", config.id());
       state.raft.stepDown();
     } else if (state.isLeader()) {
-      if (stalled || stopping) {
+      if (unfit || stopping) {
         if (!leave(Set.of())) {
           resigned();
         }
@@ -86,6 +98,16 @@ final class Leadership {
       }
     }
     previousCommit = state.commitIndex;
+  }
+
+  /** Returns whether this member may keep the leadership: by priority, or for lack of another. */
+  boolean isEligible() {
+    return config.priority() > 0 || (config.foreign() == null && !hasSuccessor());
+  }
+
+  /** Notes that a candidate did not get this member's vote, because its log is shorter. */
+  void refusedShorterLog() {
+    blockingTicks = Math.max(blockingTicks, 0);
   }
 
   boolean isDiskStalled() {
@@ -107,7 +129,6 @@ final class Leadership {
       log.info("{}: making progress again", config.id());
     }
     stalled = now;
-    state.raft.setMayLead(config.priority() > 0 && !stalled && !stopping);
   }
 
   /** Keeps the leadership here for a while, since a preferred member may be about to be removed. */
@@ -178,6 +199,10 @@ final class Leadership {
     return true;
   }
 
+  private boolean hasSuccessor() {
+    return peers.members().all().values().stream().anyMatch(this::isSuccessor);
+  }
+
   private boolean isSuccessor(Member member) {
     return member.voter() && member.priority() > 0 && !member.id().equals(config.id());
   }
@@ -193,7 +218,9 @@ final class Leadership {
     if (member == null || !member.voter()) {
       return "member id: " + id + " (expected: one of the voters " + peers.members().voters() + ")";
     }
-    return member.priority() == 0 ? "member " + id + " has priority 0 and never leads" : null;
+    return member.priority() == 0
+        ? "member " + id + " has priority 0 (expected: at least 1)"
+        : null;
   }
 
   void transfer(Request<Void> request, MemberId to) {
@@ -242,6 +269,9 @@ final class Leadership {
     lastAttempt = config.now();
     postponePriorities();
     tried.clear();
+    if (state.leader != 0) {
+      blockingTicks = -1;
+    }
     transfers.removeIf(this::advance);
     // Not before the successor is elected, which may need this member's vote.
     if (state.leader != 0 && !state.isLeader()) {

@@ -13,7 +13,6 @@ import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.RawNode;
 import io.raftwire.raft.Ready;
 import io.raftwire.raft.StepResult;
-import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.spi.NodeRecorder;
@@ -212,6 +211,9 @@ final class ReadyLoop {
   private void onEvent(RaftEvent event) {
     if (event instanceof RaftEvent.ConfChangeRefused refused) {
       proposals.refused(refused.reason());
+    } else if (event instanceof RaftEvent.VoteDecided vote
+        && !vote.request().last().isUpToDateWith(vote.last())) {
+      leadership.refusedShorterLog();
     } else if (event instanceof RaftEvent.InvalidMessage invalid
         && invalid.type() != MessageType.MsgHeartbeat) {
       log.warn(
@@ -265,7 +267,10 @@ final class ReadyLoop {
         appender.append(message, () -> appended(message));
       } else if (message.getTo() == RawNode.LOCAL_APPLY_THREAD) {
         dispatch(message);
-      } else if (mustBeDurableFirst(message)) {
+      } else if (message.getType() == MessageType.MsgVote) {
+        // The others' votes alone can elect a candidate. If it then forgot its term in a crash,
+        // they
+        // would elect it again, and it would write different entries with the same index and term.
         held.add(message);
       } else {
         send(message);
@@ -273,24 +278,6 @@ final class ReadyLoop {
     }
     // Last, because this Ready's own write may follow them.
     held.forEach(message -> appender.afterWrites(() -> send(message)));
-  }
-
-  /**
-   * A leader usually replicates while it writes (Raft thesis, section 10.2.1). But if it then loses
-   * power, a member that never leads has the longest log, and if its vote is needed, no member can
-   * be elected again. The other of two voters may have priority 0 without the log saying so yet.
-   */
-  private boolean mustBeDurableFirst(Message message) {
-    if (message.getType() == MessageType.MsgVote) {
-      // The others' votes alone can elect a candidate. If it then forgot its term in a crash, they
-      // would elect it again, and it would write different entries with the same index and term.
-      return true;
-    }
-    if (message.getType() != MessageType.MsgApp || config.foreign() != null) {
-      return false;
-    }
-    Member to = peers.members().all().get(MemberId.of(message.getTo()));
-    return to != null && (to.priority() == 0 || (to.voter() && peers.voterCount() == 2));
   }
 
   private void send(Message message) {
@@ -429,7 +416,7 @@ final class ReadyLoop {
         state.term,
         state.commitIndex,
         applier.appliedIndex(),
-        state.isReadyToLead(),
+        state.isReadyToLead() && leadership.isEligible(),
         peers.members());
   }
 
