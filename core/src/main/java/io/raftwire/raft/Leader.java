@@ -253,4 +253,8 @@ final class Leader implements Role {
       transferee = 0;
     }
   }
+
+  boolean isConfChangePending() {
+    return proposals.isConfChangePending();
+  }
 }

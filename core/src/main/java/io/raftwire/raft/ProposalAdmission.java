@@ -42,6 +42,7 @@ final class ProposalAdmission {
   StepResult propose(Message proposal) {
     List<Entry> entries = new ArrayList<>(proposal.getEntriesCount());
     long last = log.lastIndex();
+    long previousConfIndex = pendingConfIndex;
     for (Entry proposed : proposal.getEntriesList()) {
       Entry entry = proposed;
       if (proposed.getType() != EntryType.EntryNormal) {
@@ -52,6 +53,7 @@ final class ProposalAdmission {
           core.emit(
               new InvalidMessage(
                   MessageType.MsgProp, proposal.getFrom(), String.valueOf(e.getMessage())));
+          pendingConfIndex = previousConfIndex;
           return StepResult.INVALID_MESSAGE;
         }
         if (isRefused(change)) {
@@ -62,7 +64,16 @@ final class ProposalAdmission {
       }
       entries.add(entry);
     }
-    return append(entries);
+    StepResult result = append(entries);
+    if (result != StepResult.OK) {
+      // etcd keeps the index of a dropped change, and so refuses the next one.
+      pendingConfIndex = previousConfIndex;
+    }
+    return result;
+  }
+
+  boolean isConfChangePending() {
+    return Unsigned.less(log.applied(), pendingConfIndex);
   }
 
   private boolean isRefused(ConfChangeV2 change) {
@@ -77,7 +88,7 @@ final class ProposalAdmission {
   }
 
   private @Nullable ConfChangeRefusal refusal(ConfChangeV2 change) {
-    if (Unsigned.less(log.applied(), pendingConfIndex)) {
+    if (isConfChangePending()) {
       return ConfChangeRefusal.PENDING;
     }
     boolean empty = change.getChangesCount() == 0;
@@ -114,7 +125,7 @@ final class ProposalAdmission {
 
   /** Releases applied bytes from the uncommitted size, and triggers auto-leave when it is due. */
   void applied(long payloadBytes) {
-    if (core.members().autoLeave() && !Unsigned.less(log.applied(), pendingConfIndex)) {
+    if (core.members().autoLeave() && !isConfChangePending()) {
       leaveJoint();
     }
     uncommittedBytes = Math.max(0, uncommittedBytes - payloadBytes);

@@ -191,6 +191,14 @@ public final class RawNode {
   }
 
   /**
+   * Returns whether this member leads and would refuse a configuration change, because an earlier
+   * one may not be applied yet.
+   */
+  public boolean isConfChangePending() {
+    return core.role() instanceof Leader leader && leader.isConfChangePending();
+  }
+
+  /**
    * Applies a committed configuration change. The application calls this for each such entry, using
    * {@link ConfChanges#decode}. It may reject a change by skipping the call, provided that all
    * members make the same decision.

@@ -179,6 +179,30 @@ class RawNodeTest {
   }
 
   @Test
+  void aDroppedConfigurationChangeDoesNotBlockTheNextOne() {
+    TestMember leader =
+        TestMember.of(3).start(1, bound -> 0, settings -> settings.maxUncommittedBytes(10)).lead();
+    ConfChange change =
+        ConfChange.newBuilder()
+            .setType(ConfChangeType.ConfChangeAddLearnerNode)
+            .setNodeId(4)
+            .build();
+    leader.node.propose(List.of(DATA, DATA));
+    assertThat(leader.node.proposeConfChange(change)).isEqualTo(StepResult.UNCOMMITTED_LIMIT);
+    leader.acceptAll(leader.work());
+    leader.work();
+    assertThat(leader.node.isConfChangePending()).isFalse();
+
+    assertThat(leader.node.proposeConfChange(change)).isEqualTo(StepResult.OK);
+
+    assertThat(leader.node.isConfChangePending()).isTrue();
+    leader.acceptAll(leader.work());
+    leader.work();
+    assertThat(leader.node.status().members().getLearnersList()).containsExactly(4L);
+    assertThat(leader.node.isConfChangePending()).isFalse();
+  }
+
+  @Test
   void aFollowerMayBeSetNotToForward() {
     TestMember member =
         TestMember.of(3).start(1, bound -> 0, settings -> settings.proposalForwarding(false));

@@ -402,7 +402,6 @@ final class ReadyLoop {
       state.appliedTerm = apply.getEntries(apply.getEntriesCount() - 1).getTerm();
       proposals.unblock();
       if (hasChange) {
-        reconfiguration.changeApplied();
         campaignIfAlone();
       }
     }

@@ -38,7 +38,6 @@ final class Reconfiguration {
   private final RaftState state;
   private final Peers peers;
   private final Leadership leadership;
-  private long pendingInTerm;
   private long catchUpTarget;
   private int ticks;
 
@@ -47,11 +46,6 @@ final class Reconfiguration {
     this.state = state;
     this.peers = peers;
     this.leadership = leadership;
-  }
-
-  /** Notes that Raft has applied a configuration change, so that it accepts the next one. */
-  void changeApplied() {
-    pendingInTerm = 0;
   }
 
   /** Promotes a learner that needs less than an election timeout to catch up (section 4.2.1). */
@@ -112,7 +106,7 @@ final class Reconfiguration {
   }
 
   private ControlResponse.Builder propose(ConfChangeType type, MemberRecord.Builder member) {
-    if (pendingInTerm == state.term) {
+    if (state.raft.isConfChangePending()) {
       return waiting("another configuration change is in progress");
     }
     ConfChange change =
@@ -120,7 +114,6 @@ final class Reconfiguration {
     if (state.raft.proposeConfChange(change) != StepResult.OK) {
       return waiting("the leader does not accept proposals at present");
     }
-    pendingInTerm = state.term;
     return waiting("a configuration change is not committed yet")
         .setStatus(ControlResponse.Status.PROPOSED);
   }
@@ -273,7 +266,7 @@ final class Reconfiguration {
         return noQuorum(rest);
       }
       if (id.equals(config.id())) {
-        if (mayAct && pendingInTerm != state.term) {
+        if (mayAct && !state.raft.isConfChangePending()) {
           leadership.leave(remove);
         }
         return waiting("the leadership is not transferred yet");
