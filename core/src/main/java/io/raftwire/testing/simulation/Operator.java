@@ -166,7 +166,9 @@ final class Operator {
    */
   boolean doom(Host host) {
     Members latest = consensus.latest();
-    List<MemberId> voters = cluster.voters();
+    Set<MemberId> voters = new TreeSet<>(cluster.voters());
+    // A learner may still be promoted, on the strength of what it has acknowledged before.
+    voters.add(host.id);
     long able =
         voters.stream().filter(id -> !id.equals(host.id) && cluster.host(id).priority > 0).count();
     if (doomed != null
