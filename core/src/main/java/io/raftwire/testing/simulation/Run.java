@@ -3,6 +3,8 @@
 package io.raftwire.testing.simulation;
 
 import io.raftwire.MemberId;
+import io.raftwire.PeerUrls;
+import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.ReadConsistency;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import java.io.IOException;
@@ -45,7 +47,12 @@ final class Run {
       serveWithMajority();
       converge();
       if (!loop.failed() && loop.chance(0.25)) {
-        loop.pick(List.<Runnable>of(this::stallLeader, this::readSlowly, this::removeUnsafely))
+        loop.pick(
+                List.<Runnable>of(
+                    this::stallLeader,
+                    this::readSlowly,
+                    this::changeUnderLoad,
+                    this::removeUnsafely))
             .run();
       }
     } finally {
@@ -214,6 +221,32 @@ final class Run {
             }
           }
           return read.containsAll(cluster.voters());
+        });
+  }
+
+  /** Membership changes that compete with commands for the leader's memory must not get stuck. */
+  private void changeUnderLoad() {
+    loop.count(Counter.DRILL_CHANGE_UNDER_LOAD);
+    long until = loop.now() + cluster.timeouts(3);
+    loop.repeat(
+        cluster.settings.heartbeat / 2,
+        () -> loop.now() < until,
+        () -> cluster.up().forEach(each -> workload.propose(each, () -> {})));
+    Set<MemberId> unchanged = new TreeSet<>(cluster.voters());
+    await(
+        () -> "the URLs of " + unchanged + " cannot be changed",
+        () -> {
+          for (MemberId id : List.copyOf(unchanged)) {
+            PeerUrls urls = Network.urls(id, 4000);
+            Incarnation via = cluster.host(id).current;
+            Member member = cluster.consensus.latest().all().get(id);
+            if (member == null || member.urls().equals(urls)) {
+              unchanged.remove(id);
+            } else if (via != null) {
+              operator.updateUrls(via, id, urls);
+            }
+          }
+          return unchanged.isEmpty();
         });
   }
 
