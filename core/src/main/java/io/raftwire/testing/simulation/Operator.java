@@ -76,16 +76,13 @@ final class Operator {
       call(
           via, "promote " + id, membership.promote(id), now -> now.voters().contains(id), () -> {});
     } else if (kind == 7 && cluster.host(id).started) {
-      updateUrls(via, id, Network.urls(id, 3000 + loop.random.nextInt(1000)));
+      PeerUrls urls = Network.urls(id, 3000 + loop.random.nextInt(1000));
+      Predicate<Members> updated =
+          now -> now.all().containsKey(id) && now.all().get(id).urls().equals(urls);
+      call(via, "updateUrls " + id, membership.updateUrls(id, urls), updated, () -> {});
     } else {
       call(via, "transfer to " + id, membership.transferLeadership(id), now -> true, () -> {});
     }
-  }
-
-  void updateUrls(Incarnation via, MemberId id, PeerUrls urls) {
-    Predicate<Members> updated =
-        now -> now.all().containsKey(id) && now.all().get(id).urls().equals(urls);
-    call(via, "updateUrls " + id, via.node.membership().updateUrls(id, urls), updated, () -> {});
   }
 
   private void add(Incarnation via, int kind) {

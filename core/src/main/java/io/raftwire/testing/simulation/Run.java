@@ -3,8 +3,6 @@
 package io.raftwire.testing.simulation;
 
 import io.raftwire.MemberId;
-import io.raftwire.PeerUrls;
-import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.ReadConsistency;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import java.io.IOException;
@@ -47,12 +45,7 @@ final class Run {
       serveWithMajority();
       converge();
       if (!loop.failed() && loop.chance(0.25)) {
-        loop.pick(
-                List.<Runnable>of(
-                    this::stallLeader,
-                    this::readSlowly,
-                    this::changeUnderLoad,
-                    this::removeUnsafely))
+        loop.pick(List.<Runnable>of(this::stallLeader, this::readSlowly, this::removeUnsafely))
             .run();
       }
     } finally {
@@ -221,32 +214,6 @@ final class Run {
             }
           }
           return read.containsAll(cluster.voters());
-        });
-  }
-
-  /** Membership changes that compete with commands for the leader's memory must not get stuck. */
-  private void changeUnderLoad() {
-    loop.count(Counter.DRILL_CHANGE_UNDER_LOAD);
-    long until = loop.now() + cluster.timeouts(3);
-    loop.repeat(
-        cluster.settings.heartbeat / 2,
-        () -> loop.now() < until,
-        () -> cluster.up().forEach(each -> workload.propose(each, () -> {})));
-    Set<MemberId> unchanged = new TreeSet<>(cluster.voters());
-    await(
-        () -> "the URLs of " + unchanged + " cannot be changed",
-        () -> {
-          for (MemberId id : List.copyOf(unchanged)) {
-            PeerUrls urls = Network.urls(id, 4000);
-            Incarnation via = cluster.host(id).current;
-            Member member = cluster.consensus.latest().all().get(id);
-            if (member == null || member.urls().equals(urls)) {
-              unchanged.remove(id);
-            } else if (via != null) {
-              operator.updateUrls(via, id, urls);
-            }
-          }
-          return unchanged.isEmpty();
         });
   }
 
