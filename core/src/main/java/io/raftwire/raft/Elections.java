@@ -110,8 +110,40 @@ final class Elections {
       if (type == CampaignType.TRANSFER) {
         message.setContext(BY_TRANSFER);
       }
-      core.send(message);
+      core.send(preVote ? withCommit(message) : message);
     }
+  }
+
+  // The reject hint holds the term of the entry at the commit index.
+  private Message.Builder withCommit(Message.Builder message) {
+    RaftLog log = core.log();
+    return core.config().commitByPreVote()
+        ? message.setCommit(log.committed()).setRejectHint(log.term(log.committed()).orElse(0))
+        : message;
+  }
+
+  /**
+   * Takes the commit index from a pre-vote or its rejection. A configuration change takes effect
+   * when it is applied, so members can disagree on who may campaign: the only member whose log can
+   * win may not know of its promotion, or may wait for the vote of a demoted member with a longer
+   * log. Then no leader arises that could send the commit index.
+   */
+  void learnCommit(Message message) {
+    boolean request = message.getType() == MessageType.MsgPreVote;
+    boolean rejection = message.getType() == MessageType.MsgPreVoteResp && message.getReject();
+    if (!(request || rejection)
+        || !core.config().commitByPreVote()
+        || core.role().name() == RaftRole.LEADER
+        || (core.leader() != 0 && core.timer().leaseTicksLeft() > 0)
+        || !Unsigned.less(core.log().committed(), message.getCommit())
+        || !core.log().contains(new EntryId(message.getRejectHint(), message.getCommit()))) {
+      return;
+    }
+    // A leader of a term before the sender's may lack the entry, and must not be followed again.
+    // And a campaign ends, since it may be based on an outdated configuration.
+    long term = request ? message.getTerm() - 1 : message.getTerm();
+    core.becomeFollower(Unsigned.less(core.term(), term) ? term : core.term(), 0);
+    core.log().commitTo(message.getCommit());
   }
 
   /**
@@ -157,15 +189,16 @@ final class Elections {
         core.voteFor(message.getFrom());
       }
     } else {
-      core.send(response.setTerm(core.term()).setReject(true));
+      response.setTerm(core.term()).setReject(true);
+      core.send(preVote ? withCommit(response) : response);
     }
   }
 
   /** Rejects a stale pre-vote. Ignoring it could deadlock a cluster migrating to pre-vote. */
   void rejectLowerTerm(Message message) {
     emitVoteDecided(request(message), false);
-    core.send(
-        core.newResponse(message, MessageType.MsgPreVoteResp).setTerm(core.term()).setReject(true));
+    Message.Builder response = core.newResponse(message, MessageType.MsgPreVoteResp);
+    core.send(withCommit(response.setTerm(core.term()).setReject(true)));
   }
 
   private void emitVoteDecided(VoteRequest request, boolean granted) {

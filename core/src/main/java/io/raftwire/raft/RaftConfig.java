@@ -37,6 +37,9 @@ import java.util.function.IntUnaryOperator;
  *     applied configuration; disable only if something else guarantees that they are valid when
  *     applied
  * @param stepDownOnRemoval whether the leader steps down when it is no longer a voter
+ * @param commitByPreVote whether pre-votes and their responses carry the commit index, as in TiKV's
+ *     raft-rs. Without it, a member that has missed the commit of a configuration change can block
+ *     all elections. It uses message fields that etcd leaves empty
  * @param mayLead whether this member campaigns, on its own or for a leadership transfer; it votes
  *     either way
  * @param listener receives the node's events synchronously, on the thread that drives the node; it
@@ -61,6 +64,7 @@ public record RaftConfig(
     boolean proposalForwarding,
     boolean confChangeValidation,
     boolean stepDownOnRemoval,
+    boolean commitByPreVote,
     boolean mayLead,
     Consumer<RaftEvent> listener) {
 
@@ -128,6 +132,7 @@ public record RaftConfig(
     private boolean proposalForwarding = true;
     private boolean confChangeValidation = true;
     private boolean stepDownOnRemoval;
+    private boolean commitByPreVote;
     private boolean mayLead = true;
     private Consumer<RaftEvent> listener = event -> {};
 
@@ -227,6 +232,12 @@ public record RaftConfig(
       return this;
     }
 
+    /** See {@link RaftConfig#commitByPreVote()}. */
+    public Builder commitByPreVote(boolean value) {
+      commitByPreVote = value;
+      return this;
+    }
+
     /** See {@link RaftConfig#mayLead()}. */
     public Builder mayLead(boolean value) {
       mayLead = value;
@@ -264,6 +275,7 @@ public record RaftConfig(
           proposalForwarding,
           confChangeValidation,
           stepDownOnRemoval,
+          commitByPreVote,
           mayLead,
           listener);
     }

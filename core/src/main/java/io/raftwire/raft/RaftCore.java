@@ -162,6 +162,7 @@ final class RaftCore {
   }
 
   StepResult step(Message message) {
+    elections.learnCommit(message);
     long messageTerm = message.getTerm();
     if (messageTerm != 0 && messageTerm != term) {
       if (Unsigned.less(messageTerm, term)) {

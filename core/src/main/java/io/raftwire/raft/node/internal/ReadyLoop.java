@@ -121,6 +121,7 @@ final class ReadyLoop {
         .maxUncommittedBytes(config.budgetBytes())
         .maxInflightBytes(Math.max(config.batchBytes(), config.budgetBytes() / 2))
         .stepDownOnRemoval(true)
+        .commitByPreVote(config.foreign() == null)
         .mayLead(config.priority() > 0)
         .listener(this::onEvent)
         .build();
