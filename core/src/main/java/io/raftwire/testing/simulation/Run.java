@@ -45,7 +45,12 @@ final class Run {
       serveWithMajority();
       converge();
       if (!loop.failed() && loop.chance(0.25)) {
-        loop.pick(List.<Runnable>of(this::stallLeader, this::readSlowly, this::removeUnsafely))
+        loop.pick(
+                List.<Runnable>of(
+                    this::stallLeader,
+                    this::stallReplication,
+                    this::readSlowly,
+                    this::removeUnsafely))
             .run();
       }
     } finally {
@@ -196,6 +201,41 @@ final class Run {
         () -> {
           workload.propose(leader, () -> {});
           return !leader.node.status().isLeader();
+        });
+  }
+
+  /** A leader must give way if its quorum needs a snapshot that it cannot send. */
+  private void stallReplication() {
+    if (cluster.leaders().isEmpty() || cluster.voters().size() < 3) {
+      return;
+    }
+    loop.count(Counter.DRILL_STUCK_REPLICATION);
+    Incarnation leader = cluster.leaders().get(0);
+    List<Host> others =
+        loop.shuffled(cluster.voters()).stream()
+            .map(cluster::host)
+            .filter(host -> !host.equals(leader.host))
+            .toList();
+    Host behind = others.get(0);
+    List<Host> unreachable = others.subList((others.size() + 1) / 2, others.size());
+    loop.note(behind.id + " falls behind");
+    forEachLink(List.of(leader.host, behind), link -> link.blocked = true);
+    for (int i = 0; i < 40; i++) {
+      workload.propose(leader, () -> {});
+      loop.run(cluster.timeouts(1) / 8);
+    }
+    loop.note(leader.process + " hangs in IO, and depends on " + behind.id);
+    leader.process.scheduler(Pool.IO).hang();
+    forEachLink(List.of(leader.host, behind), link -> link.blocked = false);
+    for (Host host : unreachable) {
+      forEachLink(List.of(leader.host, host), link -> link.blocked = true);
+    }
+    served.clear();
+    await(
+        () -> "no member serves while " + leader.process + " cannot send a snapshot",
+        () -> {
+          others.forEach(this::probe);
+          return !served.isEmpty();
         });
   }
 

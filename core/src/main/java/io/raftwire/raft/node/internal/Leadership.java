@@ -46,6 +46,7 @@ final class Leadership {
   private final Peers peers;
   private final LogAppender appender;
   private final Applier<?, ?> applier;
+  private final CommitWatch commits;
   private final List<Transfer> transfers = new ArrayList<>();
   private final Set<MemberId> tried = new HashSet<>();
   private long applyProgress;
@@ -66,12 +67,14 @@ final class Leadership {
       RaftState state,
       Peers peers,
       LogAppender appender,
-      Applier<?, ?> applier) {
+      Applier<?, ?> applier,
+      Snapshots snapshots) {
     this.config = config;
     this.state = state;
     this.peers = peers;
     this.appender = appender;
     this.applier = applier;
+    this.commits = new CommitWatch(config, state, peers, snapshots::bytesSent);
   }
 
   void tick() {
@@ -119,14 +122,20 @@ final class Leadership {
     applyStalledTicks = progress >= 0 && progress == applyProgress ? applyStalledTicks + 1 : 0;
     applyProgress = progress;
     boolean disk = isDiskStalled();
-    boolean now = disk || applyStalledTicks > MAX_APPLY_STALL * config.electionTicks();
+    boolean apply = applyStalledTicks > MAX_APPLY_STALL * config.electionTicks();
+    boolean replication = commits.tick();
+    boolean now = disk || apply || replication;
     if (now && !stalled) {
-      String what = disk ? "the write-ahead log" : "the state machine or a subscriber of applied()";
-      log.warn(
-          "{}: {} makes no progress; this member avoids leading until it does", config.id(), what);
+      String what =
+          disk
+              ? "the write-ahead log"
+              : apply
+                  ? "the state machine or a subscriber of applied()"
+                  : "replication to a quorum";
+      log.warn("{}: {} makes no progress; this member avoids leading for now", config.id(), what);
       config.recorder().event(NodeRecorder.Event.STALLED);
     } else if (stalled && !now) {
-      log.info("{}: making progress again", config.id());
+      log.info("{}: this member may lead again", config.id());
     }
     stalled = now;
   }

@@ -103,7 +103,7 @@ final class ReadyLoop {
     reads = new Reads(config, state, lease, applier::appliedIndex);
     logReads = new LogReads(config, storage, onFailure);
     snapshots = new Snapshots(parts, state, appender, raftThread);
-    leadership = new Leadership(config, state, peers, appender, applier);
+    leadership = new Leadership(config, state, peers, appender, applier, snapshots);
     reconfiguration = new Reconfiguration(config, state, peers, leadership);
     peers.update(parts.recovered().members(), snapshot.getIndex());
     peers.ban(peers.members().removed());

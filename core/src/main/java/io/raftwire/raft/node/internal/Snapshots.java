@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,7 @@ final class Snapshots {
   // By member: the MsgSnap that waits to be sent, and the index of the snapshot being sent.
   private final Map<Long, Message> waiting = new TreeMap<>();
   private final Map<Long, Long> sending = new TreeMap<>();
+  private final Map<Long, AtomicLong> bytesSent = new TreeMap<>();
   private final Map<Long, Hold> holds = new TreeMap<>();
   private final ArrayDeque<Long> installing = new ArrayDeque<>();
   private Snapshot latest;
@@ -296,14 +298,24 @@ final class Snapshots {
         latestIndex(),
         MemberId.of(message.getTo()));
     sending.put(message.getTo(), latestIndex());
+    AtomicLong bytes = new AtomicLong();
+    bytesSent.put(message.getTo(), bytes);
     binding.sendSnapshot(
         message.toBuilder().setSnapshot(latest).build(),
         directory
             .read(latestIndex(), config.snapshotEncoding(), config.scheduler(Environment.Pool.IO))
+            .doOnNext(chunk -> bytes.addAndGet(chunk.readableBytes()))
             .doOnError(CorruptedDataException.class, onFailure));
   }
 
+  /** Returns how much of the snapshot in transfer to a member has been read, or 0. */
+  long bytesSent(long to) {
+    AtomicLong bytes = bytesSent.get(to);
+    return bytes == null ? 0 : bytes.get();
+  }
+
   void sent(long to, boolean received) {
+    bytesSent.remove(to);
     sending.remove(to);
     Hold hold = holds.remove(to);
     if (received) {
