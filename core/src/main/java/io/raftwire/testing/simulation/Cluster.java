@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** The hosts of a run, and what they share. */
 final class Cluster {
@@ -94,6 +95,11 @@ final class Cluster {
     return members.all().size() + members.removed().size() < initialMembers.size()
         ? List.copyOf(initialMembers.keySet())
         : members.voters();
+  }
+
+  /** Returns a line for each host, each after a line break. */
+  String describe() {
+    return hosts.stream().map(host -> "\n  " + host.describe()).collect(Collectors.joining());
   }
 
   /** Returns a number of election timeouts. */

@@ -41,6 +41,9 @@ final class Host {
   /** The host with which this one has swapped its disk. */
   @Nullable Host swappedWith;
 
+  /** Why the node last went down. */
+  String downCause = "never started";
+
   private int starts;
 
   Host(Cluster cluster, MemberId id, int priority) {
@@ -53,6 +56,18 @@ final class Host {
 
   boolean initial() {
     return cluster.initialMembers.containsKey(id);
+  }
+
+  String describe() {
+    String state =
+        current == null
+            ? "member " + id + ": down (" + downCause + ")"
+            : current.node + (current.running ? "" : ", starting (before: " + downCause + ")");
+    return state
+        + ", priority "
+        + priority
+        + (damaged ? ", damaged" : "")
+        + (retired ? ", retired" : "");
   }
 
   /** Starts the node if it is down and due. */
@@ -76,6 +91,7 @@ final class Host {
     if (powerLoss) {
       disk.losePower();
     }
+    downCause = powerLoss ? "lost power" : "killed";
     down();
   }
 

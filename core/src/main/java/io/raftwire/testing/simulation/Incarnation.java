@@ -144,6 +144,7 @@ final class Incarnation implements NodeRecorder {
     running = false;
     replica.stopped();
     fileSystem.cancelCrash();
+    host.downCause = error == null ? "stopped" : error.toString();
     host.down();
   }
 

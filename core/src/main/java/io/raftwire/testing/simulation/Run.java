@@ -316,8 +316,8 @@ final class Run {
   private void await(Supplier<String> violation, BooleanSupplier step) {
     for (int i = 0; !loop.failed() && !step.getAsBoolean(); i++) {
       if (i == BOUND) {
-        cluster.up().forEach(each -> loop.print(each.process + " " + each.node.status()));
-        loop.violation(violation.get() + " (waited for " + BOUND + " election timeouts)");
+        loop.violation(
+            violation.get() + " (waited for " + BOUND + " election timeouts)" + cluster.describe());
       }
       loop.run(cluster.timeouts(1));
     }

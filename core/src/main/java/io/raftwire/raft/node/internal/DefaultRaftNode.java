@@ -54,6 +54,23 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
   }
 
   @Override
+  public String toString() {
+    NodeStatus status = raft.status();
+    ReadyLoop loop = raft.loop();
+    return "member %s: %s in term %s, leader %s, last index %s, commit %s, applied %s, voters %s, learners %s"
+        .formatted(
+            id(),
+            status.role(),
+            status.term(),
+            status.leader().map(MemberId::toString).orElse("none"),
+            loop == null ? "unknown" : loop.lastIndex(),
+            status.commitIndex(),
+            status.appliedIndex(),
+            status.members().voters(),
+            status.members().learners());
+  }
+
+  @Override
   public Mono<Void> start() {
     return lifecycle.start(false);
   }

@@ -410,6 +410,11 @@ final class ReadyLoop {
     reads.applied();
   }
 
+  /** Returns the last index that was written to the log; from any thread. */
+  long lastIndex() {
+    return storage.lastIndex();
+  }
+
   NodeStatus status() {
     return new NodeStatus(
         state.role,
