@@ -57,7 +57,7 @@ public interface NodeRecorder {
     SNAPSHOT_SENT,
     /** A snapshot from the leader replaced the state. */
     SNAPSHOT_INSTALLED,
-    /** The disk or the state machine stopped making progress. */
+    /** The disk, the state machine or the replication to a quorum stopped making progress. */
     STALLED,
     /** This leader started a leadership transfer. */
     LEADERSHIP_TRANSFER,
