@@ -103,7 +103,7 @@ final class ReadyLoop {
     reads = new Reads(config, state, lease, applier::appliedIndex);
     logReads = new LogReads(config, storage, onFailure);
     snapshots = new Snapshots(parts, state, appender, raftThread);
-    leadership = new Leadership(config, state, peers, appender, applier);
+    leadership = new Leadership(config, state, peers, appender, applier, snapshots);
     reconfiguration = new Reconfiguration(config, state, peers, leadership);
     peers.update(parts.recovered().members(), snapshot.getIndex());
     peers.ban(peers.members().removed());
@@ -121,6 +121,7 @@ final class ReadyLoop {
         .maxUncommittedBytes(config.budgetBytes())
         .maxInflightBytes(Math.max(config.batchBytes(), config.budgetBytes() / 2))
         .stepDownOnRemoval(true)
+        .commitByPreVote(config.foreign() == null)
         .mayLead(config.priority() > 0)
         .listener(this::onEvent)
         .build();
@@ -406,6 +407,11 @@ final class ReadyLoop {
       }
     }
     reads.applied();
+  }
+
+  /** Returns the last index that was written to the log; from any thread. */
+  long lastIndex() {
+    return storage.lastIndex();
   }
 
   NodeStatus status() {
