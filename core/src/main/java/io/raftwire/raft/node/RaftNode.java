@@ -172,7 +172,8 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
 
   /**
    * Writes a snapshot of everything applied so far, unless it exists, and compacts the log. It has
-   * no timeout.
+   * no timeout, but fails with a {@link RequestException} if this member still has no committed
+   * entry after the request timeout.
    */
   Mono<SnapshotInfo> snapshot();
 

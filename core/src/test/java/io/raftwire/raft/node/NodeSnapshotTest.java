@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,17 @@ class NodeSnapshotTest extends ClusterFixture {
   }
 
   /** The store is ahead of the replay, so its state does not belong to the replay's index. */
+  @Test
+  void aSnapshotTimesOutOnAMemberThatReceivesNoEntry() {
+    get(
+        cluster
+            .found(3)
+            .create(1, builder -> builder.requestTimeout(Duration.ofMillis(200)))
+            .start());
+
+    assertFails(node(1).snapshot(), RequestException.Reason.TIMEOUT);
+  }
+
   @Test
   void aSnapshotThatIsDueDuringReplayHasTheIndexOfItsState() {
     kind = Sum.Kind.EAGER;

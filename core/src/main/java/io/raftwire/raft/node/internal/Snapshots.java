@@ -5,6 +5,7 @@ package io.raftwire.raft.node.internal;
 import io.raftwire.MemberId;
 import io.raftwire.RaftBinding;
 import io.raftwire.RaftwireException;
+import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.spi.Environment;
@@ -42,7 +43,7 @@ final class Snapshots {
   private static final int CATCH_UP_TIME = 30;
   private static final int MAX_BACKOFF_SHIFT = 5;
 
-  private record Wanted(Request<SnapshotInfo> request, long index) {}
+  private record Wanted(Request<SnapshotInfo> request, long index, long since) {}
 
   /** Keeps the log after an index for a member, until a time. */
   private record Hold(long index, long until) {}
@@ -96,7 +97,7 @@ final class Snapshots {
   /** Requests a snapshot that covers an index, or everything so far if that is less. */
   void request(Request<SnapshotInfo> request, long index) {
     long reached = Math.max(storedIndex, state.dispatchedIndex);
-    wanted.add(new Wanted(request, Math.max(1, Math.min(index, reached))));
+    wanted.add(new Wanted(request, Math.max(1, Math.min(index, reached)), config.now()));
     serve();
   }
 
@@ -140,6 +141,7 @@ final class Snapshots {
 
   private void serveFromLatest() {
     boolean hasData = directory.hasData(latestIndex());
+    boolean empty = Math.max(storedIndex, state.dispatchedIndex) == 0;
     wanted.removeIf(
         one -> {
           if (hasData && one.index() <= latestIndex()) {
@@ -149,6 +151,13 @@ final class Snapshots {
                         latestIndex(),
                         latest.getMetadata().getTerm(),
                         directory.data(latestIndex())));
+          } else if (empty && config.now() - one.since() >= config.requestTimeout().toNanos()) {
+            // Writing may take any time, but the first entry depends on others and may never come.
+            one.request()
+                .fail(
+                    RequestException.Reason.TIMEOUT,
+                    "this member has no committed entry to take a snapshot of",
+                    null);
           }
           return one.request().isDone();
         });
