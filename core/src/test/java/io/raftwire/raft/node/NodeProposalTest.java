@@ -8,6 +8,7 @@ import static io.raftwire.raft.node.RequestException.Reason.OVERLOADED;
 import static io.raftwire.raft.node.RequestException.Reason.RESULT_UNAVAILABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.raft.node.spi.Environment.Pool;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.testing.Faults;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,6 +119,34 @@ class NodeProposalTest extends ClusterFixture {
 
     assertFails(node(1).propose("a", 5L), RESULT_UNAVAILABLE);
     assertThat(read(1)).isEqualTo(5);
+  }
+
+  @Test
+  void theSearchForALostResultEndsWithTheRequestTimeout() {
+    kind = Sum.Kind.EAGER;
+    Duration timeout = Duration.ofHours(1);
+    cluster.configure((id, builder) -> builder.requestTimeout(timeout));
+    startLedByOne(2);
+    get(node(2).propose("a", 5L));
+    cluster.kill(2);
+    AtomicLong clock = new AtomicLong();
+    TestEnvironment environment = new TestEnvironment(id(2), clock::get);
+    get(
+        cluster
+            .create(2, builder -> builder.environment(environment).electionTimeout(timeout))
+            .start());
+    assertThat(read(2)).isEqualTo(5);
+    // Member 1 has the result, but does not respond.
+    cluster.stateMachine(1).beforeApply = gate::await;
+    add(2, 1);
+    CountDownLatch delay = new CountDownLatch(1);
+    environment.hang(Pool.APPLY, delay);
+
+    CompletableFuture<Long> repeated = node(2).propose("a", 5L).toFuture();
+    clock.set(timeout.toNanos() - 1);
+    delay.countDown();
+
+    assertFails(Mono.fromFuture(repeated), RESULT_UNAVAILABLE);
   }
 
   @Test

@@ -16,6 +16,7 @@ import io.raftwire.raft.node.internal.proto.MemberRecord;
 import io.raftwire.raft.node.internal.proto.Operation;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.spi.Environment;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
@@ -118,8 +119,8 @@ final class Control implements Membership {
 
   // ---- requesting
 
-  /** Asks the other members for the result of a request id; empty if none has it. */
-  Mono<Sessions.Outcome> findResult(ByteString requestId, ByteString command) {
+  /** Asks the other members for the result of a request id; empty if none has it by a deadline. */
+  Mono<Sessions.Outcome> findResult(ByteString requestId, ByteString command, long deadline) {
     OutcomeRecord.Builder wanted =
         OutcomeRecord.newBuilder()
             .setRequestId(requestId)
@@ -133,6 +134,9 @@ final class Control implements Membership {
         .filter(result -> result.getKind() != OutcomeRecord.Kind.UNAVAILABLE)
         .next()
         .map(Sessions.Outcome::of)
+        .take(
+            Duration.ofNanos(Math.max(0, deadline - config.now())),
+            config.scheduler(Environment.Pool.RAFT))
         .publishOn(config.scheduler(Environment.Pool.RESULTS));
   }
 

@@ -100,6 +100,7 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
     return Mono.defer(
         () -> {
           ByteString data = encode(command);
+          long deadline = config.now() + config.requestTimeout().toNanos();
           return submit(id, data)
               .onErrorResume(
                   e ->
@@ -108,7 +109,7 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
                   e ->
                       lifecycle
                           .control
-                          .findResult(id, data)
+                          .findResult(id, data, deadline)
                           .switchIfEmpty(Mono.error(e))
                           .mapNotNull(found -> found.decode(results)));
         });

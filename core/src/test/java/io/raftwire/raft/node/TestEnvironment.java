@@ -1,0 +1,55 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node;
+
+import io.raftwire.MemberId;
+import io.raftwire.raft.node.internal.SystemEnvironment;
+import io.raftwire.raft.node.spi.Environment;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/** Real threads that a test can block, and a clock that it can replace. */
+final class TestEnvironment implements Environment {
+
+  private final Environment system;
+  private final LongSupplier clock;
+
+  TestEnvironment(MemberId id, LongSupplier clock) {
+    this.system = new SystemEnvironment(id);
+    this.clock = clock;
+  }
+
+  /** Blocks a pool's thread, after the tasks that it has now, until a gate opens. */
+  void hang(Pool pool, CountDownLatch gate) {
+    Mono.fromCallable(
+            () -> {
+              gate.await();
+              return true;
+            })
+        .subscribeOn(scheduler(pool))
+        .subscribe();
+  }
+
+  @Override
+  public Scheduler scheduler(Pool pool) {
+    return system.scheduler(pool);
+  }
+
+  @Override
+  public long nanoTime() {
+    return clock.getAsLong();
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return system.random();
+  }
+
+  @Override
+  public void release() {
+    system.release();
+  }
+}
