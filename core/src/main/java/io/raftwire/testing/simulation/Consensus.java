@@ -15,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Checks elections and configurations, as far as messages, statuses and log entries show them. */
 final class Consensus {
@@ -41,6 +42,9 @@ final class Consensus {
 
   private final NavigableMap<Long, Members> configurations = new TreeMap<>();
 
+  // Also those that no state machine has seen yet, since a change takes effect before that.
+  private final Set<Members> effective = new HashSet<>();
+
   // Per member, the number of requests to add or remove it that have not failed definitely.
   private final Map<MemberId, Integer> additions = new TreeMap<>();
   private final Map<MemberId, Integer> removals = new TreeMap<>();
@@ -63,8 +67,12 @@ final class Consensus {
       }
     } else if (type == MessageType.MsgHeartbeatResp) {
       promises.put(message.getFrom(), new Promise(message.getTerm(), loop.now()));
-    } else if (type == MessageType.MsgVote && !message.getContext().isEmpty()) {
-      transfers.add(new Ballot(message.getFrom(), message.getTerm()));
+    } else if (type == MessageType.MsgVote) {
+      // The request can get the candidate elected, so it must not forget the term either.
+      votes(message.getFrom(), message.getTerm(), message.getFrom());
+      if (!message.getContext().isEmpty()) {
+        transfers.add(new Ballot(message.getFrom(), message.getTerm()));
+      }
     } else if (isVote(message)) {
       votes(message.getFrom(), message.getTerm(), message.getTo());
       checkPromise(message);
@@ -145,9 +153,14 @@ final class Consensus {
     return configurations.isEmpty() ? Members.NONE : configurations.lastEntry().getValue();
   }
 
-  /** Returns whether any applied configuration has matched. */
+  /** Records a configuration that has taken effect on a member. */
+  void tookEffect(Members members) {
+    effective.add(members);
+  }
+
+  /** Returns whether any configuration that has taken effect has matched. */
   boolean reached(Predicate<Members> condition) {
-    return configurations.descendingMap().values().stream().anyMatch(condition);
+    return Stream.concat(effective.stream(), configurations.values().stream()).anyMatch(condition);
   }
 
   /** Records a request with a delta of 1, or its definite failure with -1. */

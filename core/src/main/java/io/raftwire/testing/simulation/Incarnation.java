@@ -5,6 +5,7 @@ package io.raftwire.testing.simulation;
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
@@ -40,6 +41,7 @@ final class Incarnation implements NodeRecorder {
   private boolean stopping;
   private boolean terminated;
   private long readyTerm;
+  private Members members = Members.NONE;
 
   Incarnation(Host host, String name) {
     this.host = host;
@@ -193,6 +195,10 @@ final class Incarnation implements NodeRecorder {
 
   @Override
   public void status(NodeStatus status) {
+    if (!status.members().equals(members)) {
+      members = status.members();
+      cluster.consensus.tookEffect(members);
+    }
     // The term is 0 until the log has been read.
     long voted = cluster.consensus.votedTerm(host.id);
     if (status.term() > 0 && status.term() < voted && !host.damaged) {

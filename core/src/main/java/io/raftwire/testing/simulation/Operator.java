@@ -154,7 +154,7 @@ final class Operator {
             () -> {
               loop.note(process + " " + name + " succeeded");
               loop.count(Counter.MEMBERSHIP_SUCCEEDED);
-              if (!result.test(via.node.status().members()) && !consensus.reached(result)) {
+              if (!consensus.reached(result)) {
                 process.violation(name + " succeeded without taking effect");
               }
             });

@@ -5,6 +5,10 @@ package io.raftwire.raft.node;
 import static io.raftwire.raft.node.RequestException.Reason.REJECTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.raft.RaftRole;
+import io.raftwire.raft.node.spi.Environment.Pool;
+import io.raftwire.raft.node.spi.NodeRecorder.Event;
+import io.raftwire.testing.Faults;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +30,41 @@ class NodeLeadershipTest extends ClusterFixture {
 
     cluster.restart(3);
     awaitLeader(3);
+  }
+
+  @Test
+  void aCandidateRequestsVotesOnlyOnceItsTermIsDurable() {
+    TestEnvironment candidate = new TestEnvironment(id(3), System::nanoTime);
+    get(cluster.found(3).create(3, builder -> builder.environment(candidate)).start());
+    cluster.transport(3).faults(Faults.none().drop(1));
+    for (int id = 1; id <= 2; id++) {
+      get(cluster.create(id, builder -> builder.electionTimeout(Duration.ofDays(1))).start());
+    }
+    await(() -> node(3).status().role() == RaftRole.PRE_CANDIDATE);
+    candidate.hang(Pool.LOG, gate);
+
+    cluster.transport(3).faults(Faults.none());
+
+    await(() -> count(3, Event.STALLED) > 0);
+    assertThat(node(1).status().term()).isEqualTo(1);
+    assertThat(node(2).status().term()).isEqualTo(1);
+    gate.countDown();
+    awaitLeader(3);
+  }
+
+  @Test
+  void aLeaderStepsDownIfItsQuorumDependsOnADiskThatHangs() {
+    startLedByOne(2);
+    TestEnvironment follower = new TestEnvironment(id(2), System::nanoTime);
+    get(cluster.create(2, builder -> builder.environment(follower)).start());
+    add(2, 1);
+    follower.hang(Pool.LOG, gate);
+
+    CompletableFuture<Long> result = node(1).propose(1L).toFuture();
+
+    await(() -> !node(1).status().isLeader());
+    gate.countDown();
+    assertThat(result.join()).isEqualTo(2);
   }
 
   @Test

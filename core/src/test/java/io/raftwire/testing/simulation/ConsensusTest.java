@@ -44,6 +44,13 @@ class ConsensusTest {
   }
 
   @Test
+  void aVoteRequestIsTheCandidatesOwnVote() {
+    send(MessageType.MsgVote, 1, 2, 5);
+    send(MessageType.MsgVoteResp, 1, 3, 5);
+    assertViolation("voted twice");
+  }
+
+  @Test
   void findsDifferentConfigurations() {
     consensus.configured("a", 1, Members.NONE);
     consensus.configured("b", 1, ONE);
