@@ -88,7 +88,9 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
    *
    * <p>On an empty directory, the node takes part only after a majority of the initial members has
    * responded and none of them knows this member with another directory. A sole initial member
-   * founds a new cluster, with a new id, on each empty directory.
+   * founds a new cluster, with a new id, on each empty directory, and serves it until a member of
+   * its former cluster makes it stop. To rule that out, omit this setting after the first start and
+   * set {@link #urls}: an empty directory is then refused.
    */
   public RaftNodeBuilder<C, R, S> initialMembers(Map<MemberId, PeerUrls> members) {
     members.keySet().forEach(RaftNodeBuilder::checkId);

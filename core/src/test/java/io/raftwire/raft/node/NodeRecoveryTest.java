@@ -100,6 +100,32 @@ class NodeRecoveryTest extends ClusterFixture {
   }
 
   @Test
+  void aSoleInitialMemberOnAnEmptyDirectoryIsStoppedByItsFormerCluster() {
+    int joined = cluster.start(1).join();
+    add(joined, 5);
+    cluster.kill(1);
+
+    assertRefused(cluster.create(1, builder -> builder.directory(elsewhere)))
+        .hasMessageContaining("still a member of the running cluster");
+
+    cluster.restart(1);
+    assertThat(read(1)).isEqualTo(5);
+  }
+
+  @Test
+  void aFounderWithoutInitialMembersStartsOnlyOnItsOwnDirectory() {
+    cluster.start(1);
+    add(1, 5);
+    cluster.configure((id, builder) -> builder.initialMembers(Map.of()));
+
+    assertRefused(cluster.create(1, builder -> builder.directory(elsewhere)))
+        .hasMessageContaining("belongs to no cluster");
+
+    cluster.restart(1);
+    assertThat(read(1)).isEqualTo(5);
+  }
+
+  @Test
   void refusesEditedInitialMembers() {
     cluster.start(1);
     add(1, 5);

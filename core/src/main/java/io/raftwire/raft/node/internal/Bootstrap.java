@@ -220,6 +220,15 @@ final class Bootstrap {
     return isAdmitted() && toGreet().isEmpty();
   }
 
+  /**
+   * Returns whether this member has founded a cluster by itself and never had another member. If a
+   * different cluster misses it, it has lost the directory with which it founded that one.
+   */
+  boolean isLoneFounder() {
+    Members now = members.get();
+    return config.initialMembers().size() == 1 && now.all().size() + now.removed().size() <= 1;
+  }
+
   /** Responds to another initial member. */
   Mono<ControlResponse> hello(MemberRecord peer) {
     return change(() -> respond(peer));

@@ -18,6 +18,7 @@ import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.spi.Environment;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -71,6 +72,14 @@ final class Control implements Membership {
   private Mono<ControlResponse> handle(ControlRequest request) {
     boolean joining = request.getOperation().getKind() == Operation.Kind.JOIN;
     if (request.getClusterId() != cluster().value() && !joining) {
+      if (request.getMissingMember() == config.id().value()
+          && Objects.requireNonNull(bootstrap).isLoneFounder()) {
+        raft.reportError(
+            Recovery.refusal(
+                config,
+                "it has founded cluster %s on an empty directory, but is still a member of the running cluster %s"
+                    .formatted(cluster(), ClusterId.of(request.getClusterId()))));
+      }
       String problem =
           "cluster id mismatch: %s, but member %s has %s (expected: the same initial members on all of them; a new member uses join)"
               .formatted(ClusterId.of(request.getClusterId()), config.id(), cluster());
@@ -96,6 +105,7 @@ final class Control implements Membership {
                           request.getResultOf().getRequestId(),
                           request.getResultOf().getCommandCrc()))
               .map(result -> ControlResponse.newBuilder().setResult(result).build());
+      case MISSING_MEMBER -> Mono.just(ControlResponse.getDefaultInstance());
       case REQUEST_NOT_SET ->
           Mono.error(new IllegalArgumentException("an unknown control request"));
     };
@@ -138,6 +148,50 @@ final class Control implements Membership {
             Duration.ofNanos(Math.max(0, deadline - config.now())),
             config.scheduler(Environment.Pool.RAFT))
         .publishOn(config.scheduler(Environment.Pool.RESULTS));
+  }
+
+  /**
+   * Keeps notifying silent initial members that this cluster has them. A sole one that has lost its
+   * directory greets no peer, so only those that joined it can make it stop.
+   */
+  Disposable notifyMissingFounders() {
+    if (config.foreign() != null || !config.initialMembers().isEmpty()) {
+      return Disposables.disposed();
+    }
+    return Mono.delay(config.electionTimeout(), config.scheduler(Environment.Pool.RAFT))
+        .flatMapIterable(tick -> missingFounders())
+        .flatMap(
+            founder ->
+                OperationCall.send(
+                        config,
+                        founder.urls(),
+                        ControlRequest.newBuilder()
+                            .setClusterId(cluster().value())
+                            .setMissingMember(founder.id().value())
+                            .build())
+                    .onErrorComplete())
+        .repeat()
+        .subscribe();
+  }
+
+  // On the Raft thread.
+  private List<Member> missingFounders() {
+    ReadyLoop loop = raft.loop();
+    // A follower receives messages only from its leader.
+    if (loop == null || isFollowing(loop)) {
+      return List.of();
+    }
+    return loop.peers.members().all().values().stream()
+        .filter(member -> member.directoryId() == MemberChanges.INITIAL_MEMBER)
+        .filter(member -> !loop.peers.isActive(member.id()))
+        .toList();
+  }
+
+  // A learner never campaigns, so it remembers a leader that is gone.
+  private static boolean isFollowing(ReadyLoop loop) {
+    return loop.state.leader != 0
+        && !loop.state.isLeader()
+        && loop.peers.isActive(MemberId.of(loop.state.leader));
   }
 
   /** Keeps this member's priority in the log equal to the configured one. */

@@ -205,6 +205,7 @@ final class Lifecycle<C, R extends @Nullable Object> {
     if (termination.get() == null) {
       running = true;
       subscriptions.add(control.publishPriority());
+      subscriptions.add(control.notifyMissingFounders());
       results.execute(started::tryEmitEmpty);
     }
   }
