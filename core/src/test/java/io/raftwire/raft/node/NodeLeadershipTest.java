@@ -40,6 +40,7 @@ class NodeLeadershipTest extends ClusterFixture {
     for (int id = 1; id <= 2; id++) {
       get(cluster.create(id, builder -> builder.electionTimeout(Duration.ofDays(1))).start());
     }
+    await(() -> node(1).status().term() == 1 && node(2).status().term() == 1);
     await(() -> node(3).status().role() == RaftRole.PRE_CANDIDATE);
     candidate.hang(Pool.LOG, gate);
 
