@@ -48,6 +48,8 @@ final class Run {
       if (!loop.failed() && loop.chance(0.25)) {
         loop.pick(List.<Runnable>of(this::stallLeader, this::readSlowly, this::removeUnsafely))
             .run();
+      } else if (!loop.failed()) {
+        new RareDrills(cluster, workload, operator, this::await).run();
       }
     } finally {
       cluster.incarnations.forEach(incarnation -> incarnation.process.kill());

@@ -81,10 +81,20 @@ final class Workload {
     }
   }
 
-  private void snapshot(Incarnation target) {
+  void snapshot(Incarnation target) {
     loop.note(target.process + " snapshot()");
     target.outstanding++;
     target.node.snapshot().doFinally(signal -> target.outstanding--).onErrorComplete().subscribe();
+  }
+
+  /** Requests a snapshot with the first change of status of a node that is about to start. */
+  void snapshotDuringReplay(Incarnation target) {
+    target
+        .node
+        .statuses()
+        .skip(1)
+        .next()
+        .subscribe(status -> target.process.run(() -> snapshot(target)));
   }
 
   /** Proposes a new command, and runs an action if it is applied. */
@@ -217,13 +227,7 @@ final class Workload {
   /** Attaches subscribers to a node that is about to start. */
   void subscribe(Incarnation target) {
     if (loop.chance(0.1)) {
-      // With the first change of the status, when the log is still being replayed.
-      target
-          .node
-          .statuses()
-          .skip(1)
-          .next()
-          .subscribe(status -> target.process.run(() -> snapshot(target)));
+      snapshotDuringReplay(target);
     }
     if (loop.chance(0.5)) {
       target.node.applied().subscribe(new Feed(target));
