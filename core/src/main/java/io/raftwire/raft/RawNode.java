@@ -31,6 +31,11 @@ import java.util.List;
  * }
  * }</pre>
  *
+ * <p><b>With {@link RaftConfig#asyncStorageWrites()}, hold back each {@code MsgVote}</b> until the
+ * {@code MsgStorageAppend} of the same {@link Ready}, and all earlier ones, are durable. As in
+ * etcd, the others' votes alone can elect a candidate. If it then forgot its term in a crash, it
+ * could win that term again, and write different entries with the same index and term.
+ *
  * <p>An {@link IllegalStateException} indicates data loss in the storage or misuse of the API; the
  * node must not be used afterwards. Messages from other members cannot cause one.
  */

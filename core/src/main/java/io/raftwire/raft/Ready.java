@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  * #committedEntries}; call {@link RawNode#advance}. The lists and their elements are immutable.
  *
  * <p>With {@link RaftConfig#asyncStorageWrites()}, only {@link #messages} and {@link #readStates}
- * need processing, and both can be processed immediately. The work to persist and apply is among
- * the messages, as {@code MsgStorageAppend} to {@link RawNode#LOCAL_APPEND_THREAD} and {@code
- * MsgStorageApply} to {@link RawNode#LOCAL_APPLY_THREAD}.
+ * need processing, and both can be processed immediately, except for a {@code MsgVote} (see {@link
+ * RawNode}). The work to persist and apply is among the messages, as {@code MsgStorageAppend} to
+ * {@link RawNode#LOCAL_APPEND_THREAD} and {@code MsgStorageApply} to {@link
+ * RawNode#LOCAL_APPLY_THREAD}.
  *
  * @param softState the leader and the role, if either has changed
  * @param hardState the hard state to persist, if it has changed
