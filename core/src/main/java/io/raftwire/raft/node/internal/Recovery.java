@@ -32,7 +32,9 @@ final class Recovery {
 
   /** The remedy for a member that has forgotten what it acknowledged, and so must not vote. */
   static final String REPLACE_MEMBER =
-      "remove this member from the cluster, and add a new one with a new id and an empty directory";
+      "remove this member from the cluster, and add a new one with a new id and an empty directory"
+          + " (if the others are no majority, force a new cluster on one of them;"
+          + " if there are no others, restore the directory from a backup)";
 
   /**
    * A group's recovered state.
