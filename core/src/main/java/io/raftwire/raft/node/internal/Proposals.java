@@ -222,7 +222,8 @@ final class Proposals {
       shedLoad(now);
     }
     pending.values().removeIf(proposal -> proposal.request.isDone());
-    // A leader has its own proposals in its log.
+    // A leader has its own proposals in its log. A forwarded one may be lost, or dropped without a
+    // response by a leader that is at its limit of uncommitted bytes.
     boolean retry = foreign == null && !state.isLeader();
     requeue(proposal -> retry && now - proposal.retryAt >= 0);
   }
