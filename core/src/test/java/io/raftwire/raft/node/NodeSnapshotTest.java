@@ -49,6 +49,34 @@ class NodeSnapshotTest extends ClusterFixture {
     assertThat(cluster.stateMachine(1).applyCalls).isEqualTo(3);
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"MEMORY", "DURABLE"})
+  void snapshotCoveringTakesANewSnapshotOnlyIfTheLatestIsTooOld(Sum.Kind kind) {
+    this.kind = kind;
+    cluster.start(1);
+    increment(1, 10);
+    SnapshotInfo first = get(node(1).snapshot());
+    increment(1, 3);
+
+    assertThat(get(node(1).log().snapshotCovering(1))).isEqualTo(first);
+    assertThat(get(node(1).log().snapshotCovering(first.index()))).isEqualTo(first);
+
+    SnapshotInfo second = get(node(1).log().snapshotCovering(first.index() + 1));
+    assertThat(second.index()).isEqualTo(cluster.stateMachine(1).index);
+    assertThat(second.path()).content().startsWith("13 ");
+  }
+
+  @Test
+  void snapshotCoveringDoesNotReturnACheckpointWithoutData() {
+    kind = Sum.Kind.DURABLE;
+    cluster.start(1);
+    increment(1, 10);
+    cluster.stop(1);
+    cluster.restart(1);
+
+    assertThat(get(node(1).log().snapshotCovering(1)).path()).content().startsWith("10 ");
+  }
+
   /** The store is ahead of the replay, so its state does not belong to the replay's index. */
   @Test
   void aSnapshotThatIsDueDuringReplayHasTheIndexOfItsState() {
