@@ -3,19 +3,29 @@
 package io.raftwire.raft.node;
 
 import static io.raftwire.raft.node.RequestException.Reason.REJECTED;
+import static io.raftwire.raft.node.RequestException.Reason.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
+import io.raftwire.raft.node.spi.NodeRecorder.Event;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 class NodeMembershipTest extends ClusterFixture {
@@ -120,6 +130,23 @@ class NodeMembershipTest extends ClusterFixture {
   }
 
   @Test
+  void addingAMemberTimesOutIfItsSnapshotsKeepFailing() {
+    cluster.configure(
+        (id, builder) -> builder.snapshotCatchUpEntries(0).requestTimeout(Duration.ofSeconds(1)));
+    cluster.start(1);
+    get(node(1).propose(1L).retry().then(node(1).snapshot()));
+    cluster.stateMachine(1).beforeWrite =
+        () -> {
+          throw new IOException("disk failed");
+        };
+    cluster.configure((id, builder) -> builder.requestTimeout(WAIT));
+    cluster.restart(2);
+    await(() -> count(1, Event.SNAPSHOT_FAILED) > 0);
+
+    assertFails(node(1).membership().add(id(2), cluster.urls(2)), TIMEOUT);
+  }
+
+  @Test
   void refusesAChangeThatWouldLoseTheQuorum() {
     cluster.start(3).stop(3);
 
@@ -176,6 +203,33 @@ class NodeMembershipTest extends ClusterFixture {
 
     assertThat(add(3, 1)).isEqualTo(1);
     assertThat(node(3).status().members().all().get(id(3)).urls()).isEqualTo(moved);
+  }
+
+  @Test
+  void warnsIfAMemberRunsAtOtherUrlsThanTheClusterHasForIt() {
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    AppenderBase<ILoggingEvent> appender =
+        new AppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            warnings.add(event.getFormattedMessage());
+          }
+        };
+    appender.start();
+    Logger logger = (Logger) LoggerFactory.getLogger("io.raftwire.raft.node.internal.Peers");
+    logger.setLevel(Level.WARN);
+    logger.addAppender(appender);
+    try {
+      cluster.start(1).stop(1);
+      get(cluster.create(1, builder -> builder.urls(PeerUrls.of("http://moved:2380"))).start());
+
+      await(() -> !warnings.isEmpty());
+      assertThat(warnings.get(0))
+          .contains("http://moved:2380", cluster.urls(1).toString(), "updateUrls");
+    } finally {
+      logger.detachAppender(appender);
+      logger.setLevel(null);
+    }
   }
 
   private Map<MemberId, PeerUrls> urls(int... ids) {

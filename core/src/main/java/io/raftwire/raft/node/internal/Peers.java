@@ -5,6 +5,7 @@ package io.raftwire.raft.node.internal;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
+import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import java.util.HashMap;
 import java.util.List;
@@ -13,12 +14,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The members as of the last entry passed to the applier, the transport's peers that follow from
  * them, and when each was last heard from. Accessed on the Raft thread.
  */
 final class Peers {
+
+  private static final Logger log = LoggerFactory.getLogger(Peers.class);
+
+  // In election timeouts: how long a member that has moved may take to learn of its new URLs.
+  private static final int MOVE_TIME = 5;
 
   private final NodeConfig config;
   private final RaftTransport transport;
@@ -29,6 +37,7 @@ final class Peers {
   private int voterCount;
   private long configIndex;
   private boolean knownIsNewer;
+  private long ticksAtOtherUrls;
   private volatile Set<MemberId> banned = Set.of();
 
   Peers(NodeConfig config, RaftTransport transport, NodeConfig.Known known) {
@@ -82,6 +91,20 @@ final class Peers {
             transport.updatePeer(id, urls);
           }
         });
+  }
+
+  /** Warns once if the others keep dialling this member at other URLs; called on each tick. */
+  void checkOwnUrls(boolean replaying) {
+    Member self = members.all().get(config.id());
+    if (self == null || config.foreign() != null || self.urls().equals(config.urls())) {
+      ticksAtOtherUrls = 0;
+    } else if (!replaying && ++ticksAtOtherUrls == (long) MOVE_TIME * config.electionTicks()) {
+      log.warn(
+          "{}: urls: {} (expected: {}, which the other members dial); to move this member, call membership().updateUrls",
+          config.id(),
+          config.urls(),
+          self.urls());
+    }
   }
 
   /** Disconnects removed members, and from now on makes them stop if they connect. */

@@ -105,7 +105,7 @@ final class ReadyLoop {
     logReads = new LogReads(config, storage, onFailure);
     snapshots = new Snapshots(parts, state, appender, raftThread);
     leadership = new Leadership(config, state, peers, appender, applier);
-    reconfiguration = new Reconfiguration(config, state, peers, leadership);
+    reconfiguration = new Reconfiguration(config, state, peers, leadership, snapshots);
     peers.update(parts.recovered().members(), snapshot.getIndex());
     peers.ban(peers.members().removed());
     parts.binding().send(outbound.asFlux()).subscribe(null, onFailure);
@@ -155,6 +155,7 @@ final class ReadyLoop {
     proposals.tick();
     reads.tick();
     applier.purgeReads();
+    peers.checkOwnUrls(state.dispatchedIndex < state.commitIndex);
     snapshots.serve();
     appender.flush();
     // The others may still need this member's responses to learn of the removal.

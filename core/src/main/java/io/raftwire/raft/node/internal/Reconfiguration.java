@@ -38,15 +38,18 @@ final class Reconfiguration {
   private final RaftState state;
   private final Peers peers;
   private final Leadership leadership;
+  private final Snapshots snapshots;
   private long pendingInTerm;
   private long catchUpTarget;
   private int ticks;
 
-  Reconfiguration(NodeConfig config, RaftState state, Peers peers, Leadership leadership) {
+  Reconfiguration(
+      NodeConfig config, RaftState state, Peers peers, Leadership leadership, Snapshots snapshots) {
     this.config = config;
     this.state = state;
     this.peers = peers;
     this.leadership = leadership;
+    this.snapshots = snapshots;
   }
 
   /** Notes that Raft has applied a configuration change, so that it accepts the next one. */
@@ -297,9 +300,15 @@ final class Reconfiguration {
       ControlResponse.Builder response =
           waiting("member " + learner.id() + " has not caught up; is it running?");
       if (progress != null && isActive(learner.id())) {
+        boolean inSnapshot = progress.state() == PeerProgress.State.SNAPSHOT;
+        if (inSnapshot && snapshots.keepsFailing(learner.id())) {
+          return waiting(
+              "the snapshots for member "
+                  + learner.id()
+                  + " keep failing; see the leader's warnings");
+        }
         // A snapshot's progress is not visible here, but its transfer has a timeout of its own.
-        response.setCatchUp(
-            progress.state() == PeerProgress.State.SNAPSHOT ? config.now() : progress.match());
+        response.setCatchUp(inSnapshot ? config.now() : progress.match());
       }
       return response;
     }

@@ -41,6 +41,7 @@ final class Snapshots {
   // etcd.
   private static final int CATCH_UP_TIME = 30;
   private static final int MAX_BACKOFF_SHIFT = 5;
+  private static final int MAX_FAILED_ATTEMPTS = 3;
 
   private record Wanted(Request<SnapshotInfo> request, long index) {}
 
@@ -63,6 +64,8 @@ final class Snapshots {
   private final Map<Long, Message> waiting = new TreeMap<>();
   private final Map<Long, Long> sending = new TreeMap<>();
   private final Map<Long, Hold> holds = new TreeMap<>();
+  // By member: the consecutive failures to take or to send a snapshot for it.
+  private final Map<Long, Integer> failedAttempts = new TreeMap<>();
   private final ArrayDeque<Long> installing = new ArrayDeque<>();
   private Snapshot latest;
   private long bytesSince;
@@ -219,6 +222,7 @@ final class Snapshots {
     RaftwireException failure =
         new RaftwireException("the snapshot at index " + index + " failed: " + cause, cause);
     wanted.forEach(one -> one.request().fail(failure));
+    waiting.keySet().forEach(to -> failedAttempts.merge(to, 1, Integer::sum));
     serve();
   }
 
@@ -308,6 +312,9 @@ final class Snapshots {
     Hold hold = holds.remove(to);
     if (received) {
       config.recorder().event(NodeRecorder.Event.SNAPSHOT_SENT);
+      failedAttempts.remove(to);
+    } else {
+      failedAttempts.merge(to, 1, Integer::sum);
     }
     if (hold != null && (received || waiting.containsKey(to))) {
       hold(to, hold.index());
@@ -317,6 +324,11 @@ final class Snapshots {
     }
     deleteUnused();
     serve();
+  }
+
+  /** Returns whether the last attempts to take or send a snapshot for a member have all failed. */
+  boolean keepsFailing(MemberId member) {
+    return failedAttempts.getOrDefault(member.value(), 0) >= MAX_FAILED_ATTEMPTS;
   }
 
   // ---- installing
