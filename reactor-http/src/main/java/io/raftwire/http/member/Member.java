@@ -126,7 +126,9 @@ public final class Member {
   /** Logs and publishes drops that are already recorded. Does nothing if there are none. */
   public void reportDrops(PeerChannel channel, DropReason reason, long messages, long bytes) {
     if (messages > 0) {
-      dropped.log(config.id(), messages, id, channel.label(), reason.label());
+      if (!status.starting()) {
+        dropped.log(config.id(), messages, id, channel.label(), reason.label());
+      }
       events.publish(new TransportEvent.MessagesDropped(id, channel, reason, messages, bytes));
     }
   }
@@ -134,7 +136,8 @@ public final class Member {
   /** Reports, once only, the peer's response that the local member was removed from the cluster. */
   public void reportRemoved(LinkFailure cause) {
     if (!removalReported.getAndSet(true)) {
-      log.error("{}: peer {} reports that {}", config.id(), id, cause.detail());
+      // Each peer may report it; the event's subscriber decides whether that is an error.
+      log.info("{}: peer {} reports that {}", config.id(), id, cause.detail());
       events.publish(new TransportEvent.MemberRemoved(id, cause));
     }
   }

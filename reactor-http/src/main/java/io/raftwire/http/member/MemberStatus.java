@@ -8,8 +8,10 @@ import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.TransportEvent;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,16 +20,22 @@ import org.slf4j.LoggerFactory;
  * Tracks whether a peer is active, and since when. A peer is active while any of its four streams
  * is up, or otherwise as long as the last POST to it succeeded. A read timeout on the last inbound
  * stream overrides the outbound streams, which appear to be up for as long as the kernel's buffers
- * accept writes. Each transition produces one log line, one event and one recorder call.
+ * accept writes. Each transition produces one log line, one event and one recorder call. A new peer
+ * that is not up yet is no cause for a warning, unless it stays so.
  */
 public final class MemberStatus {
 
   private static final Logger log = LoggerFactory.getLogger(MemberStatus.class);
 
+  // Members start, and learn of a new member, at different times.
+  private static final Duration START_TIME = Duration.ofSeconds(30);
+
   private final MemberId local;
   private final MemberId peer;
   private final PeerRecorder recorder;
   private final EventBus events;
+  private final LongSupplier nanoTime;
+  private final long startDeadline;
 
   // Guarded by this; updates are rare and short.
   private int streamsFromPeer;
@@ -35,12 +43,25 @@ public final class MemberStatus {
   private boolean silent;
   private boolean postSucceeded;
   private boolean everInactive;
+  private boolean warningDeferred;
 
+  private volatile boolean everActive;
   private volatile @Nullable Instant activeSince;
   private volatile Runnable whenActive = () -> {};
 
   /** Creates a status that is initially inactive, without reporting that. */
   public MemberStatus(MemberId local, MemberId peer, PeerRecorder recorder, EventBus events) {
+    this(local, peer, recorder, events, System::nanoTime);
+  }
+
+  MemberStatus(
+      MemberId local,
+      MemberId peer,
+      PeerRecorder recorder,
+      EventBus events,
+      LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    this.startDeadline = nanoTime.getAsLong() + START_TIME.toNanos();
     this.local = local;
     this.peer = peer;
     this.recorder = recorder;
@@ -55,6 +76,11 @@ public final class MemberStatus {
   /** Returns whether the peer is active. */
   public boolean active() {
     return activeSince != null;
+  }
+
+  /** Returns whether the peer was added recently and has not been active yet. */
+  boolean starting() {
+    return !everActive && nanoTime.getAsLong() - startDeadline < 0;
   }
 
   /** Sets the listener that runs, on the detecting thread, each time the peer becomes active. */
@@ -123,6 +149,8 @@ public final class MemberStatus {
       return false;
     }
     activeSince = Instant.now();
+    everActive = true;
+    warningDeferred = false;
     log.info("{}: peer {} became active ({})", local, peer, channel.label());
     recorder.active();
     events.publish(new TransportEvent.PeerActive(peer, channel));
@@ -134,7 +162,10 @@ public final class MemberStatus {
       everInactive = true;
       boolean was = activeSince != null;
       activeSince = null;
-      if (was && cause.reason() == LinkFailure.Reason.LOCAL) {
+      warningDeferred = mayBeStarting(cause);
+      if (warningDeferred) {
+        log.info("{}: peer {} is not active yet ({})", local, peer, cause);
+      } else if (was && cause.reason() == LinkFailure.Reason.LOCAL) {
         log.info("{}: peer {} became inactive ({})", local, peer, cause);
       } else {
         log.warn("{}: peer {} {} inactive ({})", local, peer, was ? "became" : "is", cause);
@@ -143,6 +174,16 @@ public final class MemberStatus {
         recorder.inactive(cause);
       }
       events.publish(new TransportEvent.PeerInactive(peer, cause));
+    } else if (warningDeferred && !mayBeStarting(cause)) {
+      warningDeferred = false;
+      log.warn("{}: peer {} is inactive ({})", local, peer, cause);
     }
+  }
+
+  // A peer that does not know this member yet refuses its streams.
+  private boolean mayBeStarting(LinkFailure cause) {
+    return starting()
+        && (cause.reason() == LinkFailure.Reason.CONNECT
+            || cause.reason() == LinkFailure.Reason.REFUSED);
   }
 }

@@ -5,6 +5,7 @@ package io.raftwire.http.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
@@ -104,6 +105,7 @@ class ConnectionLossLogTest {
     cancel.start();
     reactor.addAppender(logged);
     member.addAppender(cancel);
+    member.setLevel(Level.INFO);
     RaftHttpTransport transport =
         RaftHttpTransport.create(RaftHttpConfig.builder(MemberId.of(1), ClusterId.of(1)).build());
     RawServer.Script removed =
@@ -118,6 +120,7 @@ class ConnectionLossLogTest {
       transport.stop().block();
       reactor.detachAppender(logged);
       member.detachAppender(cancel);
+      member.setLevel(null);
     }
     assertThat(logged.list).isEmpty();
   }

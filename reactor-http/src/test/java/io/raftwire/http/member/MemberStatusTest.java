@@ -4,6 +4,12 @@ package io.raftwire.http.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.core.spi.FilterReply;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
 import io.raftwire.MemberId;
@@ -11,9 +17,12 @@ import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.TransportEvent;
 import io.raftwire.http.server.testkit.Recording;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 import reactor.test.StepVerifier;
 
 @Timeout(30)
@@ -29,6 +38,40 @@ class MemberStatusTest {
   private final EventBus bus = new EventBus();
   private final Recording recording = new Recording();
   private final MemberStatus status = new MemberStatus(ME, PEER, recording.peer(ME, PEER), bus);
+
+  @Test
+  void aNewPeerThatIsNotUpCausesOneWarningAfterAWhile() {
+    AtomicLong now = new AtomicLong();
+    MemberId late = MemberId.of(0xabcde);
+    MemberStatus added = new MemberStatus(ME, late, recording.peer(ME, late), bus, now::get);
+    LinkFailure refused = LinkFailure.of(PeerChannel.MESSAGE, "dial", Reason.CONNECT, "refused");
+    Logger logger = (Logger) LoggerFactory.getLogger(MemberStatus.class);
+    ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    logged.addFilter(
+        new Filter<>() {
+          @Override
+          public FilterReply decide(ILoggingEvent event) {
+            return event.getLevel().equals(Level.WARN)
+                    && event.getFormattedMessage().contains("abcde")
+                ? FilterReply.ACCEPT
+                : FilterReply.DENY;
+          }
+        });
+    logged.start();
+    logger.addAppender(logged);
+    try {
+      added.failed(refused);
+      added.failed(refused);
+      assertThat(logged.list).isEmpty();
+
+      now.set(Duration.ofMinutes(1).toNanos());
+      added.failed(refused);
+      added.failed(refused);
+      assertThat(logged.list).hasSize(1);
+    } finally {
+      logger.detachAppender(logged);
+    }
+  }
 
   @Test
   void aPeerIsActiveWhileAnyStreamIsUp() {
