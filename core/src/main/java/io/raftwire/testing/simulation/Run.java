@@ -52,6 +52,8 @@ final class Run {
                     this::readSlowly,
                     this::removeUnsafely))
             .run();
+      } else if (!loop.failed()) {
+        new RareDrills(cluster, workload, operator, this::await).run();
       }
     } finally {
       cluster.incarnations.forEach(incarnation -> incarnation.process.kill());
