@@ -60,7 +60,7 @@
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>
-                    <exclude>io/raftwire/examples/etcd/command/**</exclude>
+                    <exclude>io/raftwire/examples/etcd/cli/**</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/micrometer-*</exclude>
                     <exclude>META-INF/native-image/**</exclude>

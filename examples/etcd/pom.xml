@@ -12,7 +12,7 @@
   <description>An etcd in a JVM: for tests, for a single process, and as a cluster</description>
 
   <properties>
-    <main.class>io.raftwire.examples.etcd.command.Main</main.class>
+    <main.class>io.raftwire.examples.etcd.cli.Main</main.class>
     <!-- The browser tests need Playwright, which is large; the interop profile enables both. -->
     <test.browser>**/browser/*.java</test.browser>
   </properties>

@@ -4,15 +4,15 @@ package io.raftwire.examples.bench;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.PeerUrls;
-import io.raftwire.examples.etcd.api.ReplicaApi;
+import io.raftwire.examples.etcd.api.routes.ReplicaApi;
 import io.raftwire.examples.etcd.etcdserverpb.PutRequest;
 import io.raftwire.examples.etcd.etcdserverpb.PutResponse;
 import io.raftwire.examples.etcd.etcdserverpb.RangeRequest;
 import io.raftwire.examples.etcd.etcdserverpb.RangeResponse;
 import io.raftwire.examples.etcd.etcdserverpb.TxnRequest;
 import io.raftwire.examples.etcd.etcdserverpb.TxnResponse;
-import io.raftwire.examples.etcd.grpc.ApiServer;
-import io.raftwire.examples.etcd.grpc.GrpcClient;
+import io.raftwire.examples.etcd.rpc.client.GrpcClient;
+import io.raftwire.examples.etcd.rpc.server.ApiServer;
 import io.raftwire.examples.learner.cluster.Enrolment;
 import io.raftwire.examples.learner.cluster.EtcdApi;
 import io.raftwire.examples.learner.node.LearnerConfig;

@@ -3,9 +3,6 @@
 package io.raftwire.examples.etcd;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.examples.etcd.apply.EtcdStore;
-import io.raftwire.examples.etcd.apply.Outcome;
-import io.raftwire.examples.etcd.auth.Auth;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmMember;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmRequest;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmType;
@@ -16,7 +13,12 @@ import io.raftwire.examples.etcd.etcdserverpb.DeleteRangeRequest;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseRevokeRequest;
 import io.raftwire.examples.etcd.etcdserverpb.RequestHeader;
+import io.raftwire.examples.etcd.protocol.EtcdError;
+import io.raftwire.examples.etcd.protocol.EtcdException;
 import io.raftwire.examples.etcd.server.EtcdServer;
+import io.raftwire.examples.etcd.store.apply.EtcdStore;
+import io.raftwire.examples.etcd.store.apply.Outcome;
+import io.raftwire.examples.etcd.store.auth.Auth;
 
 /** Removes all client data from a cluster. */
 record ClusterReset(EtcdServer member) {

@@ -4,6 +4,7 @@ package io.raftwire.examples.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.examples.etcd.protocol.Quirk;
 import org.junit.jupiter.api.Test;
 
 class QuirkTest {

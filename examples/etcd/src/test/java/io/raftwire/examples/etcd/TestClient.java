@@ -14,7 +14,7 @@ import io.raftwire.examples.etcd.etcdserverpb.RangeResponse;
 import io.raftwire.examples.etcd.etcdserverpb.RequestOp;
 import io.raftwire.examples.etcd.etcdserverpb.TxnRequest;
 import io.raftwire.examples.etcd.etcdserverpb.TxnResponse;
-import io.raftwire.examples.etcd.grpc.GrpcClient;
+import io.raftwire.examples.etcd.rpc.client.GrpcClient;
 import java.net.URI;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;

@@ -6,7 +6,7 @@ import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
-import io.raftwire.examples.etcd.command.PeerTlsOptions;
+import io.raftwire.examples.etcd.cli.PeerTlsOptions;
 import io.raftwire.examples.learner.cluster.EtcdApi;
 import io.raftwire.http.tls.Pem;
 import java.net.URI;

@@ -4,7 +4,7 @@ package io.raftwire.examples.learner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftwire.examples.etcd.member.DataDirLock;
+import io.raftwire.examples.etcd.replication.DataDirLock;
 import io.raftwire.examples.etcd.testing.Ports;
 import java.io.PrintWriter;
 import java.io.StringWriter;

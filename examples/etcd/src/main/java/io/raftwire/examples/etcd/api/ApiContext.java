@@ -3,15 +3,15 @@
 package io.raftwire.examples.etcd.api;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.examples.etcd.EtcdError;
-import io.raftwire.examples.etcd.EtcdException;
-import io.raftwire.examples.etcd.apply.EtcdStore;
-import io.raftwire.examples.etcd.apply.RequestCheck;
-import io.raftwire.examples.etcd.auth.Auth;
-import io.raftwire.examples.etcd.auth.Caller;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.ResponseHeader;
-import io.raftwire.examples.etcd.grpc.Call;
+import io.raftwire.examples.etcd.protocol.EtcdError;
+import io.raftwire.examples.etcd.protocol.EtcdException;
+import io.raftwire.examples.etcd.rpc.Call;
+import io.raftwire.examples.etcd.store.apply.EtcdStore;
+import io.raftwire.examples.etcd.store.apply.RequestCheck;
+import io.raftwire.examples.etcd.store.auth.Auth;
+import io.raftwire.examples.etcd.store.auth.Caller;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -54,7 +54,7 @@ public final class ApiContext {
   }
 
   /** Reads from the store on the scheduler reserved for hashing. */
-  <T> Mono<T> hash(boolean linearizable, Function<EtcdStore, T> reader) {
+  public <T> Mono<T> hash(boolean linearizable, Function<EtcdStore, T> reader) {
     return read(linearizable, reader, Threads.HASHES);
   }
 
@@ -98,7 +98,7 @@ public final class ApiContext {
    * Identifies the caller of a request. As in etcd, an invalid request is reported in preference to
    * an invalid token.
    */
-  Caller caller(Call call, InternalRaftRequest.Builder request) {
+  public Caller caller(Call call, InternalRaftRequest.Builder request) {
     try {
       return caller(call);
     } catch (EtcdException invalidToken) {
@@ -108,13 +108,13 @@ public final class ApiContext {
   }
 
   /** Returns the caller's auth token, or null if the call has none. */
-  static @Nullable String token(Call call) {
+  public static @Nullable String token(Call call) {
     String token = call.get("token") == null ? call.get("authorization") : call.get("token");
     return token != null && token.startsWith("Bearer ") ? token.substring(7) : token;
   }
 
   /** Returns whether the entry that issued the caller's token has not been applied locally yet. */
-  boolean isTokenPending(Call call) {
+  public boolean isTokenPending(Call call) {
     String token = token(call);
     EtcdStore store = host.store();
     return token != null
@@ -123,20 +123,20 @@ public final class ApiContext {
   }
 
   /** Rejects unauthenticated callers if auth is enabled. */
-  void checkAuthenticated(Call call) {
+  public void checkAuthenticated(Call call) {
     host.store().auth().access().checkAuthenticated(caller(call));
   }
 
   /** Rejects callers without the root role if auth is enabled. */
-  void checkAdmin(Call call) {
+  public void checkAdmin(Call call) {
     host.store().auth().access().checkAdmin(caller(call));
   }
 
-  ResponseHeader header() {
+  public ResponseHeader header() {
     return header(host.store().keys().revision());
   }
 
-  ResponseHeader header(long revision) {
+  public ResponseHeader header(long revision) {
     return ResponseHeader.newBuilder()
         .setClusterId(host.clusterId())
         .setMemberId(host.memberId())

@@ -40,7 +40,7 @@ public record ApiSettings(
     }
   }
 
-  int maxMessageBytes() {
+  public int maxMessageBytes() {
     return (int) Math.min(Integer.MAX_VALUE, (long) maxRequestBytes + OVERHEAD);
   }
 }

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.api;
 
-import io.raftwire.examples.etcd.apply.EtcdStore;
+import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;

@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.api;
 
-import io.raftwire.examples.etcd.apply.Member;
-import io.raftwire.examples.etcd.apply.Outcome;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseTimeToLiveResponse;
+import io.raftwire.examples.etcd.store.apply.Outcome;
+import io.raftwire.examples.etcd.store.membership.Member;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +15,8 @@ import reactor.core.publisher.Mono;
 /**
  * The cluster operations that the API delegates to its member. Methods may be called from any
  * thread, never block, and do nothing until subscribed to. Failures, such as a missing leader or a
- * timeout, are signalled as {@link io.raftwire.examples.etcd.EtcdException}. A membership change
- * completes once it is applied locally.
+ * timeout, are signalled as {@link io.raftwire.examples.etcd.protocol.EtcdException}. A membership
+ * change completes once it is applied locally.
  */
 public interface Operations {
 
@@ -73,7 +73,7 @@ public interface Operations {
    * Writes the current state of the store to a new file in bbolt format. The subscriber must delete
    * the file.
    *
-   * @see io.raftwire.examples.etcd.bolt.BoltDump
+   * @see io.raftwire.examples.etcd.store.bolt.BoltDump
    */
   Mono<Path> snapshot();
 }

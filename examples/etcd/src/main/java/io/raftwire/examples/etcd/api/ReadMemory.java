@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.api;
 
-import io.raftwire.examples.etcd.EtcdError;
-import io.raftwire.examples.etcd.EtcdException;
+import io.raftwire.examples.etcd.protocol.EtcdError;
+import io.raftwire.examples.etcd.protocol.EtcdException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
@@ -53,7 +53,7 @@ public final class ReadMemory {
     }
 
     /** Returns whether the bytes so far would be within the limit without the other reads. */
-    synchronized boolean fitsAlone() {
+    public synchronized boolean fitsAlone() {
       return bytes <= maxBytes;
     }
 

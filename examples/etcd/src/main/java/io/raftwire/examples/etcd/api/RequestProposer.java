@@ -4,16 +4,17 @@ package io.raftwire.examples.etcd.api;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.raftwire.examples.etcd.EtcdError;
-import io.raftwire.examples.etcd.EtcdException;
-import io.raftwire.examples.etcd.apply.Outcome;
-import io.raftwire.examples.etcd.apply.RequestCheck;
-import io.raftwire.examples.etcd.auth.Caller;
+import io.raftwire.examples.etcd.api.routes.EtcdMethods;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.RequestHeader;
 import io.raftwire.examples.etcd.etcdserverpb.ResponseHeader;
-import io.raftwire.examples.etcd.grpc.Call;
-import io.raftwire.examples.etcd.grpc.Method;
+import io.raftwire.examples.etcd.protocol.EtcdError;
+import io.raftwire.examples.etcd.protocol.EtcdException;
+import io.raftwire.examples.etcd.rpc.Call;
+import io.raftwire.examples.etcd.rpc.Method;
+import io.raftwire.examples.etcd.store.apply.Outcome;
+import io.raftwire.examples.etcd.store.apply.RequestCheck;
+import io.raftwire.examples.etcd.store.auth.Caller;
 import java.util.function.BiFunction;
 import reactor.core.publisher.Mono;
 
@@ -21,7 +22,7 @@ import reactor.core.publisher.Mono;
  * Proposes requests on behalf of their callers. Permissions are checked when a request is applied;
  * if they have changed by then, the request is rejected and the client retries.
  */
-final class RequestProposer {
+public final class RequestProposer {
 
   /** Larger transactions are checked off the event loop, and only for authenticated callers. */
   private static final int MAX_INLINE_OPERATIONS = 1_000;
@@ -32,7 +33,7 @@ final class RequestProposer {
   private final ApiContext context;
   private final Operations operations;
 
-  RequestProposer(ApiContext context, Operations operations) {
+  public RequestProposer(ApiContext context, Operations operations) {
     this.context = context;
     this.operations = operations;
   }
@@ -42,7 +43,7 @@ final class RequestProposer {
    *
    * @param entry sets the request in the matching field of the log entry
    */
-  <I extends Message> Method<I, Message> method(
+  public <I extends Message> Method<I, Message> method(
       String name,
       I request,
       BiFunction<InternalRaftRequest.Builder, I, InternalRaftRequest.Builder> entry,
@@ -55,7 +56,7 @@ final class RequestProposer {
   }
 
   /** Proposes a request, and emits the response once it is applied. */
-  Mono<Message> propose(Call call, InternalRaftRequest.Builder request) {
+  public Mono<Message> propose(Call call, InternalRaftRequest.Builder request) {
     Mono<InternalRaftRequest> checked =
         RequestCheck.size(request.getTxn()) <= MAX_INLINE_OPERATIONS
                 && RequestCheck.rangeComparisons(request.getTxn()) <= MAX_INLINE_RANGES

@@ -16,13 +16,14 @@ public final class Threads {
   public static final Scheduler CALLS =
       threads("etcd-calls", Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE);
 
-  static final int HASH_THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+  public static final int HASH_THREADS =
+      Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
   /**
    * For hashing passwords and the whole store. Hashing is slow, and must neither delay reads nor
    * occupy all processors.
    */
-  static final Scheduler HASHES = threads("etcd-hashes", HASH_THREADS);
+  public static final Scheduler HASHES = threads("etcd-hashes", HASH_THREADS);
 
   /**
    * For copying the whole store: one copy at a time, since each needs as much space as the store.
@@ -30,10 +31,11 @@ public final class Threads {
   public static final Scheduler COPIES = threads("etcd-copies", 1);
 
   /** For checking permissions on the keys of large leases, which must not occupy all processors. */
-  static final Scheduler LEASE_KEYS = threads("etcd-lease-keys", 1);
+  public static final Scheduler LEASE_KEYS = threads("etcd-lease-keys", 1);
 
   /** For watch streams, which hold a worker for as long as they are open. */
-  static final Scheduler WATCHES = threads("etcd-watches", Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE);
+  public static final Scheduler WATCHES =
+      threads("etcd-watches", Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE);
 
   /**
    * For delivering responses to in-process callers. Reactor rejects {@code block()} here, since the

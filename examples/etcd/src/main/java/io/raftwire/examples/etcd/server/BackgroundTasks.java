@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.server;
 
-import io.raftwire.examples.etcd.apply.Outcome;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.membershippb.Attributes;
 import io.raftwire.examples.etcd.membershippb.ClusterMemberAttrSetRequest;
+import io.raftwire.examples.etcd.store.apply.Outcome;
 import java.time.Duration;
 import java.util.List;
 import reactor.core.Disposable;

@@ -3,11 +3,11 @@
 package io.raftwire.examples.etcd.server;
 
 import io.raftwire.PeerUrls;
-import io.raftwire.examples.etcd.apply.Member;
-import io.raftwire.examples.etcd.apply.Members;
 import io.raftwire.examples.etcd.etcdserverpb.DowngradeInfo;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.membershippb.ClusterVersionSetRequest;
+import io.raftwire.examples.etcd.store.membership.Member;
+import io.raftwire.examples.etcd.store.membership.Members;
 import io.raftwire.http.config.ProtocolVersion;
 import java.time.Duration;
 import java.util.List;

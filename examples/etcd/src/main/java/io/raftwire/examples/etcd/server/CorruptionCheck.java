@@ -3,11 +3,11 @@
 package io.raftwire.examples.etcd.server;
 
 import io.raftwire.PeerUrls;
-import io.raftwire.examples.etcd.apply.Member;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmRequest;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmType;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
-import io.raftwire.examples.etcd.mvcc.KvHash;
+import io.raftwire.examples.etcd.store.membership.Member;
+import io.raftwire.examples.etcd.store.mvcc.KvHash;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -6,7 +6,7 @@ import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseCheckpoint;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseCheckpointRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseRevokeRequest;
-import io.raftwire.examples.etcd.lease.Deadlines;
+import io.raftwire.examples.etcd.store.lease.Deadlines;
 import java.time.Duration;
 import java.util.List;
 import org.slf4j.Logger;

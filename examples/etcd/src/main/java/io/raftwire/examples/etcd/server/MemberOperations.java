@@ -3,19 +3,19 @@
 package io.raftwire.examples.etcd.server;
 
 import io.raftwire.MemberId;
-import io.raftwire.examples.etcd.EtcdError;
-import io.raftwire.examples.etcd.EtcdError.Status;
-import io.raftwire.examples.etcd.EtcdException;
 import io.raftwire.examples.etcd.api.Operations;
 import io.raftwire.examples.etcd.api.Threads;
-import io.raftwire.examples.etcd.apply.Member;
-import io.raftwire.examples.etcd.apply.Outcome;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseTimeToLiveResponse;
-import io.raftwire.examples.etcd.grpc.GrpcException;
-import io.raftwire.examples.etcd.member.Failures;
-import io.raftwire.examples.etcd.member.InsufficientSpaceException;
+import io.raftwire.examples.etcd.protocol.EtcdError;
+import io.raftwire.examples.etcd.protocol.EtcdError.Status;
+import io.raftwire.examples.etcd.protocol.EtcdException;
+import io.raftwire.examples.etcd.replication.Failures;
+import io.raftwire.examples.etcd.replication.InsufficientSpaceException;
+import io.raftwire.examples.etcd.rpc.GrpcException;
+import io.raftwire.examples.etcd.store.apply.Outcome;
+import io.raftwire.examples.etcd.store.membership.Member;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.server;
 
-import io.raftwire.examples.etcd.PrivateFiles;
+import io.raftwire.examples.etcd.store.backend.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -9,7 +9,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.raftwire.MemberId;
 import io.raftwire.examples.etcd.api.Host;
-import io.raftwire.examples.etcd.apply.Member;
+import io.raftwire.examples.etcd.store.membership.Member;
 import java.util.List;
 import java.util.stream.Collectors;
 import reactor.core.publisher.Mono;

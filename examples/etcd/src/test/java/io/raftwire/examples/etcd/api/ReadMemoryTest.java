@@ -4,7 +4,7 @@ package io.raftwire.examples.etcd.api;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftwire.examples.etcd.EtcdError;
+import io.raftwire.examples.etcd.protocol.EtcdError;
 import org.junit.jupiter.api.Test;
 
 class ReadMemoryTest {

@@ -3,22 +3,24 @@
 package io.raftwire.examples.etcd.api;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.examples.etcd.EtcdException;
-import io.raftwire.examples.etcd.apply.ConfState;
-import io.raftwire.examples.etcd.apply.EtcdStore;
-import io.raftwire.examples.etcd.apply.Member;
-import io.raftwire.examples.etcd.apply.MemberChange;
-import io.raftwire.examples.etcd.apply.Outcome;
-import io.raftwire.examples.etcd.apply.Rules;
-import io.raftwire.examples.etcd.backend.Backend;
-import io.raftwire.examples.etcd.backend.MemoryBackend;
-import io.raftwire.examples.etcd.bolt.BoltDump;
+import io.raftwire.examples.etcd.api.lease.LeaseReads;
+import io.raftwire.examples.etcd.api.routes.MemberApi;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseRevokeRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseTimeToLiveResponse;
-import io.raftwire.examples.etcd.grpc.ApiServer;
 import io.raftwire.examples.etcd.membershippb.ClusterVersionSetRequest;
+import io.raftwire.examples.etcd.protocol.EtcdException;
+import io.raftwire.examples.etcd.rpc.server.ApiServer;
+import io.raftwire.examples.etcd.store.apply.EtcdStore;
+import io.raftwire.examples.etcd.store.apply.Outcome;
+import io.raftwire.examples.etcd.store.apply.Rules;
+import io.raftwire.examples.etcd.store.backend.Backend;
+import io.raftwire.examples.etcd.store.backend.MemoryBackend;
+import io.raftwire.examples.etcd.store.bolt.BoltDump;
+import io.raftwire.examples.etcd.store.membership.ConfState;
+import io.raftwire.examples.etcd.store.membership.Member;
+import io.raftwire.examples.etcd.store.membership.MemberChange;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,23 +38,23 @@ import reactor.core.scheduler.Schedulers;
  * An in-memory, single-member cluster without a log: proposals are applied immediately. Run with a
  * port as its argument, it serves clients until the process is terminated.
  */
-final class TestMember implements Host, Operations {
+public final class TestMember implements Host, Operations {
 
-  static final long ID = 0x8e9e05c52164694dL;
+  public static final long ID = 0x8e9e05c52164694dL;
 
   private final Scheduler writer = Schedulers.newSingle("writer");
   private final Backend backend = new MemoryBackend();
   private final EtcdStore store =
       new EtcdStore(backend, Rules.DEFAULT, () -> System.nanoTime() / 1_000_000);
-  volatile long leader = ID;
-  volatile Mono<Void> barrier = Mono.empty();
-  volatile Mono<Void> beforeResult = Mono.empty();
-  volatile Duration electionTimeout = Duration.ofSeconds(1);
-  volatile Duration requestTimeout = Duration.ofSeconds(7);
+  public volatile long leader = ID;
+  public volatile Mono<Void> barrier = Mono.empty();
+  public volatile Mono<Void> beforeResult = Mono.empty();
+  public volatile Duration electionTimeout = Duration.ofSeconds(1);
+  public volatile Duration requestTimeout = Duration.ofSeconds(7);
   private volatile long id = ID;
   private volatile InternalRaftRequest proposed = InternalRaftRequest.getDefaultInstance();
 
-  TestMember(String clientUrl) {
+  public TestMember(String clientUrl) {
     change(
         MemberChange.Type.ADD,
         new Member(ID, List.of("http://localhost:2380"), false, "default", List.of(clientUrl)));
@@ -90,19 +92,19 @@ final class TestMember implements Host, Operations {
         .subscribeOn(writer);
   }
 
-  Outcome apply(Consumer<InternalRaftRequest.Builder> request) {
+  public Outcome apply(Consumer<InternalRaftRequest.Builder> request) {
     InternalRaftRequest.Builder entry = InternalRaftRequest.newBuilder();
     request.accept(entry);
     return propose(entry.build()).block(Duration.ofSeconds(30));
   }
 
   /** Returns the last proposed request. */
-  InternalRaftRequest proposed() {
+  public InternalRaftRequest proposed() {
     return proposed;
   }
 
   /** Turns this member into a learner. */
-  void becomeLearner() {
+  public void becomeLearner() {
     // Only a new member can be a learner.
     id = 7;
     change(

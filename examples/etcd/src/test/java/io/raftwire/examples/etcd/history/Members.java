@@ -29,7 +29,7 @@ final class Members implements AutoCloseable {
   private final List<String> endpoints;
   private final List<MemberProcess> processes = new ArrayList<>();
 
-  Members(Path directory, int count) throws IOException {
+  public Members(Path directory, int count) throws IOException {
     this.directory = directory;
     this.endpoints = IntStream.range(0, count).mapToObj(member -> url()).toList();
     for (int member = 0; member < count; member++) {

@@ -9,15 +9,15 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.raftwire.examples.etcd.EtcdError;
-import io.raftwire.examples.etcd.backend.Bucket;
-import io.raftwire.examples.etcd.backend.SqliteBackend;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmMember;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmType;
 import io.raftwire.examples.etcd.etcdserverpb.CompactionRequest;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.mvccpb.KeyValue;
+import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.server.CorruptionCheck.Settings;
+import io.raftwire.examples.etcd.store.backend.Bucket;
+import io.raftwire.examples.etcd.store.backend.SqliteBackend;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -5,8 +5,8 @@ package io.raftwire.examples.etcd.server;
 import static io.raftwire.examples.etcd.server.Members.SOON;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.raftwire.examples.etcd.backend.BackendException;
-import io.raftwire.examples.etcd.backend.SqliteBackend;
+import io.raftwire.examples.etcd.store.backend.BackendException;
+import io.raftwire.examples.etcd.store.backend.SqliteBackend;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftwire.examples.etcd.Programs;
 import io.raftwire.examples.etcd.RealMember;
-import io.raftwire.examples.etcd.mvcc.KvHash;
+import io.raftwire.examples.etcd.store.mvcc.KvHash;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftwire.examples.etcd.Web;
-import io.raftwire.examples.etcd.grpc.PortSettings;
+import io.raftwire.examples.etcd.rpc.server.PortSettings;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

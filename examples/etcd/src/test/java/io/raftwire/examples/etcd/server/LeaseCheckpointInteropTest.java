@@ -10,7 +10,7 @@ import io.raftwire.examples.etcd.Programs;
 import io.raftwire.examples.etcd.RealMember;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseGrantRequest;
-import io.raftwire.examples.etcd.lease.LeaseInfo;
+import io.raftwire.examples.etcd.store.lease.LeaseInfo;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -6,14 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.PeerUrls;
-import io.raftwire.examples.etcd.apply.Outcome;
-import io.raftwire.examples.etcd.auth.AuthSettings;
-import io.raftwire.examples.etcd.auth.Caller;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.PutRequest;
 import io.raftwire.examples.etcd.etcdserverpb.RangeRequest;
 import io.raftwire.examples.etcd.etcdserverpb.RangeResponse;
-import io.raftwire.examples.etcd.mvcc.KvHash;
+import io.raftwire.examples.etcd.store.apply.Outcome;
+import io.raftwire.examples.etcd.store.auth.AuthSettings;
+import io.raftwire.examples.etcd.store.auth.Caller;
+import io.raftwire.examples.etcd.store.mvcc.KvHash;
 import io.raftwire.examples.etcd.testing.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +35,7 @@ final class Members implements AutoCloseable {
   private final Map<String, PeerUrls> cluster = new TreeMap<>();
   private final Map<String, EtcdServer> running = new TreeMap<>();
 
-  Members(Path directory, String... names) {
+  public Members(Path directory, String... names) {
     this.directory = directory;
     for (String name : names) {
       add(name);

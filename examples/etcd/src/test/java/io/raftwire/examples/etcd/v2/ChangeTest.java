@@ -5,18 +5,18 @@ package io.raftwire.examples.etcd.v2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.examples.etcd.EtcdError;
-import io.raftwire.examples.etcd.apply.EtcdStore;
-import io.raftwire.examples.etcd.apply.Outcome;
-import io.raftwire.examples.etcd.apply.Rules;
-import io.raftwire.examples.etcd.backend.MemoryBackend;
 import io.raftwire.examples.etcd.etcdserverpb.DeleteRangeRequest;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseGrantRequest;
 import io.raftwire.examples.etcd.etcdserverpb.PutRequest;
 import io.raftwire.examples.etcd.etcdserverpb.TxnResponse;
-import io.raftwire.examples.etcd.mvcc.KvRead;
 import io.raftwire.examples.etcd.mvccpb.KeyValue;
+import io.raftwire.examples.etcd.protocol.EtcdError;
+import io.raftwire.examples.etcd.store.apply.EtcdStore;
+import io.raftwire.examples.etcd.store.apply.Outcome;
+import io.raftwire.examples.etcd.store.apply.Rules;
+import io.raftwire.examples.etcd.store.backend.MemoryBackend;
+import io.raftwire.examples.etcd.store.mvcc.KvRead;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.examples.etcd.api.Host;
-import io.raftwire.examples.etcd.apply.EtcdStore;
-import io.raftwire.examples.etcd.apply.Rules;
-import io.raftwire.examples.etcd.backend.MemoryBackend;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.PutRequest;
+import io.raftwire.examples.etcd.store.apply.EtcdStore;
+import io.raftwire.examples.etcd.store.apply.Rules;
+import io.raftwire.examples.etcd.store.backend.MemoryBackend;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;

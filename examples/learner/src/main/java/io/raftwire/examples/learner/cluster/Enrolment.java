@@ -4,7 +4,7 @@ package io.raftwire.examples.learner.cluster;
 
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
-import io.raftwire.examples.etcd.apply.Member;
+import io.raftwire.examples.etcd.store.membership.Member;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -3,7 +3,7 @@
 package io.raftwire.examples.learner.node;
 
 import io.raftwire.PeerUrls;
-import io.raftwire.examples.etcd.auth.AuthSettings;
+import io.raftwire.examples.etcd.store.auth.AuthSettings;
 import io.raftwire.examples.learner.cluster.Enrolment;
 import io.raftwire.examples.learner.cluster.Identity;
 import io.raftwire.http.tls.PeerTls;

@@ -5,7 +5,7 @@ package io.raftwire.examples.learner.node;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.raftwire.PeerUrl;
-import io.raftwire.examples.etcd.api.PeerRoute;
+import io.raftwire.examples.etcd.api.routes.PeerRoute;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

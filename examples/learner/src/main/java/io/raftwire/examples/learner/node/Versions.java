@@ -6,7 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftwire.PeerUrl;
-import io.raftwire.examples.etcd.Quirk;
+import io.raftwire.examples.etcd.protocol.Quirk;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.ProtocolVersion;
 import io.raftwire.http.tls.PeerTls;

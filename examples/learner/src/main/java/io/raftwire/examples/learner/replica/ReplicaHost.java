@@ -4,7 +4,7 @@ package io.raftwire.examples.learner.replica;
 
 import io.raftwire.MemberId;
 import io.raftwire.examples.etcd.api.Host;
-import io.raftwire.examples.etcd.apply.EtcdStore;
+import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.learner.node.LearnerNode;
 import java.util.List;
 import java.util.function.Function;

@@ -3,8 +3,8 @@
 package io.raftwire.examples.learner.replica;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.examples.etcd.mvcc.Watch;
-import io.raftwire.examples.etcd.mvcc.Watches;
+import io.raftwire.examples.etcd.store.mvcc.Watch;
+import io.raftwire.examples.etcd.store.mvcc.Watches;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import reactor.core.publisher.Flux;

@@ -14,7 +14,7 @@ import io.raftwire.examples.etcd.Programs;
 import io.raftwire.examples.etcd.RealMember;
 import io.raftwire.examples.etcd.etcdserverpb.PutRequest;
 import io.raftwire.examples.etcd.etcdserverpb.PutResponse;
-import io.raftwire.examples.etcd.grpc.GrpcClient;
+import io.raftwire.examples.etcd.rpc.client.GrpcClient;
 import io.raftwire.examples.etcd.testing.Ports;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,0 @@
-// Copyright 2026 The Raftwire Authors
-// SPDX-License-Identifier: Apache-2.0
-/** The persistent storage backend. */
-@NullMarked
-package io.raftwire.examples.etcd.backend;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-// Copyright 2026 The Raftwire Authors
-// SPDX-License-Identifier: Apache-2.0
-/** Reads and writes bbolt, etcd's database file format. */
-@NullMarked
-package io.raftwire.examples.etcd.bolt;
-
-import org.jspecify.annotations.NullMarked;

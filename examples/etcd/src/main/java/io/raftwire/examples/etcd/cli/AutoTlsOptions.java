@@ -1,0 +1,92 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.etcd.cli;
+
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.raftwire.examples.etcd.rpc.server.ApiServer;
+import io.raftwire.http.tls.PeerTls;
+import io.raftwire.http.tls.Pem;
+import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * The flags for TLS with self-signed certificates, which prevents eavesdropping but not
+ * impersonation.
+ */
+final class AutoTlsOptions {
+
+  @Option(
+      names = "--auto-tls",
+      arity = "0..1",
+      paramLabel = "true|false",
+      fallbackValue = "true",
+      description = "Generate a certificate for client TLS if --cert-file is not set.")
+  private boolean clients;
+
+  @Option(
+      names = "--peer-auto-tls",
+      arity = "0..1",
+      paramLabel = "true|false",
+      fallbackValue = "true",
+      description = "Generate a certificate for peer TLS if --peer-cert-file is not set.")
+  private boolean peers;
+
+  @Option(
+      names = "--self-signed-cert-validity",
+      paramLabel = "YEARS",
+      description = "Validity period of generated certificates.")
+  private int years = 1;
+
+  /**
+   * Returns the client TLS configuration for the given hosts, or null without {@code --auto-tls}.
+   *
+   * @param settings applied to every SSL context
+   */
+  @Nullable PeerTls clients(
+      Path dataDir, List<String> hosts, Consumer<SslContextBuilder> settings) {
+    if (!clients) {
+      return null;
+    }
+    SelfSigned selfSigned = selfSigned(dataDir, "client", hosts);
+    return PeerTls.fromPem(selfSigned.certificate(), selfSigned.key())
+        .configure(ApiServer::forHttp2)
+        .configure(settings)
+        .build();
+  }
+
+  /**
+   * Returns the peer TLS configuration, which trusts any certificate, or null without {@code
+   * --peer-auto-tls}.
+   */
+  @Nullable PeerTls peers(Path dataDir, List<String> hosts, Consumer<SslContextBuilder> settings) {
+    if (!peers) {
+      return null;
+    }
+    SelfSigned selfSigned = selfSigned(dataDir, "peer", hosts);
+    X509Certificate[] chain = Pem.certificates("--peer-auto-tls", selfSigned.certificate());
+    PrivateKey key = Pem.privateKey("--peer-auto-tls", selfSigned.key(), chain[0].getPublicKey());
+    SslContextBuilder server = SslContextBuilder.forServer(key, chain);
+    SslContextBuilder client =
+        SslContextBuilder.forClient()
+            .trustManager(InsecureTrustManagerFactory.INSTANCE)
+            .keyManager(key, chain);
+    settings.accept(server);
+    settings.accept(client);
+    try {
+      return PeerTls.of(server.build(), client.build()).verifyHostName(false);
+    } catch (SSLException e) {
+      throw new StartupException("--peer-auto-tls: " + e.getMessage(), e);
+    }
+  }
+
+  private SelfSigned selfSigned(Path dataDir, String kind, List<String> hosts) {
+    return SelfSigned.in(dataDir.resolve("fixtures").resolve(kind), hosts, years);
+  }
+}

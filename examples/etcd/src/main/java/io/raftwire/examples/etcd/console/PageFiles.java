@@ -1,0 +1,57 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.etcd.console;
+
+import io.raftwire.examples.etcd.rpc.PlainResponse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Serves the status page's static files from this package's resources. */
+final class PageFiles {
+
+  /** Security headers: the page loads nothing from other origins and cannot be framed. */
+  private static final Map<String, String> HEADERS =
+      Map.of(
+          "content-security-policy",
+          "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src"
+              + " 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+          "referrer-policy",
+          "no-referrer",
+          "cache-control",
+          "no-cache",
+          "x-content-type-options",
+          "nosniff");
+
+  private PageFiles() {}
+
+  static Map<String, PlainResponse.Handler> all() {
+    Map<String, PlainResponse.Handler> files = new HashMap<>();
+    files.put("/", file("index.html", "text/html"));
+    files.put("/page/page.css", file("page.css", "text/css"));
+    files.put("/page/icon.svg", file("icon.svg", "image/svg+xml"));
+    for (String script : List.of("page", "chart", "graph", "keys", "text")) {
+      files.put("/page/" + script + ".js", file(script + ".js", "text/javascript"));
+    }
+    return files;
+  }
+
+  private static PlainResponse.Handler file(String name, String type) {
+    try (InputStream in = Objects.requireNonNull(PageFiles.class.getResourceAsStream(name), name)) {
+      byte[] content = in.readAllBytes();
+      Map<String, String> headers = new HashMap<>(HEADERS);
+      headers.put("content-type", type + "; charset=utf-8");
+      headers.put("content-length", Integer.toString(content.length));
+      Mono<PlainResponse> page = Mono.just(new PlainResponse(200, headers, Flux.just(content)));
+      return call -> page;
+    } catch (IOException e) {
+      throw new UncheckedIOException(name, e);
+    }
+  }
+}

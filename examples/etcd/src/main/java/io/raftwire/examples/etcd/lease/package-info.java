@@ -1,7 +1,0 @@
-// Copyright 2026 The Raftwire Authors
-// SPDX-License-Identifier: Apache-2.0
-/** Leases and their attached keys. */
-@NullMarked
-package io.raftwire.examples.etcd.lease;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,32 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.etcd.metrics;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftwire.examples.etcd.api.Host;
+
+/**
+ * The body of {@code /debug/vars}: Raft status and memory usage. Unlike etcd, it omits the command
+ * line, which may contain passwords here.
+ */
+final class DebugVars {
+
+  private DebugVars() {}
+
+  static String of(Host host) {
+    Runtime runtime = Runtime.getRuntime();
+    ObjectNode vars = JsonNodeFactory.instance.objectNode();
+    vars.putObject("memstats")
+        .put("HeapAlloc", runtime.totalMemory() - runtime.freeMemory())
+        .put("HeapSys", runtime.totalMemory());
+    vars.putObject("raft.status")
+        .put("id", Long.toHexString(host.memberId()))
+        .put("term", host.term())
+        .put("commit", host.committedIndex())
+        .put("lead", Long.toHexString(host.leader()))
+        .put("raftState", host.leader() == host.memberId() ? "StateLeader" : "StateFollower")
+        .put("applied", host.store().appliedIndex());
+    return vars + "\n";
+  }
+}

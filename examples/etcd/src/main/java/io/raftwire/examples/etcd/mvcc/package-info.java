@@ -1,7 +1,0 @@
-// Copyright 2026 The Raftwire Authors
-// SPDX-License-Identifier: Apache-2.0
-/** The multi-version key-value store and its watches. */
-@NullMarked
-package io.raftwire.examples.etcd.mvcc;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,423 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.etcd.replication;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.ClusterId;
+import io.raftwire.MemberId;
+import io.raftwire.examples.etcd.store.apply.EtcdStore;
+import io.raftwire.examples.etcd.store.apply.Outcome;
+import io.raftwire.examples.etcd.store.apply.Rules;
+import io.raftwire.examples.etcd.store.backend.Backend;
+import io.raftwire.examples.etcd.store.backend.BackendException;
+import io.raftwire.examples.etcd.store.backend.SqliteBackend;
+import io.raftwire.examples.etcd.store.bolt.BoltDump;
+import io.raftwire.examples.etcd.store.bolt.SnapshotDigest;
+import io.raftwire.examples.etcd.store.membership.ConfState;
+import io.raftwire.examples.etcd.store.membership.MemberChange;
+import io.raftwire.raft.ConfChanges;
+import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.node.DurableStateMachine;
+import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.RaftNode;
+import io.raftwire.raft.node.RaftNodeBuilder;
+import io.raftwire.raftpb.Entry;
+import io.raftwire.raftpb.EntryType;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * The state machine: applies the Raft log to etcd's store, which is kept in the directory {@code
+ * store}. One thread applies at a time. Changes lost in a crash are applied again, because the log
+ * retains every entry that the backend has not committed.
+ *
+ * <p>The store is opened before the node starts, so the owner must call {@link #close} in case the
+ * node never does.
+ */
+public final class EtcdStateMachine
+    implements DurableStateMachine<ByteString, Outcome>, AutoCloseable {
+
+  private static final Logger log = LoggerFactory.getLogger(EtcdStateMachine.class);
+
+  private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration COMPACTION_PAUSE = Duration.ofMillis(1);
+
+  /** Results are encoded only for client sessions, which etcd's log does not have. */
+  private static final Codec<Outcome> NO_RESULTS =
+      Codec.of(outcome -> ByteString.EMPTY, bytes -> new Outcome(null, null));
+
+  private final StoreDirectory directory;
+  private final Rules rules;
+  private final Sinks.Many<Long> revisions;
+  private final Sinks.Empty<Void> damage = Sinks.empty();
+  private volatile Opened opened;
+  private volatile Consumer<Duration> commitRecorder = took -> {};
+  private volatile Consumer<ByteString> commandListener = command -> {};
+  private volatile boolean digests;
+  private long committedNanos = System.nanoTime();
+  private boolean commitScheduled;
+  private boolean compacting;
+  private volatile boolean abandoned;
+  private boolean closed;
+
+  private record Opened(SqliteBackend backend, EtcdStore store) {
+
+    static Opened of(SqliteBackend backend, Rules rules, @Nullable EtcdStore before) {
+      LongSupplier clock = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+      try {
+        return new Opened(backend, new EtcdStore(backend, rules, clock, before));
+      } catch (RuntimeException e) {
+        backend.close();
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * Opens the store, creating it if necessary.
+   *
+   * @param rules the cluster-wide settings for applying entries
+   * @throws BackendException if the store is damaged
+   */
+  public EtcdStateMachine(Path dataDir, Rules rules) throws IOException {
+    this.directory = new StoreDirectory(dataDir);
+    this.rules = rules;
+    this.opened = Opened.of(new SqliteBackend(directory.current()), rules, null);
+    this.revisions = Sinks.many().replay().latestOrDefault(store().keys().revision());
+    opened.backend().onDamage(this::damaged);
+  }
+
+  /**
+   * Fails with a {@link BackendException} when any thread finds the store damaged, and never
+   * completes. The owner must then stop the member.
+   */
+  public Mono<Void> onDamage() {
+    return damage.asMono().publishOn(Schedulers.boundedElastic());
+  }
+
+  private void damaged(BackendException cause) {
+    abandoned = true;
+    log.error("{}", cause.getMessage()); // Before the failures that follow from it.
+    damage.tryEmitError(cause);
+  }
+
+  /** Returns a builder of the node that runs this state machine with etcd's formats. */
+  public RaftNodeBuilder<ByteString, Outcome, EtcdStateMachine> node(
+      MemberId id, ClusterId cluster, EtcdMemberFormat members) {
+    return RaftNode.builder(id, this, Codec.BYTES, NO_RESULTS)
+        .foreignCluster(cluster, new EtcdProposals(), members);
+  }
+
+  /** Returns the current store. Installing a snapshot from the leader replaces it. */
+  public EtcdStore store() {
+    return opened.store();
+  }
+
+  /**
+   * Runs a reader against the current store, which stays open until the reader returns, even if a
+   * snapshot replaces it. May be called from any thread.
+   */
+  public <T extends @Nullable Object> T read(Function<EtcdStore, T> reader) {
+    while (true) {
+      Opened now = opened;
+      try {
+        return now.backend().keepOpen(() -> reader.apply(now.store()));
+      } catch (IllegalStateException e) {
+        if (now.store() == store()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Emits the store's current revision, and then each increase. */
+  public Flux<Long> revisions() {
+    return revisions.asFlux();
+  }
+
+  /** Sets the callback that receives the duration of each backend commit. */
+  public void recordCommits(Consumer<Duration> recorder) {
+    commitRecorder = recorder;
+  }
+
+  /** Sets the callback that receives each command on the apply thread, once it is applied. */
+  public void afterCommand(Consumer<ByteString> listener) {
+    commandListener = listener;
+  }
+
+  /** Makes snapshots end with a {@link SnapshotDigest}. Not for a member that may send them. */
+  public void appendDigests() {
+    digests = true;
+  }
+
+  /** Returns the applied index. The store has its own directory, which a snapshot replaces. */
+  @Override
+  public long open(Path unused) {
+    return store().appliedIndex();
+  }
+
+  @Override
+  public Outcome apply(ByteString command, Context context) {
+    Outcome outcome =
+        change(() -> store().apply(context.index(), context.term(), command, context.awaited()));
+    commandListener.accept(command);
+    return outcome;
+  }
+
+  @Override
+  public void onRaftEntry(Entry entry, Members members) {
+    change(() -> applyEntry(entry, members));
+  }
+
+  private synchronized Outcome change(Supplier<Outcome> change) {
+    try {
+      Outcome outcome = change.get();
+      afterApply();
+      return outcome;
+    } catch (RuntimeException | Error e) {
+      // Includes OutOfMemoryError: a partially applied change must never be committed.
+      abandoned = true;
+      throw e;
+    }
+  }
+
+  private Outcome applyEntry(Entry entry, Members members) {
+    if (entry.getType() == EntryType.EntryNormal) {
+      return store().apply(entry.getIndex(), entry.getTerm(), entry.getData(), false);
+    }
+    MemberChange change = EtcdMemberFormat.memberChange(ConfChanges.decode(entry));
+    if (change.type() == MemberChange.Type.REMOVE
+        && members.all().containsKey(MemberId.of(change.id()))) {
+      // The node has refused to remove the last voter, on which etcd panics.
+      return store().apply(entry.getIndex(), entry.getTerm(), ByteString.EMPTY, false);
+    }
+    io.raftwire.raftpb.ConfState state = members.toConfState();
+    return store()
+        .apply(
+            entry.getIndex(),
+            entry.getTerm(),
+            change,
+            () -> ConfState.of(state.getVotersList(), state.getLearnersList()));
+  }
+
+  private void afterApply() {
+    revisions.tryEmitNext(store().keys().revision());
+    if (store().keys().isCompacting() && !compacting) {
+      compacting = true;
+      Schedulers.boundedElastic().schedule(this::compactSome);
+    }
+    commitIfDue();
+  }
+
+  /** Runs one compaction batch. Entries are applied between batches. */
+  private synchronized void compactSome() {
+    compacting = false;
+    if (closed || abandoned) {
+      return;
+    }
+    try {
+      boolean more = store().keys().compactSome();
+      commitIfDue(); // No entry may follow for a while, and uncommitted deletions use memory.
+      compacting = more;
+    } catch (RuntimeException e) {
+      // The next applied entry resumes the compaction.
+      log.warn("compaction failed: {}", e.toString());
+    }
+    if (compacting) {
+      Schedulers.boundedElastic()
+          .schedule(this::compactSome, COMPACTION_PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void commitIfDue() {
+    if (opened.backend().isFull()
+        || System.nanoTime() - committedNanos > COMMIT_INTERVAL.toNanos()) {
+      commit();
+    } else if (!commitScheduled) {
+      commitScheduled = true;
+      Schedulers.boundedElastic()
+          .schedule(this::commitPending, COMMIT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /**
+   * Commits when no entry follows, because status, metrics and the quota see only the committed
+   * size.
+   */
+  private synchronized void commitPending() {
+    commitScheduled = false;
+    if (closed || abandoned) {
+      return;
+    }
+    try {
+      commitIfDue();
+    } catch (RuntimeException e) {
+      // Nothing is lost. The next entry tries again, and stops the member if that fails too.
+      log.warn("backend commit failed: {}", e.toString());
+    }
+  }
+
+  /** Commits; fails if the last entry may have been applied only partially. */
+  @Override
+  public synchronized void sync() {
+    if (closed || abandoned) {
+      throw new IllegalStateException("the store is closed: " + directory.current());
+    }
+    commit();
+  }
+
+  private void commit() {
+    long begin = System.nanoTime();
+    store().commit();
+    committedNanos = System.nanoTime();
+    commitRecorder.accept(Duration.ofNanos(committedNanos - begin));
+  }
+
+  @Override
+  public SnapshotWriter snapshot() {
+    Backend.View view = view();
+    return new SnapshotWriter() {
+      @Override
+      public void write(Path target) throws IOException {
+        dump(view, target);
+        if (digests) {
+          SnapshotDigest.append(target);
+        }
+      }
+
+      @Override
+      public void close() {
+        view.close();
+      }
+    };
+  }
+
+  private synchronized Backend.View view() {
+    sync();
+    return opened.backend().view();
+  }
+
+  /**
+   * Writes everything applied so far to a new file in etcd's database format. Blocks the caller,
+   * but not the apply thread.
+   */
+  public void write(Path file) throws IOException {
+    try (Backend.View view = view()) {
+      dump(view, file);
+    }
+  }
+
+  private void dump(Backend.View view, Path file) throws IOException {
+    Path parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
+    InsufficientSpaceException.check(parent, store().size().inUse());
+    BoltDump.write(view, file);
+  }
+
+  /**
+   * Rewrites the store to return the free space in its file to the file system. Blocks applies, but
+   * not reads.
+   */
+  public synchronized void defragment() throws IOException {
+    sync();
+    InsufficientSpaceException.check(directory.current(), store().size().inUse());
+    try {
+      opened.backend().defragment(directory.next(), directory::replace);
+    } catch (IOException | RuntimeException e) {
+      directory.deleteNext(); // The copy may have filled the disk.
+      throw e;
+    }
+  }
+
+  /** Installs a snapshot. After a crash before the swap, the restart installs it again. */
+  @Override
+  public synchronized void restore(Path snapshot) throws IOException {
+    try {
+      replace(read(snapshot));
+      afterApply();
+    } catch (IOException | RuntimeException | Error e) {
+      abandoned = true;
+      throw e;
+    }
+    log.info(
+        "restored snapshot at index {}: {} bytes in {}",
+        Long.toUnsignedString(store().appliedIndex()),
+        Files.size(snapshot),
+        snapshot);
+  }
+
+  private SqliteBackend read(Path file) throws IOException {
+    SqliteBackend backend = new SqliteBackend(directory.next());
+    try {
+      BoltDump.read(file, backend);
+    } catch (IOException | RuntimeException e) {
+      backend.close();
+      directory.deleteNext(); // Frees space on a disk that may already be full.
+      throw e;
+    }
+    return backend;
+  }
+
+  private void replace(SqliteBackend backend) throws IOException {
+    Opened before = opened;
+    Opened next = Opened.of(backend, rules, before.store());
+    try {
+      before.backend().replaceWith(backend, directory::replace, () -> opened = next);
+    } catch (IOException | RuntimeException e) {
+      backend.close();
+      throw e;
+    }
+    backend.onDamage(this::damaged);
+    next.store().keys().takeWatches(); // After the swap: notified watchers read from store().
+  }
+
+  /**
+   * Replaces the store with a member's database, whose applied index may be higher or lower.
+   * Missing entries are then replayed from the log.
+   *
+   * @param log returns committed entries from an index on; none if they have been compacted
+   */
+  public synchronized void replace(Path file, LongFunction<List<Entry>> log) throws IOException {
+    long reached = store().appliedIndex();
+    replace(read(file));
+    while (Long.compareUnsigned(store().appliedIndex(), reached) < 0) {
+      List<Entry> entries = log.apply(store().appliedIndex() + 1);
+      if (entries.isEmpty()) {
+        throw new IOException("the log does not reach back to the snapshot");
+      }
+      for (Entry entry : entries) {
+        // etcd never reads the ConfState from its store.
+        applyEntry(entry, Members.NONE);
+      }
+    }
+    afterApply();
+  }
+
+  /**
+   * Closes the store without committing. Idempotent. Waits for a running compaction batch or
+   * defragmentation, which could otherwise touch files that another member owns by then.
+   */
+  @Override
+  public synchronized void close() {
+    if (!closed) {
+      closed = true;
+      opened.backend().close();
+    }
+  }
+}

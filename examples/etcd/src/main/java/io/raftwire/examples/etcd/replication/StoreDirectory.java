@@ -1,0 +1,77 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.etcd.replication;
+
+import io.raftwire.examples.etcd.store.backend.PrivateFiles;
+import io.raftwire.raft.storage.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Manages the store's directory, and the staging directory of a store that will replace it. */
+final class StoreDirectory {
+
+  private static final Logger log = LoggerFactory.getLogger(StoreDirectory.class);
+
+  private final Path dataDir;
+  private final Path current;
+  private final Path next;
+  private final Path old;
+
+  StoreDirectory(Path dataDir) throws IOException {
+    this.dataDir = dataDir;
+    current = dataDir.resolve("store");
+    next = dataDir.resolve("store.new");
+    old = dataDir.resolve("store.old");
+    recover();
+    DurableFiles.deleteRecursively(next);
+    PrivateFiles.createOrRestrict(current);
+  }
+
+  /** Restores the old store if a replacement failed or was interrupted by a crash. */
+  private void recover() throws IOException {
+    if (Files.exists(old) && !Files.exists(current)) {
+      Files.move(old, current);
+    }
+    DurableFiles.deleteRecursively(old);
+  }
+
+  Path current() {
+    return current;
+  }
+
+  /** Returns an empty staging directory for a new store. */
+  Path next() throws IOException {
+    DurableFiles.deleteRecursively(next);
+    return PrivateFiles.createDirectories(next);
+  }
+
+  /** Discards the staged store. */
+  void deleteNext() throws IOException {
+    DurableFiles.deleteRecursively(next);
+  }
+
+  /**
+   * Replaces the current store with the staged one. On failure, the current store stays in place.
+   * Readers that have the old files open are unaffected.
+   */
+  void replace() throws IOException {
+    recover();
+    Files.move(current, old);
+    try {
+      Files.move(next, current);
+    } catch (IOException e) {
+      recover();
+      throw e;
+    }
+    try {
+      // Otherwise a power failure could bring back the old store after the log was compacted.
+      DurableFiles.syncDirectory(dataDir);
+      DurableFiles.deleteRecursively(old);
+    } catch (IOException | RuntimeException e) {
+      log.warn("failed to delete {}, it remains until the next start: {}", old, e.toString());
+    }
+  }
+}

@@ -1,0 +1,40 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.etcd.rpc;
+
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http2.Http2StreamChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.raftwire.http.tls.CommonName;
+import java.security.cert.X509Certificate;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
+import reactor.netty.http.server.HttpServerRequest;
+
+/** Extracts the client's identity from its TLS certificate. */
+public final class Certificates {
+
+  private Certificates() {}
+
+  /** Returns the common name, or null without TLS or without a trusted client certificate. */
+  public static @Nullable String commonName(HttpServerRequest request) {
+    AtomicReference<@Nullable String> name = new AtomicReference<>();
+    request.withConnection(connection -> name.set(commonName(connection.channel())));
+    return name.get();
+  }
+
+  private static @Nullable String commonName(Channel channel) {
+    Channel connection = channel instanceof Http2StreamChannel ? channel.parent() : channel;
+    SslHandler tls = connection.pipeline().get(SslHandler.class);
+    if (tls == null) {
+      return null;
+    }
+    try {
+      X509Certificate first = (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
+      return CommonName.of(first);
+    } catch (SSLPeerUnverifiedException e) {
+      return null;
+    }
+  }
+}

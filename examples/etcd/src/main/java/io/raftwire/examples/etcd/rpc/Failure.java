@@ -1,0 +1,52 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.etcd.rpc;
+
+import io.netty.handler.codec.http2.Http2Exception;
+import io.raftwire.examples.etcd.protocol.EtcdError;
+import io.raftwire.examples.etcd.protocol.EtcdError.Status;
+import io.raftwire.examples.etcd.protocol.EtcdException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.netty.channel.AbortedException;
+
+/** The client-visible form of an error: a status and a message, without internal details. */
+public record Failure(Status status, String text) {
+
+  private static final Logger log = LoggerFactory.getLogger(Failure.class);
+
+  public static Failure of(Throwable error) {
+    if (error instanceof EtcdException known) {
+      return new Failure(known.error().status(), known.error().text());
+    }
+    if (error instanceof GrpcException known) {
+      return new Failure(known.status(), String.valueOf(known.getMessage()));
+    }
+    if (error instanceof AbortedException) {
+      // Never delivered: the client has cancelled the call or disconnected.
+      return new Failure(EtcdError.CANCELED.status(), EtcdError.CANCELED.text());
+    }
+    if (error instanceof Http2Exception) {
+      // The client's fault, and the codec has reset its stream.
+      return new Failure(Status.INTERNAL, String.valueOf(error.getMessage()));
+    }
+    log.error("A call failed with an internal error", error);
+    return new Failure(Status.INTERNAL, "internal error");
+  }
+
+  /** Returns the HTTP status that the JSON gateway maps this error to. */
+  public int http() {
+    return switch (status) {
+      case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE -> 400;
+      case UNAUTHENTICATED -> 401;
+      case PERMISSION_DENIED -> 403;
+      case NOT_FOUND -> 404;
+      case RESOURCE_EXHAUSTED -> 429;
+      case CANCELED -> 499;
+      case UNKNOWN, INTERNAL, DATA_LOSS -> 500;
+      case UNIMPLEMENTED -> 501;
+      case UNAVAILABLE -> 503;
+      case DEADLINE_EXCEEDED -> 504;
+    };
+  }
+}

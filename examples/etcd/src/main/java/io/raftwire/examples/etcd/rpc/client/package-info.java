@@ -1,0 +1,7 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+/** Channels that call gRPC methods, over the network or in process. */
+@NullMarked
+package io.raftwire.examples.etcd.rpc.client;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,7 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+/** The gRPC protocol over Reactor Netty's HTTP/2. */
+@NullMarked
+package io.raftwire.examples.etcd.rpc.grpc;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,317 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.etcd.rpc.server;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.netty.handler.codec.http2.Http2StreamChannel;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.netty.util.AttributeKey;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import io.raftwire.examples.etcd.protocol.EtcdError.Status;
+import io.raftwire.examples.etcd.rpc.CallProgress;
+import io.raftwire.examples.etcd.rpc.ClientMemory;
+import io.raftwire.examples.etcd.rpc.Failure;
+import io.raftwire.examples.etcd.rpc.Method;
+import io.raftwire.examples.etcd.rpc.OpenCalls;
+import io.raftwire.examples.etcd.rpc.PlainResponse;
+import io.raftwire.examples.etcd.rpc.Routes;
+import io.raftwire.examples.etcd.rpc.gateway.JsonExchange;
+import io.raftwire.examples.etcd.rpc.grpc.GrpcExchange;
+import io.raftwire.examples.etcd.rpc.grpc.Http2Streams;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.netty.Connection;
+import reactor.netty.DisposableServer;
+import reactor.netty.FutureMono;
+import reactor.netty.http.HttpProtocol;
+import reactor.netty.http.server.HttpServer;
+import reactor.netty.http.server.HttpServerRequest;
+import reactor.netty.http.server.HttpServerResponse;
+
+/** Serves gRPC over HTTP/2 and JSON over any HTTP version on a single port. */
+public final class ApiServer {
+
+  /** How long a connection may take to write its last responses before it is dropped. */
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
+  private static final AttributeKey<ClientMemory.Account> ACCOUNT =
+      AttributeKey.valueOf(ApiServer.class, "account");
+
+  private final Routes routes;
+  private final PortSettings settings;
+  private final ClientMemory memory;
+  private final ChannelGroup connections =
+      new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
+  private final OpenCalls open = new OpenCalls();
+  private volatile boolean paused;
+  private volatile boolean draining;
+
+  private ApiServer(Routes routes, PortSettings settings, ClientMemory memory) {
+    this.memory = memory;
+    this.routes = routes;
+    this.settings = settings;
+  }
+
+  /** A bound server. */
+  public interface Running {
+
+    /** Returns the bound address. */
+    InetSocketAddress address();
+
+    /**
+     * Begins a graceful stop on subscription: stops listening, sends GOAWAY, and completes when the
+     * calls in flight have finished, or after the timeout. Does not wait for endless streams such
+     * as watches, which continue until {@link #close}. A paused server completes at once.
+     */
+    Mono<Void> drain(Duration timeout);
+
+    /**
+     * Stops listening, fails all calls with etcd's "server stopped", and closes the connections.
+     * Starts eagerly, without a subscriber. A paused server sends nothing, like a crashed one.
+     */
+    Mono<Void> close();
+
+    /** Simulates a hung server: connections stay open, but no data is read or written. */
+    void pause();
+
+    /** Resumes after {@link #pause}. */
+    void resume();
+  }
+
+  /**
+   * Binds the server on subscription, or signals an error if binding fails.
+   *
+   * @param port 0 for an ephemeral port
+   * @param tls a context configured with {@link #forHttp2}; null for plaintext
+   */
+  public static Mono<Running> start(
+      Routes routes, String host, int port, @Nullable SslContext tls) {
+    return start(routes, host, port, tls, PortSettings.DEFAULT);
+  }
+
+  /** Binds the server on subscription, with the given limits and access rules. */
+  public static Mono<Running> start(
+      Routes routes, String host, int port, @Nullable SslContext tls, PortSettings settings) {
+    return Mono.defer(() -> start(routes, host, port, tls, settings, ClientMemory.ofThisProcess()));
+  }
+
+  public static Mono<Running> start(
+      Routes routes,
+      String host,
+      int port,
+      @Nullable SslContext tls,
+      PortSettings settings,
+      ClientMemory memory) {
+    return Mono.defer(
+        () -> {
+          ApiServer server = new ApiServer(routes, settings, memory);
+          return server.http(host, port, tls).bind().map(server::running);
+        });
+  }
+
+  /**
+   * Configures a TLS context for this server: ALPN for HTTP/2 with fallback to HTTP/1.1, and the
+   * cipher suites that HTTP/2 permits.
+   */
+  public static void forHttp2(SslContextBuilder context) {
+    context
+        .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
+        .applicationProtocolConfig(
+            new ApplicationProtocolConfig(
+                ApplicationProtocolConfig.Protocol.ALPN,
+                ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                ApplicationProtocolNames.HTTP_2,
+                ApplicationProtocolNames.HTTP_1_1));
+  }
+
+  private HttpServer http(String host, int port, @Nullable SslContext tls) {
+    HttpServer http =
+        HttpServer.create()
+            .host(host)
+            .port(port)
+            .idleTimeout(settings.pingInterval())
+            .http2Settings(
+                http2 ->
+                    http2
+                        .maxConcurrentStreams(maxCalls())
+                        // Unlimited: Http2Streams limits the work instead.
+                        .maxDecodedRstFramesPerWindow(0, 0)
+                        .maxEncodedRstFramesPerWindow(0, 0)
+                        .pingAckTimeout(settings.pingTimeout()))
+            .childOption(ChannelOption.SO_KEEPALIVE, true) // Detects dead clients.
+            .doOnChannelInit(
+                (observer, channel, remote) -> {
+                  track(channel);
+                  NoUpgrade.install(channel);
+                  HeaderLimit.install(channel);
+                  Http2Streams.install(channel, memory, channel.attr(ACCOUNT).get());
+                  RefusedHandshakes.install(channel);
+                })
+            .handle((request, response) -> handle(request, response, tls != null));
+    return tls == null
+        ? http.protocol(HttpProtocol.H2C, HttpProtocol.HTTP11)
+        : http.protocol(HttpProtocol.H2, HttpProtocol.HTTP11).secure(spec -> spec.sslContext(tls));
+  }
+
+  private long maxCalls() {
+    long max = settings.maxCalls();
+    return max == 0 ? memory.maxCalls() : Math.min(max, memory.maxCalls());
+  }
+
+  private void track(Channel connection) {
+    ClientMemory.Account account = memory.connection(() -> drop(connection));
+    connection.attr(ACCOUNT).set(account);
+    connection.closeFuture().addListener(closed -> account.release());
+    connections.add(connection);
+    if (paused) {
+      Frozen.freeze(connection);
+    }
+  }
+
+  /** Closes a connection without waiting for its streams or for the client to read. */
+  private static void drop(Channel connection) {
+    connection.eventLoop().execute(() -> connection.unsafe().close(connection.voidPromise()));
+  }
+
+  private Mono<Void> handle(
+      HttpServerRequest request, HttpServerResponse response, boolean secure) {
+    Channel channel = ((Connection) request).channel();
+    ClientMemory.Account account =
+        channel instanceof Http2StreamChannel stream
+            ? Http2Streams.attach(stream)
+            : channel.attr(ACCOUNT).get().call(0, () -> drop(channel));
+    if (account == null) {
+      return Mono.empty();
+    }
+    CallProgress progress = CallProgress.install(channel, account);
+    Method<?, ?> method = routes.byName(request.uri());
+    Runnable unregister =
+        open.register(() -> method == null ? !progress.isBetweenResponses() : !method.isEndless());
+    boolean http1 = !(channel instanceof Http2StreamChannel);
+    if (http1 && draining) {
+      response.keepAlive(false);
+    }
+    return Mono.defer(() -> handle(request, response, secure, account))
+        .doFinally(
+            signal -> {
+              unregister.run();
+              if (http1) {
+                progress.release();
+              }
+            });
+  }
+
+  private Mono<Void> handle(
+      HttpServerRequest request,
+      HttpServerResponse response,
+      boolean secure,
+      ClientMemory.Account received) {
+    String type = request.requestHeaders().get(HttpHeaderNames.CONTENT_TYPE, "");
+    if (type.startsWith("application/grpc")) {
+      if (request.version().majorVersion() < 2) {
+        return response.status(505).send();
+      }
+      GrpcExchange exchange =
+          new GrpcExchange(request, response, routes.maxMessageBytes(), received);
+      return exchange.reply(routes.byName(request.uri()), open.onStop());
+    }
+    JsonExchange exchange = new JsonExchange(request, response, routes.maxMessageBytes(), received);
+    try {
+      Mono<Void> filtered = settings.filter(request, response, secure);
+      if (filtered != null) {
+        return filtered;
+      }
+      String path = "/" + request.path();
+      Routes.Handler handler = routes.handler(path);
+      if (handler != null) {
+        return handler.handle(request, response, Mono.defer(exchange::body));
+      }
+      PlainResponse.Handler endpoint = routes.endpoint(path);
+      if (endpoint != null) {
+        return exchange.reply(endpoint);
+      }
+      return exchange.reply(routes, path, settings.origins(), open.onStop());
+    } catch (IllegalArgumentException e) {
+      // The path or the query has an invalid percent-encoding.
+      return exchange.refuse(
+          new Failure(Status.INVALID_ARGUMENT, "malformed URI: " + e.getMessage()));
+    }
+  }
+
+  private static Mono<Void> goAway(Channel connection) {
+    return Mono.create(
+        sent ->
+            connection
+                .eventLoop()
+                .execute(
+                    () -> {
+                      Http2Streams streams = connection.pipeline().get(Http2Streams.class);
+                      if (streams != null) {
+                        streams.goAway();
+                      }
+                      sent.success();
+                    }));
+  }
+
+  private Running running(DisposableServer server) {
+    return new Running() {
+      @Override
+      public InetSocketAddress address() {
+        return (InetSocketAddress) server.address();
+      }
+
+      @Override
+      public Mono<Void> drain(Duration timeout) {
+        return Mono.defer(
+            () -> {
+              server.dispose();
+              draining = true;
+              return paused
+                  ? Mono.empty()
+                  : Flux.fromIterable(connections)
+                      .flatMap(ApiServer::goAway)
+                      .then(open.drain(timeout));
+            });
+      }
+
+      @Override
+      public Mono<Void> close() {
+        server.dispose();
+        if (paused) {
+          connections.forEach(Frozen::drop);
+        }
+        open.stop();
+        List<Channel> closing = List.copyOf(connections);
+        return FutureMono.from(connections.close())
+            .timeout(CLOSE_TIMEOUT, Mono.fromRunnable(() -> closing.forEach(ApiServer::drop)))
+            .onErrorComplete();
+      }
+
+      @Override
+      public void pause() {
+        paused = true;
+        connections.forEach(Frozen::freeze);
+      }
+
+      @Override
+      public void resume() {
+        paused = false;
+        connections.forEach(Frozen::thaw);
+      }
+    };
+  }
+}

@@ -1,0 +1,83 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.etcd.rpc.server;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.util.ReferenceCountUtil;
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/**
+ * Blocks all inbound and outbound traffic at the head of the pipeline until it is removed. To the
+ * client, the server appears to hang.
+ */
+final class Frozen extends ChannelDuplexHandler {
+
+  private static final String NAME = "frozen";
+
+  // Messages from reads that were in flight when this handler was added.
+  private final Queue<Object> held = new ArrayDeque<>();
+  private boolean readAsked;
+
+  static void freeze(Channel connection) {
+    connection
+        .eventLoop()
+        .execute(
+            () -> {
+              if (connection.pipeline().get(NAME) == null) {
+                connection.pipeline().addFirst(NAME, new Frozen());
+              }
+            });
+  }
+
+  static void thaw(Channel connection) {
+    connection
+        .eventLoop()
+        .execute(
+            () -> {
+              if (connection.pipeline().get(NAME) != null) {
+                connection.pipeline().remove(NAME);
+              }
+            });
+  }
+
+  /** Closes a connection abruptly, as a crashed process does. */
+  static void drop(Channel connection) {
+    connection.pipeline().firstContext().close();
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    held.add(message);
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {}
+
+  @Override
+  public void read(ChannelHandlerContext context) {
+    readAsked = true;
+  }
+
+  /** Suppresses flushes, so that writes stay in the channel's outbound buffer. */
+  @Override
+  public void flush(ChannelHandlerContext context) {}
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext context) {
+    if (!context.channel().isActive()) {
+      held.forEach(ReferenceCountUtil::release);
+      return;
+    }
+    for (Object message = held.poll(); message != null; message = held.poll()) {
+      context.fireChannelRead(message);
+    }
+    context.fireChannelReadComplete();
+    context.flush();
+    if (readAsked || context.channel().config().isAutoRead()) {
+      context.read();
+    }
+  }
+}

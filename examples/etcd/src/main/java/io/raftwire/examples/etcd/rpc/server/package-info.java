@@ -1,0 +1,7 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+/** The server that serves gRPC, the gateway and plain HTTP on one port. */
+@NullMarked
+package io.raftwire.examples.etcd.rpc.server;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,19 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.etcd.store.apply;
+
+import com.google.protobuf.Message;
+import io.raftwire.examples.etcd.protocol.EtcdError;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of applying an entry, for its proposer: a response, an error, or neither if the entry
+ * has no response.
+ *
+ * @param response the response, with only the revision in its header; the sender fills in the rest
+ * @param error the reason why the request was rejected
+ */
+public record Outcome(@Nullable Message response, @Nullable EtcdError error) {
+
+  static final Outcome NOTHING = new Outcome(null, null);
+}

@@ -1,0 +1,7 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+/** Users, roles, permissions and auth tokens. */
+@NullMarked
+package io.raftwire.examples.etcd.store.auth;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,67 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.etcd.store.mvcc;
+
+import io.raftwire.examples.etcd.mvccpb.Event;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A ring buffer of the most recent transactions' events. Synced watches share it, so none needs its
+ * own queue. Supports one writer and any number of readers.
+ */
+final class RecentChanges {
+
+  private static final int TRANSACTIONS = 1024;
+  static final long BYTES = 16 << 20;
+
+  private final AtomicReferenceArray<@Nullable Transaction> transactions =
+      new AtomicReferenceArray<>(TRANSACTIONS);
+
+  private long oldest;
+  private long bytes;
+
+  private record Transaction(long revision, List<Event> changes, long bytes) {}
+
+  /** Creates a buffer for the transactions after a revision. */
+  RecentChanges(long revision) {
+    oldest = revision + 1;
+  }
+
+  /**
+   * Adds the next transaction, evicting the oldest ones if the buffer is full.
+   *
+   * @param changes null if they exceed {@link #BYTES}
+   */
+  void add(long revision, @Nullable List<Event> changes) {
+    if (revision - oldest >= TRANSACTIONS) {
+      evictOldest();
+    }
+    if (changes == null) {
+      return;
+    }
+    long size = changes.stream().mapToLong(Footprint::of).sum();
+    transactions.set(slot(revision), new Transaction(revision, changes, size));
+    bytes += size;
+    while (bytes > BYTES) {
+      evictOldest();
+    }
+  }
+
+  private void evictOldest() {
+    Transaction evicted = transactions.getAndSet(slot(oldest), null);
+    bytes -= evicted == null ? 0 : evicted.bytes();
+    oldest++;
+  }
+
+  /** Returns a transaction's events, or null if it was evicted or does not exist yet. */
+  @Nullable List<Event> get(long revision) {
+    Transaction transaction = transactions.get(slot(revision));
+    return transaction == null || transaction.revision() != revision ? null : transaction.changes();
+  }
+
+  private static int slot(long revision) {
+    return (int) (revision % TRANSACTIONS);
+  }
+}

@@ -1,0 +1,114 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.etcd.store.mvcc;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftwire.examples.etcd.mvccpb.Event;
+import io.raftwire.examples.etcd.mvccpb.KeyValue;
+import io.raftwire.examples.etcd.store.backend.Backend;
+import io.raftwire.examples.etcd.store.backend.Bucket;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The backend records, one per change, and the index that locates them by key. */
+final class Records {
+
+  private final Backend backend;
+  private final KeyIndex index = new KeyIndex();
+
+  /** Set before a compaction deletes anything, so readers can detect it by checking afterwards. */
+  private volatile long compacted = -1;
+
+  Records(Backend backend) {
+    this.backend = backend;
+  }
+
+  KeyIndex index() {
+    return index;
+  }
+
+  /** Returns the compact revision, or -1. */
+  long compacted() {
+    return compacted;
+  }
+
+  void setCompacted(long revision) {
+    compacted = revision;
+  }
+
+  void checkKept(long revision) {
+    long kept = compacted;
+    if (revision < kept) {
+      throw new CompactedException(kept);
+    }
+  }
+
+  /** Adds the latest change of a key. Writer thread only. */
+  void add(Revision change, KeyValue record) {
+    backend.put(Bucket.KEY, change.toBytes(), record.toByteString());
+    index.add(record.getKey(), change);
+  }
+
+  /** Returns the state of a key at a revision, or null. */
+  @Nullable KeyValue get(ByteString key, long at) {
+    Revision newest = index.newest(key, at);
+    return newest == null || newest.tombstone() ? null : read(newest, at);
+  }
+
+  /** Reads the record of a change that is visible at revision {@code at}. */
+  KeyValue read(Revision change, long at) {
+    ByteString value = backend.get(Bucket.KEY, change.toBytes());
+    if (value == null) {
+      checkKept(at);
+      throw new IllegalStateException("no record of " + change);
+    }
+    return parse(value);
+  }
+
+  /**
+   * Visits changes in order, from one main revision to another.
+   *
+   * @param end if empty, only the key's changes are visited; otherwise at least those of the range
+   * @param visitor returns false to stop
+   * @return whether all changes were visited
+   */
+  boolean visit(ByteString key, ByteString end, long from, long to, Predicate<Event> visitor) {
+    checkKept(from);
+    boolean whole =
+        end.isEmpty()
+            ? index.visitHistory(
+                key, from, to, change -> visitor.test(event(change, read(change, from))))
+            : visitAll(from, to, visitor);
+    checkKept(from);
+    return whole;
+  }
+
+  private boolean visitAll(long from, long to, Predicate<Event> visitor) {
+    boolean[] whole = {true};
+    backend.scan(
+        Bucket.KEY,
+        Revision.startOf(from),
+        Revision.startOf(to + 1),
+        (change, value) -> whole[0] = visitor.test(event(Revision.of(change), parse(value))));
+    return whole[0];
+  }
+
+  /** Converts a change to a watch event, adding the revision that a tombstone record lacks. */
+  static Event event(Revision change, KeyValue record) {
+    return change.tombstone()
+        ? Event.newBuilder()
+            .setType(Event.EventType.DELETE)
+            .setKv(record.toBuilder().setModRevision(change.main()))
+            .build()
+        : Event.newBuilder().setKv(record).build();
+  }
+
+  static KeyValue parse(ByteString value) {
+    try {
+      return KeyValue.parseFrom(value);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("corrupt record: " + value, e);
+    }
+  }
+}
