@@ -10,11 +10,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The hosts of a run, and what they share. */
 final class Cluster {
+
+  /** The time in which healthy members must serve, in election timeouts. */
+  private static final int BOUND = 100;
 
   final EventLoop loop;
   final Application<?, ?, ?> application;
@@ -105,5 +110,22 @@ final class Cluster {
   /** Returns a number of election timeouts. */
   long timeouts(long count) {
     return count * settings.electionTimeout;
+  }
+
+  void forEachLink(List<Host> hosts, Consumer<Network.Link> action) {
+    for (Host from : hosts) {
+      hosts.forEach(to -> action.accept(network.link(from.id, to.id)));
+    }
+  }
+
+  /** Runs until a step, which is repeated every election timeout, returns true. */
+  void await(Supplier<String> violation, BooleanSupplier step) {
+    for (int i = 0; !loop.failed() && !step.getAsBoolean(); i++) {
+      if (i == BOUND) {
+        loop.violation(
+            violation.get() + " (waited for " + BOUND + " election timeouts)" + describe());
+      }
+      loop.run(timeouts(1));
+    }
   }
 }

@@ -3,6 +3,7 @@
 package io.raftwire.testing.simulation;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.MemberId;
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.node.Applied;
 import io.raftwire.raft.node.CommandRejectedException;
@@ -13,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -280,6 +282,14 @@ final class Workload {
       if (error instanceof CompactedException) {
         target.node.applied().subscribe(new Feed(target));
       }
+    }
+  }
+
+  /** Writes and then reads, unless the host has served; adds it to the set if both succeed. */
+  void probe(Host host, Set<MemberId> served) {
+    Incarnation target = host.current;
+    if (target != null && target.running && !served.contains(host.id)) {
+      propose(target, () -> read(target, ReadConsistency.LINEARIZABLE, () -> served.add(host.id)));
     }
   }
 }

@@ -1,0 +1,233 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.testing.simulation;
+
+import io.raftwire.MemberId;
+import io.raftwire.raft.node.ReadConsistency;
+import io.raftwire.raft.node.spi.Environment.Pool;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Single faults with a known outcome, whose states random faults hardly ever reach. */
+final class Drills {
+
+  private final Cluster cluster;
+  private final EventLoop loop;
+  private final Workload workload;
+  private final Operator operator;
+
+  Drills(Cluster cluster, Workload workload, Operator operator) {
+    this.cluster = cluster;
+    this.loop = cluster.loop;
+    this.workload = workload;
+    this.operator = operator;
+  }
+
+  /** Runs a drill if one suits the cluster, which must be healthy. */
+  void run() {
+    if (loop.chance(0.25)) {
+      loop.pick(
+              List.<Runnable>of(
+                  this::stallLeader,
+                  this::stallReplication,
+                  this::readSlowly,
+                  this::removeUnsafely))
+          .run();
+      return;
+    }
+    // Few clusters allow the others.
+    List<Host> voters = cluster.voters().stream().map(cluster::host).toList();
+    List<Incarnation> leaders = cluster.leaders();
+    if (leaders.size() != 1 || !voters.contains(leaders.get(0).host)) {
+      return;
+    }
+    Incarnation leader = leaders.get(0);
+    List<Host> followers = new ArrayList<>(loop.shuffled(voters));
+    followers.remove(leader.host);
+    if (leader.replica instanceof DurableReplica
+        && cluster.settings.memoryBytes <= 16_384
+        && cluster.settings.snapshotCount > 20) {
+      snapshotDuringReplay(leader);
+    } else if (voters.size() == 2 && loop.chance(0.5)) {
+      losePowerAfterRemoval(leader, followers.get(0));
+    } else if (voters.size() >= 5
+        && voters.stream().allMatch(host -> host.priority > 0)
+        && loop.chance(0.25)) {
+      stallFollower(leader, followers);
+    }
+  }
+
+  /** A leader whose disk or state machine hangs must give way, even if the others still serve. */
+  private void stallLeader() {
+    List<MemberId> voters = cluster.voters();
+    long able = voters.stream().filter(id -> cluster.host(id).priority > 0).count();
+    if (able - 1 <= voters.size() / 2 || cluster.leaders().isEmpty()) {
+      return;
+    }
+    loop.count(Counter.DRILL_STALLED_LEADER);
+    Incarnation leader = cluster.leaders().get(0);
+    Pool pool = loop.pick(List.of(Pool.LOG, Pool.APPLY));
+    loop.note(leader.process + " hangs in " + pool);
+    leader.process.scheduler(pool).hang();
+    cluster.await(
+        () -> leader.process + " keeps leading while it hangs in " + pool,
+        () -> {
+          workload.propose(leader, () -> {});
+          return !leader.node.status().isLeader();
+        });
+  }
+
+  /** A leader must give way if its quorum needs a snapshot that it cannot send. */
+  private void stallReplication() {
+    if (cluster.leaders().isEmpty() || cluster.voters().size() < 3) {
+      return;
+    }
+    loop.count(Counter.DRILL_STUCK_REPLICATION);
+    Incarnation leader = cluster.leaders().get(0);
+    List<Host> others =
+        loop.shuffled(cluster.voters()).stream()
+            .map(cluster::host)
+            .filter(host -> !host.equals(leader.host))
+            .toList();
+    Host behind = others.get(0);
+    List<Host> unreachable = others.subList((others.size() + 1) / 2, others.size());
+    loop.note(behind.id + " falls behind");
+    cluster.forEachLink(List.of(leader.host, behind), link -> link.blocked = true);
+    for (int i = 0; i < 40; i++) {
+      workload.propose(leader, () -> {});
+      loop.run(cluster.timeouts(1) / 8);
+    }
+    loop.note(leader.process + " hangs in IO, and depends on " + behind.id);
+    leader.process.scheduler(Pool.IO).hang();
+    cluster.forEachLink(List.of(leader.host, behind), link -> link.blocked = false);
+    for (Host host : unreachable) {
+      cluster.forEachLink(List.of(leader.host, host), link -> link.blocked = true);
+    }
+    Set<MemberId> served = new TreeSet<>();
+    cluster.await(
+        () -> "no member serves while " + leader.process + " cannot send a snapshot",
+        () -> {
+          others.forEach(host -> workload.probe(host, served));
+          return !served.isEmpty();
+        });
+  }
+
+  /** A follower's read must succeed although it takes longer than a heartbeat interval. */
+  private void readSlowly() {
+    loop.count(Counter.DRILL_SLOW_READS);
+    loop.note("all links are slow");
+    cluster.forEachLink(cluster.hosts, link -> link.extraDelay = cluster.settings.heartbeat / 3);
+    Set<MemberId> read = new TreeSet<>();
+    cluster.await(
+        () -> "only " + read + " serve reads over slow links",
+        () -> {
+          for (Incarnation each : cluster.up()) {
+            if (each.running && !read.contains(each.host.id)) {
+              workload.read(each, ReadConsistency.LINEARIZABLE, () -> read.add(each.host.id));
+            }
+          }
+          return read.containsAll(cluster.voters());
+        });
+  }
+
+  /** With a minority down, a removal that leaves no running majority must be refused. */
+  private void removeUnsafely() {
+    // A late message would make a member that is down look active.
+    if (cluster.settings.duplication > 0 || cluster.settings.reordering > 0) {
+      return;
+    }
+    loop.run(cluster.timeouts(4));
+    List<MemberId> voters = loop.shuffled(cluster.voters());
+    List<MemberId> down = voters.subList(0, (voters.size() - 1) / 2);
+    Incarnation via = cluster.host(voters.get(down.size())).current;
+    if (down.isEmpty() || via == null) {
+      return;
+    }
+    loop.count(Counter.DRILL_UNSAFE_REMOVAL);
+    for (MemberId id : down) {
+      cluster.host(id).downUntil = Long.MAX_VALUE;
+      cluster.host(id).crash(false);
+    }
+    loop.run(cluster.timeouts(1));
+    operator.replace(via, new TreeSet<>(voters.subList(2 * down.size(), voters.size())), List.of());
+    cluster.await(
+        () -> "a removal does not terminate on " + via.process, () -> via.outstanding == 0);
+    List<MemberId> rest = cluster.voters();
+    if (rest.stream().filter(id -> !down.contains(id)).count() <= rest.size() / 2) {
+      loop.violation(
+          "a removal lost the quorum: of the voters " + rest + ", " + down + " are down");
+    }
+  }
+
+  /** The store is ahead of the log's snapshot by more entries than one batch of the replay has. */
+  private void snapshotDuringReplay(Incarnation target) {
+    loop.count(Counter.DRILL_SNAPSHOT_DURING_REPLAY);
+    loop.note(target.process + " hangs in " + Pool.SNAPSHOT);
+    target.process.scheduler(Pool.SNAPSHOT).hang();
+    for (int i = 0; i < 10; i++) {
+      for (int j = 0; j < 4; j++) {
+        workload.propose(target, () -> {});
+      }
+      loop.run(cluster.timeouts(1) / 2);
+    }
+    // This syncs the store, but the snapshot is never written.
+    workload.snapshot(target);
+    loop.run(cluster.timeouts(1));
+    cluster.onStart = workload::snapshotDuringReplay;
+    target.host.crash(false);
+    awaitService(List.of(target.host), "after a snapshot during the replay");
+  }
+
+  /** The remaining voter must not need the removed one, even if it has lost its commit index. */
+  private void losePowerAfterRemoval(Incarnation leader, Host removed) {
+    loop.count(Counter.DRILL_POWER_LOSS_AFTER_REMOVAL);
+    Set<MemberId> remove = Set.of(removed.id);
+    operator.replace(leader, remove, List.of());
+    cluster.await(
+        () -> "a removal does not terminate on " + leader.process, () -> leader.outstanding == 0);
+    if (cluster.consensus.latest().removed().contains(removed.id)) {
+      removed.retired = true;
+      cluster.hosts.forEach(host -> host.crash(true));
+      awaitService(List.of(leader.host), "after the removal of " + remove + " and a power loss");
+    }
+  }
+
+  /**
+   * The leader reaches a quorum only with a follower whose disk hangs, so it cannot commit. The
+   * other followers are a majority, but some of them still receive its heartbeats.
+   */
+  private void stallFollower(Incarnation leader, List<Host> followers) {
+    Incarnation stalled = followers.get(0).current;
+    if (stalled == null) {
+      return;
+    }
+    loop.count(Counter.DRILL_STALLED_FOLLOWER);
+    loop.note(stalled.process + " hangs in " + Pool.LOG);
+    stalled.process.scheduler(Pool.LOG).hang();
+    for (Host host : followers.subList((followers.size() + 1) / 2, followers.size())) {
+      loop.note(leader.host.id + " x3 " + host.id + " PARTITION");
+      cluster.network.link(leader.host.id, host.id).blocked = true;
+      cluster.network.link(host.id, leader.host.id).blocked = true;
+    }
+    awaitService(
+        followers.subList(1, followers.size()), "while the disk of " + stalled.process + " hangs");
+  }
+
+  private void awaitService(List<Host> hosts, String when) {
+    AtomicBoolean served = new AtomicBoolean();
+    cluster.await(
+        () -> "none of " + hosts.stream().map(host -> host.id).toList() + " serves " + when,
+        () -> {
+          for (Host host : hosts) {
+            Incarnation target = host.current;
+            if (target != null && target.running && !served.get()) {
+              workload.propose(target, () -> served.set(true));
+            }
+          }
+          return served.get();
+        });
+  }
+}
