@@ -110,7 +110,8 @@ final class Drills {
     cluster.await(
         () -> "no member serves while " + leader.process + " cannot send a snapshot",
         () -> {
-          others.forEach(host -> workload.probe(host, served));
+          // A learner that was promoted meanwhile may give the leader another quorum.
+          cluster.voters().forEach(id -> workload.probe(cluster.host(id), served));
           return !served.isEmpty();
         });
   }
