@@ -10,7 +10,6 @@ import io.raftwire.examples.etcd.store.apply.Outcome;
 import io.raftwire.examples.etcd.store.apply.Rules;
 import io.raftwire.examples.etcd.store.backend.Backend;
 import io.raftwire.examples.etcd.store.backend.BackendException;
-import io.raftwire.examples.etcd.store.backend.SqliteBackend;
 import io.raftwire.examples.etcd.store.bolt.BoltDump;
 import io.raftwire.examples.etcd.store.bolt.SnapshotDigest;
 import io.raftwire.examples.etcd.store.membership.ConfState;
@@ -29,12 +28,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,8 +41,9 @@ import reactor.core.scheduler.Schedulers;
 
 /**
  * The state machine: applies the Raft log to etcd's store, which is kept in the directory {@code
- * store}. One thread applies at a time. Changes lost in a crash are applied again, because the log
- * retains every entry that the backend has not committed.
+ * store}. Changes lost in a crash are applied again, because the log retains every entry that the
+ * backend has not committed. {@link StoreWriter} commits, {@link Compactor} compacts, and {@link
+ * CurrentStore} replaces the files.
  *
  * <p>The store is opened before the node starts, so the owner must call {@link #close} in case the
  * node never does.
@@ -56,39 +53,17 @@ public final class EtcdStateMachine
 
   private static final Logger log = LoggerFactory.getLogger(EtcdStateMachine.class);
 
-  private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(1);
-  private static final Duration COMPACTION_PAUSE = Duration.ofMillis(1);
-
   /** Results are encoded only for client sessions, which etcd's log does not have. */
   private static final Codec<Outcome> NO_RESULTS =
       Codec.of(outcome -> ByteString.EMPTY, bytes -> new Outcome(null, null));
 
-  private final StoreDirectory directory;
-  private final Rules rules;
+  private final CurrentStore current;
+  private final StoreWriter writer;
+  private final Compactor compactor;
   private final Sinks.Many<Long> revisions;
   private final Sinks.Empty<Void> damage = Sinks.empty();
-  private volatile Opened opened;
-  private volatile Consumer<Duration> commitRecorder = took -> {};
   private volatile Consumer<ByteString> commandListener = command -> {};
   private volatile boolean digests;
-  private long committedNanos = System.nanoTime();
-  private boolean commitScheduled;
-  private boolean compacting;
-  private volatile boolean abandoned;
-  private boolean closed;
-
-  private record Opened(SqliteBackend backend, EtcdStore store) {
-
-    static Opened of(SqliteBackend backend, Rules rules, @Nullable EtcdStore before) {
-      LongSupplier clock = () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-      try {
-        return new Opened(backend, new EtcdStore(backend, rules, clock, before));
-      } catch (RuntimeException e) {
-        backend.close();
-        throw e;
-      }
-    }
-  }
 
   /**
    * Opens the store, creating it if necessary.
@@ -97,11 +72,10 @@ public final class EtcdStateMachine
    * @throws BackendException if the store is damaged
    */
   public EtcdStateMachine(Path dataDir, Rules rules) throws IOException {
-    this.directory = new StoreDirectory(dataDir);
-    this.rules = rules;
-    this.opened = Opened.of(new SqliteBackend(directory.current()), rules, null);
+    this.current = new CurrentStore(new StoreDirectory(dataDir), rules, this::damaged);
+    this.writer = new StoreWriter(current);
+    this.compactor = new Compactor(current, writer);
     this.revisions = Sinks.many().replay().latestOrDefault(store().keys().revision());
-    opened.backend().onDamage(this::damaged);
   }
 
   /**
@@ -113,7 +87,6 @@ public final class EtcdStateMachine
   }
 
   private void damaged(BackendException cause) {
-    abandoned = true;
     log.error("{}", cause.getMessage()); // Before the failures that follow from it.
     damage.tryEmitError(cause);
   }
@@ -127,7 +100,7 @@ public final class EtcdStateMachine
 
   /** Returns the current store. Installing a snapshot from the leader replaces it. */
   public EtcdStore store() {
-    return opened.store();
+    return current.store();
   }
 
   /**
@@ -135,16 +108,7 @@ public final class EtcdStateMachine
    * snapshot replaces it. May be called from any thread.
    */
   public <T extends @Nullable Object> T read(Function<EtcdStore, T> reader) {
-    while (true) {
-      Opened now = opened;
-      try {
-        return now.backend().keepOpen(() -> reader.apply(now.store()));
-      } catch (IllegalStateException e) {
-        if (now.store() == store()) {
-          throw e;
-        }
-      }
-    }
+    return current.read(reader);
   }
 
   /** Emits the store's current revision, and then each increase. */
@@ -154,7 +118,7 @@ public final class EtcdStateMachine
 
   /** Sets the callback that receives the duration of each backend commit. */
   public void recordCommits(Consumer<Duration> recorder) {
-    commitRecorder = recorder;
+    writer.recordCommits(recorder);
   }
 
   /** Sets the callback that receives each command on the apply thread, once it is applied. */
@@ -186,18 +150,6 @@ public final class EtcdStateMachine
     change(() -> applyEntry(entry, members));
   }
 
-  private synchronized Outcome change(Supplier<Outcome> change) {
-    try {
-      Outcome outcome = change.get();
-      afterApply();
-      return outcome;
-    } catch (RuntimeException | Error e) {
-      // Includes OutOfMemoryError: a partially applied change must never be committed.
-      abandoned = true;
-      throw e;
-    }
-  }
-
   private Outcome applyEntry(Entry entry, Members members) {
     if (entry.getType() == EntryType.EntryNormal) {
       return store().apply(entry.getIndex(), entry.getTerm(), entry.getData(), false);
@@ -217,77 +169,24 @@ public final class EtcdStateMachine
             () -> ConfState.of(state.getVotersList(), state.getLearnersList()));
   }
 
-  private void afterApply() {
+  private <T, X extends Exception> T change(StoreWriter.Task<T, X> change) throws X {
+    return writer.write(
+        () -> {
+          T result = change.run();
+          afterChange();
+          return result;
+        });
+  }
+
+  private void afterChange() {
     revisions.tryEmitNext(store().keys().revision());
-    if (store().keys().isCompacting() && !compacting) {
-      compacting = true;
-      Schedulers.boundedElastic().schedule(this::compactSome);
-    }
-    commitIfDue();
-  }
-
-  /** Runs one compaction batch. Entries are applied between batches. */
-  private synchronized void compactSome() {
-    compacting = false;
-    if (closed || abandoned) {
-      return;
-    }
-    try {
-      boolean more = store().keys().compactSome();
-      commitIfDue(); // No entry may follow for a while, and uncommitted deletions use memory.
-      compacting = more;
-    } catch (RuntimeException e) {
-      // The next applied entry resumes the compaction.
-      log.warn("compaction failed: {}", e.toString());
-    }
-    if (compacting) {
-      Schedulers.boundedElastic()
-          .schedule(this::compactSome, COMPACTION_PAUSE.toMillis(), TimeUnit.MILLISECONDS);
-    }
-  }
-
-  private void commitIfDue() {
-    if (opened.backend().isFull()
-        || System.nanoTime() - committedNanos > COMMIT_INTERVAL.toNanos()) {
-      commit();
-    } else if (!commitScheduled) {
-      commitScheduled = true;
-      Schedulers.boundedElastic()
-          .schedule(this::commitPending, COMMIT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-    }
-  }
-
-  /**
-   * Commits when no entry follows, because status, metrics and the quota see only the committed
-   * size.
-   */
-  private synchronized void commitPending() {
-    commitScheduled = false;
-    if (closed || abandoned) {
-      return;
-    }
-    try {
-      commitIfDue();
-    } catch (RuntimeException e) {
-      // Nothing is lost. The next entry tries again, and stops the member if that fails too.
-      log.warn("backend commit failed: {}", e.toString());
-    }
+    compactor.resume();
   }
 
   /** Commits; fails if the last entry may have been applied only partially. */
   @Override
-  public synchronized void sync() {
-    if (closed || abandoned) {
-      throw new IllegalStateException("the store is closed: " + directory.current());
-    }
-    commit();
-  }
-
-  private void commit() {
-    long begin = System.nanoTime();
-    store().commit();
-    committedNanos = System.nanoTime();
-    commitRecorder.accept(Duration.ofNanos(committedNanos - begin));
+  public void sync() {
+    writer.commit();
   }
 
   @Override
@@ -309,9 +208,8 @@ public final class EtcdStateMachine
     };
   }
 
-  private synchronized Backend.View view() {
-    sync();
-    return opened.backend().view();
+  private Backend.View view() {
+    return writer.afterCommit(() -> current.backend().view());
   }
 
   /**
@@ -334,57 +232,19 @@ public final class EtcdStateMachine
    * Rewrites the store to return the free space in its file to the file system. Blocks applies, but
    * not reads.
    */
-  public synchronized void defragment() throws IOException {
-    sync();
-    InsufficientSpaceException.check(directory.current(), store().size().inUse());
-    try {
-      opened.backend().defragment(directory.next(), directory::replace);
-    } catch (IOException | RuntimeException e) {
-      directory.deleteNext(); // The copy may have filled the disk.
-      throw e;
-    }
+  public void defragment() throws IOException {
+    writer.afterCommit(current::defragment);
   }
 
   /** Installs a snapshot. After a crash before the swap, the restart installs it again. */
   @Override
-  public synchronized void restore(Path snapshot) throws IOException {
-    try {
-      replace(read(snapshot));
-      afterApply();
-    } catch (IOException | RuntimeException | Error e) {
-      abandoned = true;
-      throw e;
-    }
+  public void restore(Path snapshot) throws IOException {
+    change(() -> current.restore(snapshot));
     log.info(
         "restored snapshot at index {}: {} bytes in {}",
         Long.toUnsignedString(store().appliedIndex()),
         Files.size(snapshot),
         snapshot);
-  }
-
-  private SqliteBackend read(Path file) throws IOException {
-    SqliteBackend backend = new SqliteBackend(directory.next());
-    try {
-      BoltDump.read(file, backend);
-    } catch (IOException | RuntimeException e) {
-      backend.close();
-      directory.deleteNext(); // Frees space on a disk that may already be full.
-      throw e;
-    }
-    return backend;
-  }
-
-  private void replace(SqliteBackend backend) throws IOException {
-    Opened before = opened;
-    Opened next = Opened.of(backend, rules, before.store());
-    try {
-      before.backend().replaceWith(backend, directory::replace, () -> opened = next);
-    } catch (IOException | RuntimeException e) {
-      backend.close();
-      throw e;
-    }
-    backend.onDamage(this::damaged);
-    next.store().keys().takeWatches(); // After the swap: notified watchers read from store().
   }
 
   /**
@@ -393,20 +253,25 @@ public final class EtcdStateMachine
    *
    * @param log returns committed entries from an index on; none if they have been compacted
    */
-  public synchronized void replace(Path file, LongFunction<List<Entry>> log) throws IOException {
+  public void replace(Path file, LongFunction<List<Entry>> log) throws IOException {
+    writer.afterCommit(() -> restoreAndReplay(file, log));
+  }
+
+  private EtcdStore restoreAndReplay(Path file, LongFunction<List<Entry>> log) throws IOException {
     long reached = store().appliedIndex();
-    replace(read(file));
-    while (Long.compareUnsigned(store().appliedIndex(), reached) < 0) {
-      List<Entry> entries = log.apply(store().appliedIndex() + 1);
+    EtcdStore store = current.restore(file);
+    while (Long.compareUnsigned(store.appliedIndex(), reached) < 0) {
+      List<Entry> entries = log.apply(store.appliedIndex() + 1);
       if (entries.isEmpty()) {
         throw new IOException("the log does not reach back to the snapshot");
       }
       for (Entry entry : entries) {
         // etcd never reads the ConfState from its store.
-        applyEntry(entry, Members.NONE);
+        writer.write(() -> applyEntry(entry, Members.NONE));
       }
     }
-    afterApply();
+    afterChange();
+    return store;
   }
 
   /**
@@ -414,10 +279,7 @@ public final class EtcdStateMachine
    * defragmentation, which could otherwise touch files that another member owns by then.
    */
   @Override
-  public synchronized void close() {
-    if (!closed) {
-      closed = true;
-      opened.backend().close();
-    }
+  public void close() {
+    writer.close();
   }
 }
