@@ -15,6 +15,7 @@ import io.raftwire.raft.node.spi.LogAccess;
 import io.raftwire.raft.node.spi.MemberFormat;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raft.node.spi.ProposalFormat;
+import io.raftwire.raft.storage.DirectoryLock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -42,6 +43,7 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
   private final Codec<R> results;
   private final Map<MemberId, PeerUrls> initialMembers = new TreeMap<>();
   private @Nullable Path directory;
+  private @Nullable DirectoryLock lock;
   private @Nullable TransportFactory transport;
   private @Nullable PeerUrls urls;
   private NodeConfig.@Nullable Join join;
@@ -72,6 +74,17 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
   /** Sets this member's own directory, which is created if it is missing. */
   public RaftNodeBuilder<C, R, S> directory(Path directory) {
     this.directory = Objects.requireNonNull(directory, "directory");
+    this.lock = null;
+    return this;
+  }
+
+  /**
+   * Sets a directory that the caller has locked, because it uses the directory before the node
+   * starts. The caller releases the lock, after the node has terminated.
+   */
+  public RaftNodeBuilder<C, R, S> lockedDirectory(DirectoryLock lock) {
+    this.directory = lock.directory();
+    this.lock = lock;
     return this;
   }
 
@@ -299,6 +312,7 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
         new NodeConfig(
             id,
             required("directory", directory),
+            lock,
             required("transport", transport),
             required("urls or initialMembers", urls != null ? urls : initialMembers.get(id)),
             new TreeMap<>(initialMembers),

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.storage;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,14 +23,14 @@ public final class DataDirectory {
   private static final int MIN_SEGMENT_BYTES = 1024;
 
   private final Path directory;
-  private final DirectoryLock lock;
+  private final Closeable lock;
   private final IdentityFile identityFile;
   private final WriteAheadLog log;
   private final Map<Long, SnapshotDirectory> snapshots = new TreeMap<>();
   private boolean closed;
 
   private DataDirectory(
-      Path directory, DirectoryLock lock, IdentityFile identityFile, WriteAheadLog log) {
+      Path directory, Closeable lock, IdentityFile identityFile, WriteAheadLog log) {
     this.directory = directory;
     this.lock = lock;
     this.identityFile = identityFile;
@@ -47,15 +48,23 @@ public final class DataDirectory {
    */
   public static DataDirectory open(Path directory, int segmentBytes, long cacheBytes)
       throws IOException {
-    if (segmentBytes < MIN_SEGMENT_BYTES) {
-      throw new IllegalArgumentException(
-          "segmentBytes: " + segmentBytes + " (expected: at least " + MIN_SEGMENT_BYTES + ")");
-    }
-    if (cacheBytes < 0) {
-      throw new IllegalArgumentException("cacheBytes: " + cacheBytes + " (expected: at least 0)");
-    }
+    checkSizes(segmentBytes, cacheBytes);
     DurableFiles.createDirectories(directory);
-    DirectoryLock lock = DirectoryLock.acquire(directory);
+    return open(directory, DirectoryLock.acquire(directory), segmentBytes, cacheBytes);
+  }
+
+  /**
+   * Like {@link #open(Path, int, long)}, under a lock that the caller holds and that {@link #close}
+   * does not release.
+   */
+  public static DataDirectory open(DirectoryLock lock, int segmentBytes, long cacheBytes)
+      throws IOException {
+    checkSizes(segmentBytes, cacheBytes);
+    return open(lock.directory(), lock.borrow(), segmentBytes, cacheBytes);
+  }
+
+  private static DataDirectory open(
+      Path directory, Closeable lock, int segmentBytes, long cacheBytes) throws IOException {
     try {
       IdentityFile identityFile = new IdentityFile(directory);
       if (identityFile.identity() == null) {
@@ -73,6 +82,16 @@ public final class DataDirectory {
     } catch (Throwable e) {
       DurableFiles.closeAfter(e, lock);
       throw e;
+    }
+  }
+
+  private static void checkSizes(int segmentBytes, long cacheBytes) {
+    if (segmentBytes < MIN_SEGMENT_BYTES) {
+      throw new IllegalArgumentException(
+          "segmentBytes: " + segmentBytes + " (expected: at least " + MIN_SEGMENT_BYTES + ")");
+    }
+    if (cacheBytes < 0) {
+      throw new IllegalArgumentException("cacheBytes: " + cacheBytes + " (expected: at least 0)");
     }
   }
 

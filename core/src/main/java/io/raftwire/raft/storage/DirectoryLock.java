@@ -12,38 +12,71 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
-/** Keeps other processes, and other users in this process, out of a directory. */
-final class DirectoryLock implements Closeable {
+/**
+ * Keeps other processes, and other users in this process, out of a directory. A node locks its
+ * directory by itself. An application that uses the directory before the node starts or after it
+ * has stopped takes the lock instead, and passes it to the node's builder. Thread-safe; methods
+ * block on the disk.
+ */
+public final class DirectoryLock implements Closeable {
 
   // A POSIX lock belongs to the process, and closing any channel on the file releases it. So a
   // second user in this process must not even open the file.
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
+  private final Path directory;
   private final Path key;
   private final FileChannel channel;
+  private final AtomicBoolean borrowed = new AtomicBoolean();
+  private final AtomicBoolean closed = new AtomicBoolean();
 
-  private DirectoryLock(Path key, FileChannel channel) {
+  private DirectoryLock(Path directory, Path key, FileChannel channel) {
+    this.directory = directory;
     this.key = key;
     this.channel = channel;
   }
 
+  /**
+   * Creates a directory if it is missing, and locks it.
+   *
+   * @return null if this or another process holds the lock
+   */
+  public static @Nullable DirectoryLock tryAcquire(Path directory) throws IOException {
+    DurableFiles.createDirectories(directory);
+    try {
+      return lock(directory);
+    } catch (InUse e) {
+      return null;
+    }
+  }
+
   static DirectoryLock acquire(Path directory) throws IOException {
+    try {
+      return lock(directory);
+    } catch (InUse e) {
+      throw inUse(directory, e.getMessage());
+    }
+  }
+
+  private static DirectoryLock lock(Path directory) throws IOException, InUse {
     Path key = directory.toRealPath();
     if (!HELD.add(key)) {
-      throw inUse(directory, "this process");
+      throw new InUse("this process");
     }
     FileChannel channel = null;
     try {
       channel = DurableFiles.open(directory.resolve("raft.lock"), CREATE, WRITE);
       try {
         if (channel.tryLock() == null) {
-          throw inUse(directory, "another process");
+          throw new InUse("another process");
         }
       } catch (OverlappingFileLockException e) {
-        throw inUse(directory, "this process");
+        throw new InUse("this process");
       }
-      return new DirectoryLock(key, channel);
+      return new DirectoryLock(directory, key, channel);
     } catch (Throwable e) {
       try {
         DurableFiles.closeAfter(e, channel);
@@ -54,17 +87,57 @@ final class DirectoryLock implements Closeable {
     }
   }
 
-  private static IOException inUse(Path directory, String user) {
+  private static IOException inUse(Path directory, @Nullable String user) {
     return new IOException(
         directory + " is in use by " + user + " (expected: one directory per member)");
   }
 
+  /** Returns the locked directory. Does not block. */
+  public Path directory() {
+    return directory;
+  }
+
+  /**
+   * Reads the directory's identity, without opening its log.
+   *
+   * @return null for a new directory
+   * @throws CorruptedDataException if the identity file is damaged
+   */
+  public @Nullable Identity identity() throws IOException {
+    return new IdentityFile(directory).identity();
+  }
+
+  /** Reserves the lock for one {@link DataDirectory}, until the result is closed. */
+  Closeable borrow() throws IOException {
+    if (closed.get()) {
+      throw new IOException("the lock on " + directory + " is closed (expected: a held lock)");
+    }
+    if (borrowed.getAndSet(true)) {
+      throw inUse(directory, "this process");
+    }
+    return () -> borrowed.set(false);
+  }
+
+  /** Releases the lock. Idempotent. A node that uses it must have terminated. */
   @Override
   public void close() throws IOException {
+    if (closed.getAndSet(true)) {
+      return;
+    }
     try {
       channel.close();
     } finally {
       HELD.remove(key);
+    }
+  }
+
+  /** Signals that the lock is held; the message says by which process. */
+  private static final class InUse extends Exception {
+
+    private static final long serialVersionUID = 1;
+
+    InUse(String user) {
+      super(user);
     }
   }
 }

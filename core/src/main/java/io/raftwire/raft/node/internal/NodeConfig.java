@@ -11,6 +11,7 @@ import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.MemberFormat;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raft.node.spi.ProposalFormat;
+import io.raftwire.raft.storage.DirectoryLock;
 import io.raftwire.raft.storage.SnapshotDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import reactor.core.scheduler.Scheduler;
 public record NodeConfig(
     MemberId id,
     Path directory,
+    @Nullable DirectoryLock lock,
     TransportFactory transport,
     PeerUrls urls,
     Map<MemberId, PeerUrls> initialMembers,

@@ -6,6 +6,7 @@ import io.raftwire.RaftwireException;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.storage.DataDirectory;
+import io.raftwire.raft.storage.DirectoryLock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +41,11 @@ final class RaftHost {
   /** Opens and locks the directory; blocks. */
   RaftHost(NodeConfig config, Consumer<Throwable> onFailure) throws IOException {
     int segmentBytes = (int) Math.max(1024, Math.min(MAX_SEGMENT_BYTES, config.maxLogBytes() / 16));
-    this.directory = DataDirectory.open(config.directory(), segmentBytes, config.budgetBytes());
+    DirectoryLock lock = config.lock();
+    this.directory =
+        lock == null
+            ? DataDirectory.open(config.directory(), segmentBytes, config.budgetBytes())
+            : DataDirectory.open(lock, segmentBytes, config.budgetBytes());
     this.config = config;
     this.onFailure = onFailure;
     this.writer =

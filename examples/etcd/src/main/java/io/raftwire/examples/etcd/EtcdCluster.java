@@ -284,7 +284,7 @@ public final class EtcdCluster implements AutoCloseable {
    */
   public void clear() {
     heal();
-    Mono.fromRunnable(() -> new ClusterReset(member(leader())).run())
+    Mono.defer(() -> member(leader()).clear())
         .subscribeOn(Schedulers.boundedElastic())
         .retry(2) // The leader may change meanwhile.
         .block();
@@ -294,7 +294,7 @@ public final class EtcdCluster implements AutoCloseable {
   @Override
   public void close() {
     // Keeps the leader from attempting a leadership transfer.
-    running().map(this::network).forEach(FaultyTransport::pause);
+    running().forEach(member -> member(member).faults().pausePeers());
     Flux.fromStream(members.stream().filter(Objects::nonNull))
         .flatMap(EtcdServer::stop)
         .blockLast();

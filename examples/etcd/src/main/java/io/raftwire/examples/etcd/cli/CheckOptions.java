@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.cli;
 
-import io.raftwire.examples.etcd.server.CorruptionCheck;
+import io.raftwire.examples.etcd.server.tasks.CorruptionCheck;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -3,8 +3,8 @@
 package io.raftwire.examples.etcd.cli;
 
 import io.raftwire.examples.etcd.api.ApiSettings;
-import io.raftwire.examples.etcd.server.AutoCompaction;
 import io.raftwire.examples.etcd.server.ServerConfig;
+import io.raftwire.examples.etcd.server.tasks.AutoCompaction;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,40 +5,47 @@ package io.raftwire.examples.etcd.server;
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.RaftTransport;
-import io.raftwire.TransportFactory;
 import io.raftwire.examples.etcd.api.ApiContext;
 import io.raftwire.examples.etcd.api.Host;
 import io.raftwire.examples.etcd.api.Operations;
+import io.raftwire.examples.etcd.api.Threads;
 import io.raftwire.examples.etcd.api.routes.AccessControl;
 import io.raftwire.examples.etcd.api.routes.MemberApi;
 import io.raftwire.examples.etcd.api.routes.PeerRoute;
 import io.raftwire.examples.etcd.client.EtcdClient;
 import io.raftwire.examples.etcd.console.MemberPage;
 import io.raftwire.examples.etcd.console.Neighbours;
+import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.metrics.MemberMeters;
-import io.raftwire.examples.etcd.replication.DataDirLock;
-import io.raftwire.examples.etcd.replication.DeferredSnapshotStore;
+import io.raftwire.examples.etcd.replication.Assembly;
 import io.raftwire.examples.etcd.replication.EtcdMemberFormat;
 import io.raftwire.examples.etcd.replication.EtcdStateMachine;
+import io.raftwire.examples.etcd.replication.Replica;
+import io.raftwire.examples.etcd.replication.Requests;
 import io.raftwire.examples.etcd.rpc.Method;
 import io.raftwire.examples.etcd.rpc.Routes;
+import io.raftwire.examples.etcd.server.bootstrap.Bootstrap;
+import io.raftwire.examples.etcd.server.peer.LeaseRequests;
+import io.raftwire.examples.etcd.server.peer.PeerClient;
+import io.raftwire.examples.etcd.server.peer.PeerHandlers;
+import io.raftwire.examples.etcd.server.peer.Reconfiguration;
+import io.raftwire.examples.etcd.server.tasks.AutoCompaction;
+import io.raftwire.examples.etcd.server.tasks.ClusterVersion;
+import io.raftwire.examples.etcd.server.tasks.CorruptionCheck;
+import io.raftwire.examples.etcd.server.tasks.LeaseExpiry;
 import io.raftwire.examples.etcd.store.apply.Outcome;
-import io.raftwire.examples.etcd.store.apply.Rules;
 import io.raftwire.examples.etcd.v2.V2Api;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftNode;
+import io.raftwire.raft.storage.DirectoryLock;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
@@ -47,9 +54,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
+import reactor.util.retry.Retry;
 
 /**
  * An embedded etcd member. It can form a cluster with other embedded members and with Go etcd
@@ -66,19 +75,19 @@ public final class EtcdServer {
 
   private static final Logger log = LoggerFactory.getLogger(EtcdServer.class);
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration PUBLISH_PAUSE = Duration.ofMillis(100);
   private static final Duration NEIGHBOUR_TIMEOUT = Duration.ofSeconds(2);
 
   private final ServerConfig config;
-  private final DataDirLock lock;
   private final PeerClient client;
-  private final EtcdStateMachine stateMachine;
-  private final @Nullable Faults faults;
-  private final RaftTransport links;
   private final MemberMeters meters;
+  private final Assembly assembly;
   private final RaftNode<ByteString, Outcome, EtcdStateMachine> node;
   private final Replica replica;
+  private final Host host;
   private final Requests requests;
   private final MemberOperations operations;
+  private final @Nullable Faults faults;
   private final CorruptionCheck corruption;
   private final ClientPort clients;
   private final Disposable.Composite tasks = Disposables.composite();
@@ -89,95 +98,47 @@ public final class EtcdServer {
   private final Mono<Void> stop = Mono.defer(this::stopOnce).cache();
   private final AtomicBoolean begun = new AtomicBoolean();
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+  private volatile @Nullable RaftTransport transport;
   private volatile boolean killed;
 
   private EtcdServer(
-      ServerConfig config,
-      DataDirLock lock,
-      PeerClient client,
-      Bootstrap bootstrap,
-      EtcdStateMachine stateMachine) {
+      ServerConfig config, PeerClient client, MemberMeters meters, Assembly assembly) {
     this.config = config;
-    this.lock = lock;
     this.client = client;
-    this.stateMachine = stateMachine;
-    this.meters = new MemberMeters(config.meters, config.extensiveMetrics);
-    stateMachine.recordCommits(meters::committed);
-    DeferredSnapshotStore snapshots = new DeferredSnapshotStore();
-    RaftHttpConfig.Builder http =
-        RaftHttpConfig.builder(bootstrap.identity().member(), bootstrap.identity().cluster())
-            .listenUrls(config.listenPeerUrls)
-            .advertisedUrls(config.advertisePeerUrls)
-            .recorder(meters.transport())
-            // Other members may accept larger requests than this one.
-            .maxMessageBytes(Math.max(512L << 20, 2L * config.maxEntryBytes()))
-            .snapshotStore(snapshots);
-    if (config.peerTls != null) {
-      http.tls(config.peerTls);
-    }
-    RaftHttpTransport transport = RaftHttpTransport.create(http.build());
-    this.clients = new ClientPort(config, bootstrap.identity().member());
-    this.faults = config.allowFaults ? new Faults(transport, clients) : null;
-    this.links = faults == null ? transport : faults.network();
-    this.node = node(bootstrap, snapshots.factoryOf(links));
-    this.replica = new Replica(bootstrap.identity(), node, stateMachine, config, caughtUp.asMono());
-    meters.measure(replica, config.slowApplyThreshold);
-    meters.measure("peer", config.peerTls);
-    meters.measure("client", config.clientTls);
-    this.requests = new Requests(replica);
-    stateMachine.afterCommand(requests::applied);
+    this.meters = meters;
+    this.assembly = assembly;
+    this.node = assembly.node();
+    this.replica = assembly.replica();
     Duration timeout = config.requestTimeout();
-    LeaseRequests leases = new LeaseRequests(replica, requests, client, timeout, config.election);
-    Reconfiguration members =
-        new Reconfiguration(replica, links, client, config.strictReconfigCheck, timeout);
-    this.operations = new MemberOperations(replica, requests, leases, members, config.dataDir);
+    long quota = config.quotaBackendBytes;
+    this.host =
+        new ReplicaHost(
+            replica,
+            quota,
+            config.election,
+            timeout,
+            Mono.defer(replica::barrier),
+            caughtUp.asMono(),
+            () -> {});
+    this.clients = new ClientPort(config, MemberId.of(replica.memberId()));
+    this.faults = config.allowFaults ? new Faults(clients) : null;
+    this.requests = new Requests(node, replica, quota, Threads.CALLS);
     this.corruption =
         new CorruptionCheck(config.corruptionCheck, replica, requests, client, timeout);
-    AccessControl access = new AccessControl(new ApiContext(replica, config.api));
-    List<PeerRoute> forPeers = new PeerHandlers(links, replica, leases, members).routes();
-    transport.addRoutes(routes -> forPeers.forEach(route -> access.install(route, routes)));
-  }
-
-  private RaftNode<ByteString, Outcome, EtcdStateMachine> node(
-      Bootstrap bootstrap, TransportFactory transport) {
-    EtcdMemberFormat members =
-        new EtcdMemberFormat(
-            UnaryOperator.identity(),
-            names(config),
-            config.maxLearners,
-            () -> Optional.of(stateMachine.store().members()));
-    return stateMachine
-        .node(bootstrap.identity().member(), bootstrap.identity().cluster(), members)
-        .directory(config.dataDir)
-        .transport(transport)
-        .urls(config.advertisePeerUrls)
-        .initialMembers(bootstrap.initialMembers())
-        .knownMembers(bootstrap.known(), 0)
-        .heartbeatInterval(config.heartbeat)
-        .electionTimeout(config.election)
-        .requestTimeout(config.requestTimeout())
-        .maxCommandBytes(config.maxEntryBytes())
-        .snapshotCount(config.snapshotCount)
-        .snapshotCatchUpEntries(config.snapshotCatchUpEntries)
-        .recorder(meters.node())
-        .build();
-  }
-
-  /**
-   * Derives the rules. As in etcd, the minimum lease TTL is 1.5 election timeouts, rounded up to
-   * seconds.
-   */
-  private static Rules rules(ServerConfig config) {
-    long ticks = config.election.dividedBy(config.heartbeat) * 3 / 2;
-    long millis = config.heartbeat.multipliedBy(ticks).toMillis();
-    return new Rules((millis + 999) / 1000, config.maxLearners, config.auth, Set.of());
-  }
-
-  private static Map<MemberId, String> names(ServerConfig config) {
-    Map<MemberId, String> names = new TreeMap<>();
-    config.initialCluster.forEach(
-        (name, urls) -> names.put(Ids.member(urls, config.initialClusterToken), name));
-    return names;
+    LeaseRequests leases = new LeaseRequests(replica, requests, client, timeout, config.election);
+    Reconfiguration members =
+        new Reconfiguration(
+            replica, node.log(), this::transport, client, config.strictReconfigCheck, timeout);
+    EtcdStateMachine stateMachine = assembly.stateMachine();
+    this.operations =
+        new MemberOperations(
+            replica, stateMachine, node.membership(), requests, leases, members, config.dataDir);
+    stateMachine.afterCommand(requests::applied);
+    stateMachine.recordCommits(meters::committed);
+    meters.measure(host, config.slowApplyThreshold);
+    meters.measure("peer", config.peerTls);
+    meters.measure("client", config.clientTls);
+    assembly.onTransport(http -> servePeers(http, leases, members));
   }
 
   /**
@@ -188,25 +149,58 @@ public final class EtcdServer {
    *     cluster
    */
   public static EtcdServer create(ServerConfig config) {
-    DataDirLock lock = DataDirLock.acquire(config.dataDir);
+    DirectoryLock lock = Assembly.lock(config.dataDir);
     PeerClient client = new PeerClient(config.peerTls);
-    @Nullable EtcdStateMachine stateMachine = null;
+    @Nullable Assembly assembly = null;
     try {
       MemberOperations.deleteSnapshots(config.dataDir);
-      Bootstrap bootstrap = Bootstrap.of(config, client);
-      stateMachine = new EtcdStateMachine(config.dataDir, rules(config));
-      return new EtcdServer(config, lock, client, bootstrap, stateMachine);
+      Bootstrap bootstrap = Bootstrap.of(lock, config.walDir, config.initialCluster, client);
+      MemberMeters meters = new MemberMeters(config.meters, config.extensiveMetrics);
+      assembly = assemble(config, lock, bootstrap, meters);
+      return new EtcdServer(config, client, meters, assembly);
     } catch (IOException | RuntimeException e) {
-      if (stateMachine != null) {
-        stateMachine.close();
+      if (assembly != null) {
+        assembly.close();
       }
       client.close().subscribe();
-      lock.close();
-      throw e instanceof RuntimeException known
-          ? known
-          : new UncheckedIOException(
-              "data directory: " + config.dataDir + ": " + e, (IOException) e);
+      throw Assembly.abandon(lock, e);
     }
+  }
+
+  private static Assembly assemble(
+      ServerConfig config, DirectoryLock lock, Bootstrap bootstrap, MemberMeters meters)
+      throws IOException {
+    RaftHttpConfig.Builder http =
+        RaftHttpConfig.builder(bootstrap.member(), bootstrap.cluster())
+            .listenUrls(config.listenPeerUrls)
+            .advertisedUrls(config.advertisePeerUrls)
+            .recorder(meters.transport())
+            // Other members may accept larger requests than this one.
+            .maxMessageBytes(Math.max(512L << 20, 2L * config.maxEntryBytes()));
+    if (config.peerTls != null) {
+      http.tls(config.peerTls);
+    }
+    return new Assembly(
+        lock,
+        http,
+        config.rules(),
+        store ->
+            new EtcdMemberFormat(
+                UnaryOperator.identity(),
+                config.initialCluster.names(),
+                config.maxLearners,
+                () -> Optional.of(store.get().members())),
+        node ->
+            node.urls(config.advertisePeerUrls)
+                .initialMembers(bootstrap.initialMembers())
+                .knownMembers(bootstrap.known(), 0)
+                .heartbeatInterval(config.heartbeat)
+                .electionTimeout(config.election)
+                .requestTimeout(config.requestTimeout())
+                .maxCommandBytes(config.maxEntryBytes())
+                .snapshotCount(config.snapshotCount)
+                .snapshotCatchUpEntries(config.snapshotCatchUpEntries)
+                .recorder(meters.node()));
   }
 
   /**
@@ -279,13 +273,20 @@ public final class EtcdServer {
     return new EtcdClient(clients.channel());
   }
 
-  /** Returns the member state that the client API reads. */
-  public Host host() {
-    return replica;
+  /**
+   * Removes all keys, leases, users, roles and alarms from the cluster, regardless of
+   * authentication. For tests. The revision is not reset.
+   */
+  public Mono<Void> clear() {
+    return Mono.<Void>fromRunnable(new ClusterReset(replica, requests)::run)
+        .subscribeOn(Schedulers.boundedElastic());
   }
 
-  /** Returns the operations that the client API invokes. */
-  public Operations operations() {
+  Host host() {
+    return host;
+  }
+
+  Operations operations() {
     return operations;
   }
 
@@ -303,7 +304,7 @@ public final class EtcdServer {
     if (begun.getAndSet(true)) {
       return Mono.error(new IllegalStateException("the member was stopped before it was started"));
     }
-    stateMachine.onDamage().subscribe(nothing -> {}, this::failed);
+    assembly.stateMachine().onDamage().subscribe(nothing -> {}, this::failed);
     return corruption
         .initial()
         .then(config.forceNewCluster ? node.forceNewCluster() : node.start())
@@ -314,40 +315,72 @@ public final class EtcdServer {
         .onErrorMap(this::terminate);
   }
 
+  private RaftTransport servePeers(
+      RaftHttpTransport http, LeaseRequests leases, Reconfiguration members) {
+    RaftTransport links = faults == null ? http : faults.inject(http);
+    AccessControl access = new AccessControl(new ApiContext(host, config.api));
+    List<PeerRoute> handlers = new PeerHandlers(links, replica, leases, members).routes();
+    http.addRoutes(routes -> handlers.forEach(route -> access.install(route, routes)));
+    transport = links;
+    return links;
+  }
+
+  private RaftTransport transport() {
+    return Objects.requireNonNull(transport, "the node has not started");
+  }
+
   private Mono<Void> listen() {
+    RaftTransport links = transport();
     Routes api =
-        MemberApi.routes(replica, operations, config.api)
+        MemberApi.routes(host, operations, config.api)
             .intercept(meters::counted)
-            .and(List.of(), meters.pages(replica));
+            .and(List.of(), meters.pages(host));
     Neighbours neighbours =
         new Neighbours(links, urls -> client.get(urls, Neighbours.PATH, NEIGHBOUR_TIMEOUT));
-    MemberPage page =
-        new MemberPage(new ApiContext(replica, config.api), links, meters, neighbours);
+    MemberPage page = new MemberPage(new ApiContext(host, config.api), links, meters, neighbours);
     tasks.add(page);
     Routes all = page.addTo(api);
     if (!config.grpcGateway) {
       all = all.intercept(Method::withoutPaths);
     }
     return clients.bind(
-        config.v2 ? all.with("/v2/", new V2Api(replica, operations)) : all, api.withoutMethods());
+        config.v2 ? all.with("/v2/", new V2Api(host, operations)) : all, api.withoutMethods());
   }
 
   private void startBackgroundTasks() {
-    BackgroundTasks own = new BackgroundTasks(config, replica, requests, client, corruption);
-    tasks.add(own.start());
+    LeaseExpiry leases =
+        new LeaseExpiry(replica, requests, config.election, config.leaseCheckpointInterval);
+    ClusterVersion version = new ClusterVersion(replica, requests, client);
+    tasks.add(
+        node.whileLeader(Flux.merge(leases.run(), version.run(), corruption.run())).subscribe());
+    tasks.add(new AutoCompaction(config.autoCompaction, replica, requests).run().subscribe());
     // Once its own entry is applied, the member has applied all that preceded its start.
     tasks.add(
-        own.publish(clients.advertised())
+        publish()
             .publishOn(Schedulers.boundedElastic()) // Resumes all the calls that have waited.
             .doOnSuccess(outcome -> caughtUp.tryEmitEmpty())
             .subscribe(outcome -> {}, e -> {}, ready::tryEmitEmpty));
     log.info(
         "member {} \"{}\" of cluster {} at {}, log applied to {}",
-        replica.identity().member(),
+        MemberId.of(replica.memberId()),
         config.name,
         replica.cluster(),
         config.advertisePeerUrls,
-        Long.toUnsignedString(stateMachine.store().appliedIndex()));
+        Long.toUnsignedString(replica.store().appliedIndex()));
+  }
+
+  /** Publishes this member's name and client URLs to the cluster, retrying until it succeeds. */
+  private Mono<Outcome> publish() {
+    InternalRaftRequest.Builder request = InternalRaftRequest.newBuilder();
+    request
+        .getClusterMemberAttrSetBuilder()
+        .setMemberID(replica.memberId())
+        .getMemberAttributesBuilder()
+        .setName(config.name)
+        .addAllClientUrls(clients.advertised());
+    return requests
+        .proposeAsRoot(request)
+        .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, PUBLISH_PAUSE));
   }
 
   private void failed(Throwable cause) {
@@ -379,9 +412,7 @@ public final class EtcdServer {
     return (started ? start.onErrorComplete() : Mono.<Void>empty())
         .then(step("calls in flight", clients.drain(grace)))
         .then(step("client ports", Mono.defer(clients::close).timeout(STEP_TIMEOUT)))
-        .then(step("raft", Mono.defer(() -> killed ? node.kill() : node.stop())))
-        .then(node.onTermination().onErrorComplete())
-        .then(step("peer ports", links.stop())) // In case the node has not started.
+        .then(Mono.defer(() -> assembly.stop(killed)))
         .then(step("connections to members", client.close().timeout(STEP_TIMEOUT)))
         .then(Mono.<Void>fromRunnable(this::close).subscribeOn(Schedulers.boundedElastic()))
         .doOnTerminate(this::signalTermination);
@@ -396,7 +427,7 @@ public final class EtcdServer {
 
   private void signalTermination() {
     Throwable cause = failure.get();
-    log.info("member {} \"{}\" has stopped", replica.identity().member(), config.name);
+    log.info("member {} \"{}\" has stopped", MemberId.of(replica.memberId()), config.name);
     if (cause == null) {
       ready.tryEmitError(new IllegalStateException("the member was stopped before it was ready"));
       terminated.tryEmitEmpty();
@@ -406,13 +437,7 @@ public final class EtcdServer {
   }
 
   private void close() {
-    try (lock) {
-      stateMachine.close();
-    } catch (RuntimeException e) {
-      // Changes that the store has lost are replayed from the log.
-      log.warn("store: unclean shutdown: {}", e.toString());
-    } finally {
-      meters.close();
-    }
+    assembly.close();
+    meters.close();
   }
 }

@@ -4,35 +4,56 @@ package io.raftwire.examples.etcd.server;
 
 import io.raftwire.RaftTransport;
 import io.raftwire.testing.FaultyTransport;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Injects faults into a running member, for tests and demonstrations. Thread-safe. */
 public final class Faults {
 
-  private final FaultyTransport network;
   private final ClientPort clients;
+  private volatile @Nullable FaultyTransport network;
 
-  Faults(RaftTransport transport, ClientPort clients) {
-    this.network = FaultyTransport.over(transport);
+  Faults(ClientPort clients) {
     this.clients = clients;
   }
 
-  /** Returns the peer transport, whose links can be partitioned, healed, delayed or made lossy. */
-  public FaultyTransport network() {
-    return network;
+  /** Wraps the transport that the starting node has created. */
+  RaftTransport inject(RaftTransport transport) {
+    FaultyTransport faulty = FaultyTransport.over(transport);
+    network = faulty;
+    return faulty;
   }
 
   /**
-   * Stalls the member like a process that gets no CPU time: connections stay open but carry no
-   * data. The member's clock keeps running.
+   * Returns the peer transport, whose links can be partitioned, healed, delayed or made lossy.
+   *
+   * @throws IllegalStateException if the member has not started
+   */
+  public FaultyTransport network() {
+    FaultyTransport started = network;
+    if (started == null) {
+      throw new IllegalStateException("the member has no network yet (expected: a started member)");
+    }
+    return started;
+  }
+
+  /**
+   * Stalls a started member like a process that gets no CPU time: connections stay open but carry
+   * no data. The member's clock keeps running.
    */
   public void pause() {
-    network.pause();
+    pausePeers();
     clients.pause();
   }
 
-  /** Resumes after {@link #pause}, and processes the requests that arrived in the meantime. */
+  /** Like {@link #pause}, but clients are still served. */
+  public void pausePeers() {
+    Optional.ofNullable(network).ifPresent(FaultyTransport::pause);
+  }
+
+  /** Resumes after a pause, and processes the requests that arrived in the meantime. */
   public void resume() {
     clients.resume();
-    network.resume();
+    Optional.ofNullable(network).ifPresent(FaultyTransport::resume);
   }
 }

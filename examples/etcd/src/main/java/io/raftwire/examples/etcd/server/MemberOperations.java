@@ -11,11 +11,17 @@ import io.raftwire.examples.etcd.etcdserverpb.LeaseTimeToLiveResponse;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdError.Status;
 import io.raftwire.examples.etcd.protocol.EtcdException;
+import io.raftwire.examples.etcd.replication.EtcdStateMachine;
 import io.raftwire.examples.etcd.replication.Failures;
 import io.raftwire.examples.etcd.replication.InsufficientSpaceException;
+import io.raftwire.examples.etcd.replication.Replica;
+import io.raftwire.examples.etcd.replication.Requests;
 import io.raftwire.examples.etcd.rpc.GrpcException;
+import io.raftwire.examples.etcd.server.peer.LeaseRequests;
+import io.raftwire.examples.etcd.server.peer.Reconfiguration;
 import io.raftwire.examples.etcd.store.apply.Outcome;
 import io.raftwire.examples.etcd.store.membership.Member;
+import io.raftwire.raft.node.Membership;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -28,6 +34,8 @@ import reactor.core.publisher.Mono;
 /** Delegates each client operation to the component that implements it. */
 record MemberOperations(
     Replica replica,
+    EtcdStateMachine stateMachine,
+    Membership membership,
     Requests requests,
     LeaseRequests leases,
     Reconfiguration members,
@@ -81,7 +89,7 @@ record MemberOperations(
               if (member == null || member.learner()) {
                 throw new EtcdException(EtcdError.BAD_LEADER_TRANSFEREE);
               }
-              return replica.node().membership().transferLeadership(MemberId.of(to));
+              return membership.transferLeadership(MemberId.of(to));
             })
         .onErrorMap(Failures::translated);
   }
@@ -90,7 +98,7 @@ record MemberOperations(
   public Mono<Void> defragment() {
     return Mono.<Void>fromCallable(
             () -> {
-              replica.stateMachine().defragment();
+              stateMachine.defragment();
               return null;
             })
         .subscribeOn(Threads.COPIES)
@@ -121,7 +129,7 @@ record MemberOperations(
     try {
       Path file = Files.createTempFile(directory, SENT, SUFFIX);
       Files.delete(file);
-      replica.stateMachine().write(file);
+      stateMachine.write(file);
       return file;
     } catch (InsufficientSpaceException e) {
       throw resourceExhausted(e);

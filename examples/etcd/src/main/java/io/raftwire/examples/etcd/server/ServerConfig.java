@@ -8,6 +8,10 @@ import io.raftwire.examples.etcd.api.ApiSettings;
 import io.raftwire.examples.etcd.api.Host;
 import io.raftwire.examples.etcd.rpc.server.ApiServer;
 import io.raftwire.examples.etcd.rpc.server.PortSettings;
+import io.raftwire.examples.etcd.server.bootstrap.InitialCluster;
+import io.raftwire.examples.etcd.server.tasks.AutoCompaction;
+import io.raftwire.examples.etcd.server.tasks.CorruptionCheck;
+import io.raftwire.examples.etcd.store.apply.Rules;
 import io.raftwire.examples.etcd.store.auth.AuthSettings;
 import io.raftwire.http.config.DependencyVersions;
 import io.raftwire.http.tls.PeerTls;
@@ -17,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The configuration of a member. Names and defaults follow etcd's flags. */
@@ -25,9 +30,7 @@ public final class ServerConfig {
   final String name;
   final Path dataDir;
   final @Nullable Path walDir;
-  final Map<String, PeerUrls> initialCluster;
-  final String initialClusterToken;
-  final boolean existing;
+  final InitialCluster initialCluster;
   final boolean forceNewCluster;
   final PeerUrls listenPeerUrls;
   final PeerUrls advertisePeerUrls;
@@ -65,12 +68,12 @@ public final class ServerConfig {
         builder.advertisePeerUrls == null
             ? builder.initialCluster.getOrDefault(name, listenPeerUrls)
             : builder.advertisePeerUrls;
-    this.initialCluster =
+    Map<String, PeerUrls> members =
         builder.initialCluster.isEmpty()
             ? Map.of(name, advertisePeerUrls)
             : new LinkedHashMap<>(builder.initialCluster);
-    this.initialClusterToken = builder.initialClusterToken;
-    this.existing = builder.existing;
+    this.initialCluster =
+        new InitialCluster(name, members, builder.initialClusterToken, builder.existing);
     this.forceNewCluster = builder.forceNewCluster;
     this.listenClientUrls = tcpOnly("client", builder.listenClientUrls);
     this.advertiseClientUrls = List.copyOf(builder.advertiseClientUrls);
@@ -123,6 +126,16 @@ public final class ServerConfig {
    */
   int maxEntryBytes() {
     return (int) Math.min(512 << 20, api.maxRequestBytes() + (4L << 20));
+  }
+
+  /**
+   * Derives the rules. As in etcd, the minimum lease TTL is 1.5 election timeouts, rounded up to
+   * seconds.
+   */
+  Rules rules() {
+    long ticks = election.dividedBy(heartbeat) * 3 / 2;
+    long millis = heartbeat.multipliedBy(ticks).toMillis();
+    return new Rules((millis + 999) / 1000, maxLearners, auth, Set.of());
   }
 
   /** A builder for the optional settings. */

@@ -26,6 +26,7 @@ import io.raftwire.examples.etcd.etcdserverpb.WatchResponse;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.rpc.client.GrpcClient;
 import io.raftwire.examples.etcd.rpc.client.RefusedException;
+import io.raftwire.examples.etcd.server.Internals;
 import io.raftwire.examples.etcd.testing.Transactions;
 import java.net.URI;
 import org.junit.jupiter.api.Test;
@@ -93,7 +94,8 @@ class EtcdClientTest {
         .verify();
     await()
         .forever()
-        .until(() -> etcd.cluster().member(0).host().store().keys().watches().count() == 0);
+        .until(
+            () -> Internals.host(etcd.cluster().member(0)).store().keys().watches().count() == 0);
   }
 
   @ParameterizedTest
@@ -171,7 +173,8 @@ class EtcdClientTest {
     add.getOptionsBuilder().setNoPassword(true).setUnknownFields(nested);
     auth(Mode.NETWORK.client(), "UserAdd", add);
 
-    assertThat(etcd.cluster().member(0).host().store().auth().users().list().getUsersList())
+    assertThat(
+            Internals.host(etcd.cluster().member(0)).store().auth().users().list().getUsersList())
         .containsExactly("ann");
   }
 

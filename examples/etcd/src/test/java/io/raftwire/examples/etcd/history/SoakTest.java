@@ -13,6 +13,7 @@ import io.raftwire.examples.etcd.etcdserverpb.WatchCreateRequest;
 import io.raftwire.examples.etcd.etcdserverpb.WatchRequest;
 import io.raftwire.examples.etcd.etcdserverpb.WatchResponse;
 import io.raftwire.examples.etcd.rpc.client.GrpcClient;
+import io.raftwire.examples.etcd.server.Internals;
 import io.raftwire.examples.etcd.store.mvcc.KvHash;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -163,8 +164,8 @@ class SoakTest {
   }
 
   private static KvHash hash(EtcdCluster cluster, int member) {
-    cluster.member(member).host().barrier().block();
-    return cluster.member(member).host().store().hash(0);
+    Internals.host(cluster.member(member)).barrier().block();
+    return Internals.host(cluster.member(member)).store().hash(0);
   }
 
   /** The resource usage of the cluster. */

@@ -15,7 +15,7 @@ import io.raftwire.examples.etcd.etcdserverpb.CompactionRequest;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.mvccpb.KeyValue;
 import io.raftwire.examples.etcd.protocol.EtcdError;
-import io.raftwire.examples.etcd.server.CorruptionCheck.Settings;
+import io.raftwire.examples.etcd.server.tasks.CorruptionCheck.Settings;
 import io.raftwire.examples.etcd.store.backend.Bucket;
 import io.raftwire.examples.etcd.store.backend.SqliteBackend;
 import java.nio.file.Path;

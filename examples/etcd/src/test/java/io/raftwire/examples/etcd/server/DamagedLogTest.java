@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.AfterEach;
@@ -91,6 +92,29 @@ class DamagedLogTest {
     Files.write(segment, bytes);
 
     assertRefused().hasMessageContaining(segment.toString()).hasMessageContaining("offset");
+  }
+
+  @Test
+  void damagedIdentityIsRefused() throws IOException {
+    fillAndStop(1);
+    Path file = directory.resolve("a/raft.identity");
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[bytes.length / 2] ^= 1;
+    for (byte[] damaged : List.of(new byte[0], Arrays.copyOf(bytes, 5), bytes)) {
+      Files.write(file, damaged);
+      assertThatThrownBy(() -> members.start("a"))
+          .hasMessageContaining(file + " is damaged")
+          .hasMessageContaining("Remove the member");
+    }
+  }
+
+  @Test
+  void directoryIsLockedFromCreationUntilStop() {
+    members.create(members.config("a"));
+    assertThatThrownBy(() -> members.start("a"))
+        .hasMessageContaining("(expected: one that no other member is using)");
+    members.stop("a");
+    members.start("a");
   }
 
   @Test

@@ -7,7 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftwire.examples.etcd.Programs;
 import io.raftwire.examples.etcd.RealMember;
+import io.raftwire.examples.etcd.replication.Assembly;
+import io.raftwire.examples.etcd.server.migration.DataDirMigration;
 import io.raftwire.examples.etcd.store.mvcc.KvHash;
+import io.raftwire.raft.storage.DirectoryLock;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -87,13 +91,13 @@ class DataDirMigrationInteropTest {
         fill(real.url());
         before = real.hash(0);
         etcdctl(real.url(), "auth", "enable");
-        assertThatThrownBy(() -> DataDirMigration.run(directory.resolve("data"), null))
+        assertThatThrownBy(() -> migrate(directory.resolve("data")))
             .hasMessageContaining("an etcd is running on it");
       }
       Files.move(directory.resolve("data"), directory.resolve("a"));
       // As after a crash before the last steps, so that the first start repeats the migration.
-      DataDirMigration.run(directory.resolve("a"), null);
-      Files.delete(directory.resolve("a/member.json"));
+      migrate(directory.resolve("a"));
+      Files.createFile(directory.resolve("a/migration-incomplete"));
       Files.move(directory.resolve("a/member.taken"), directory.resolve("a/member"));
       for (int i = 0; i < 2; i++) {
         ours.start("a");
@@ -101,6 +105,19 @@ class DataDirMigrationInteropTest {
         requireFilled(url(ours, "a"));
         ours.stop("a");
       }
+      // A completed migration is not repeated, even if etcd's files reappear.
+      ours.start("a");
+      etcdctl(url(ours, "a"), ROOT, "put", "later", "value");
+      ours.stop("a");
+      Files.move(directory.resolve("a/member.taken"), directory.resolve("a/member"));
+      ours.start("a");
+      assertThat(etcdctl(url(ours, "a"), ROOT, "get", "later")).isEqualTo("later\nvalue\n");
+    }
+  }
+
+  private static void migrate(Path dataDir) throws IOException {
+    try (DirectoryLock lock = Assembly.lock(dataDir)) {
+      DataDirMigration.run(lock, null);
     }
   }
 

@@ -32,6 +32,7 @@ import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.server.FuzzClient.IndeterminateException;
 import io.raftwire.examples.etcd.server.FuzzClient.Result;
 import io.raftwire.examples.etcd.server.FuzzRequests.Request;
+import io.raftwire.examples.etcd.server.peer.PeerClient;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.etcd.store.apply.RequestCheck;
 import io.raftwire.examples.etcd.store.auth.AuthSettings;

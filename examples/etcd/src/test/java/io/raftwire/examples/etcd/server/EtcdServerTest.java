@@ -319,7 +319,7 @@ class EtcdServerTest {
     try (Members members = new Members(directory, "a")) {
       members.start("a");
       HttpRequest endless =
-          HttpRequest.newBuilder(URI.create(members.cluster().get("a") + CorruptionCheck.PATH))
+          HttpRequest.newBuilder(URI.create(members.cluster().get("a") + "/members/hashkv"))
               .version(HttpClient.Version.HTTP_1_1)
               .method("GET", BodyPublishers.ofInputStream(InputStream::nullInputStream))
               .build();
@@ -337,7 +337,7 @@ class EtcdServerTest {
         socket.setSoTimeout((int) SOON.toMillis());
         String request =
             "GET %s HTTP/1.1\r\nHost: a\r\nContent-Length: 3000000000\r\n\r\n"
-                .formatted(CorruptionCheck.PATH);
+                .formatted("/members/hashkv");
         socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
         byte[] status = socket.getInputStream().readNBytes("HTTP/1.1 413".length());
         assertThat(new String(status, StandardCharsets.US_ASCII)).isEqualTo("HTTP/1.1 413");

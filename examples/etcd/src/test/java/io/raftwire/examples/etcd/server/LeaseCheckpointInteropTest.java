@@ -10,6 +10,7 @@ import io.raftwire.examples.etcd.Programs;
 import io.raftwire.examples.etcd.RealMember;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseGrantRequest;
+import io.raftwire.examples.etcd.server.bootstrap.InitialCluster;
 import io.raftwire.examples.etcd.store.lease.LeaseInfo;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +57,8 @@ class LeaseCheckpointInteropTest {
               "--heartbeat-interval=50",
               "--election-timeout=500")) {
         await().atMost(SOON).until(() -> checkpoint(members) > 0 && checkpoint(members) < TTL - 1);
-        long id = Ids.member(members.cluster().get("real"), "etcd-cluster").value();
+        long id =
+            new InitialCluster("real", members.cluster(), "etcd-cluster", false).ownId().value();
         await()
             .atMost(SOON)
             .ignoreExceptions()

@@ -13,6 +13,7 @@ import io.raftwire.examples.etcd.RealMember;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmType;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseGrantRequest;
+import io.raftwire.examples.etcd.server.peer.PeerClient;
 import io.raftwire.examples.etcd.store.membership.Member;
 import io.raftwire.examples.etcd.store.mvcc.KvHash;
 import java.io.IOException;

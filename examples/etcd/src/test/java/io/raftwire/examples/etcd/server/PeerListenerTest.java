@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.raftwire.PeerUrls;
+import io.raftwire.examples.etcd.server.peer.PeerClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -14,6 +14,7 @@ import io.raftwire.examples.etcd.etcdserverpb.AuthUserGrantRoleRequest;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.PutRequest;
 import io.raftwire.examples.etcd.protocol.EtcdError;
+import io.raftwire.examples.etcd.server.Internals;
 import io.raftwire.examples.etcd.store.apply.Outcome;
 import io.raftwire.examples.etcd.store.mvcc.KvRead;
 import java.nio.file.Path;
@@ -52,7 +53,10 @@ class V2ApiTest {
     client.send("PUT /keys/a/b value=old");
     ByteString key = ByteString.copyFromUtf8("/a/b");
     var found =
-        server.server().host().store().keys().range(key, ByteString.EMPTY, KvRead.Options.NEWEST);
+        Internals.host(server.server())
+            .store()
+            .keys()
+            .range(key, ByteString.EMPTY, KvRead.Options.NEWEST);
     assertThat(found.keyValues().get(0).getValue().toStringUtf8()).isEqualTo("old");
 
     propose(
@@ -70,10 +74,10 @@ class V2ApiTest {
   @Test
   void aRejectedWriteLeavesNoLease() throws Exception {
     client.send("PUT /keys/lock value=mine&ttl=100&prevExist=false");
-    int leases = server.server().host().store().leases().count();
+    int leases = Internals.host(server.server()).store().leases().count();
     assertThat(client.send("PUT /keys/lock value=yours&ttl=100&prevExist=false").status())
         .isEqualTo(412);
-    assertThat(server.server().host().store().leases().count()).isEqualTo(leases);
+    assertThat(Internals.host(server.server()).store().leases().count()).isEqualTo(leases);
   }
 
   @Test
@@ -100,7 +104,10 @@ class V2ApiTest {
     client.send("PUT /keys/a value=" + "v".repeat(1000));
     client.send("PUT /keys/b value=" + "v".repeat(1000));
     V2Keys keys =
-        new V2Keys(server.server().host(), server.server().operations(), new ReadMemory(8000));
+        new V2Keys(
+            Internals.host(server.server()),
+            Internals.operations(server.server()),
+            new ReadMemory(8000));
     Duration limit = Duration.ofSeconds(60);
     assertThat(keys.get(KeyRequest.of("GET", "/a", "", "")).block(limit).status()).isEqualTo(200);
     StepVerifier.create(keys.get(KeyRequest.of("GET", "/", "recursive=true", "")))
@@ -127,7 +134,9 @@ class V2ApiTest {
 
   private void propose(InternalRaftRequest.Builder request) {
     Outcome outcome =
-        server.server().operations().propose(request.build()).block(Duration.ofSeconds(60));
+        Internals.operations(server.server())
+            .propose(request.build())
+            .block(Duration.ofSeconds(60));
     assertThat(outcome.error()).isNull();
   }
 }

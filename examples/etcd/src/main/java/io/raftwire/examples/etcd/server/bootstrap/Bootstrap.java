@@ -1,22 +1,29 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.etcd.server;
+package io.raftwire.examples.etcd.server.bootstrap;
 
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
-import io.raftwire.examples.etcd.server.PeerClient.Cluster;
+import io.raftwire.examples.etcd.server.migration.DataDirMigration;
+import io.raftwire.examples.etcd.server.migration.WalDirectory;
+import io.raftwire.examples.etcd.server.peer.PeerClient;
+import io.raftwire.examples.etcd.server.peer.PeerClient.Cluster;
 import io.raftwire.examples.etcd.store.membership.Member;
+import io.raftwire.raft.storage.CorruptedDataException;
+import io.raftwire.raft.storage.DirectoryLock;
+import io.raftwire.raft.storage.Identity;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,26 +35,46 @@ import org.slf4j.LoggerFactory;
  * @param initialMembers the initial members of a new cluster; empty if the cluster already exists
  * @param known the peer URLs of the members of a cluster to join
  */
-record Bootstrap(
-    Identity identity, Map<MemberId, PeerUrls> initialMembers, Map<MemberId, PeerUrls> known) {
+public record Bootstrap(
+    MemberId member,
+    ClusterId cluster,
+    Map<MemberId, PeerUrls> initialMembers,
+    Map<MemberId, PeerUrls> known) {
 
   private static final Logger log = LoggerFactory.getLogger(Bootstrap.class);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
 
-  static Bootstrap of(ServerConfig config, PeerClient client) throws IOException {
-    DataDirMigration.run(config.dataDir, config.walDir);
-    WalDirectory.link(config.dataDir, config.walDir);
-    Identity known = Identity.read(config.dataDir);
-    if (known != null) {
-      log.info("{} has already been initialized, for member {}", config.dataDir, known.member());
-      return new Bootstrap(known, initialMembers(config, known), Map.of());
+  /**
+   * Prepares a data directory, migrating etcd's if necessary, and resolves the member's identity.
+   *
+   * @param walDir a dedicated directory for the write-ahead log; null for none
+   * @throws IllegalArgumentException if the configuration does not match the cluster
+   */
+  public static Bootstrap of(
+      DirectoryLock lock, @Nullable Path walDir, InitialCluster config, PeerClient client)
+      throws IOException {
+    Identity owner;
+    try {
+      DataDirMigration.run(lock, walDir);
+      owner = lock.identity();
+    } catch (CorruptedDataException e) {
+      throw new IOException(
+          e.getMessage()
+              + ". Remove the member from its cluster and add it again with an empty data directory, or restore a snapshot",
+          e);
     }
-    if (config.existing) {
+    WalDirectory.link(lock.directory(), walDir);
+    if (owner != null) {
+      log.info("{} has already been initialized, for member {}", lock.directory(), owner.member());
+      return new Bootstrap(
+          owner.member(), owner.cluster(), initialMembers(config, owner), Map.of());
+    }
+    if (config.existing()) {
       return join(config, client);
     }
-    Bootstrap fresh = newCluster(config);
-    requireNew(config, client, fresh.identity.member());
-    fresh.identity.write(config.dataDir);
+    Bootstrap fresh =
+        new Bootstrap(config.ownId(), config.clusterId(), config.urlsById(), Map.of());
+    requireNew(config, client, fresh.member);
     return fresh;
   }
 
@@ -55,56 +82,24 @@ record Bootstrap(
    * Returns the initial members, which are needed again after a crash before they reached the log.
    * If the configuration no longer matches, the data directory alone determines the identity.
    */
-  private static Map<MemberId, PeerUrls> initialMembers(ServerConfig config, Identity known) {
+  private static Map<MemberId, PeerUrls> initialMembers(InitialCluster config, Identity owner) {
     try {
-      Bootstrap again = newCluster(config);
-      return again.identity.equals(known) ? again.initialMembers : Map.of();
+      boolean same =
+          config.ownId().equals(owner.member()) && config.clusterId().equals(owner.cluster());
+      return same ? config.urlsById() : Map.of();
     } catch (IllegalArgumentException e) {
       return Map.of();
     }
-  }
-
-  private static Bootstrap newCluster(ServerConfig config) {
-    Map<MemberId, PeerUrls> members = new TreeMap<>();
-    config.initialCluster.forEach(
-        (name, urls) -> {
-          if (members.put(Ids.member(urls, config.initialClusterToken), urls) != null) {
-            throw new IllegalArgumentException(
-                "initial cluster: " + urls + " twice (expected: URLs of its own for each member)");
-          }
-        });
-    ClusterId cluster = Ids.cluster(members.keySet());
-    MemberId self = Ids.member(urls(config), config.initialClusterToken);
-    return new Bootstrap(new Identity(self, cluster), members, Map.of());
-  }
-
-  private static PeerUrls urls(ServerConfig config) {
-    PeerUrls urls = config.initialCluster.get(config.name);
-    if (urls == null) {
-      throw new IllegalArgumentException(
-          "initial cluster: "
-              + config.initialCluster.keySet()
-              + " (expected: this member among them, "
-              + config.name
-              + ")");
-    }
-    return urls;
-  }
-
-  private static List<PeerUrls> others(ServerConfig config) {
-    List<PeerUrls> others = new ArrayList<>(config.initialCluster.values());
-    others.remove(urls(config));
-    return others;
   }
 
   /**
    * Rejects a member that has lost its data directory: it has forgotten its votes and must not vote
    * again.
    */
-  private static void requireNew(ServerConfig config, PeerClient client, MemberId self) {
+  private static void requireNew(InitialCluster config, PeerClient client, MemberId self) {
     boolean known =
         client
-            .clusters(others(config), REQUEST_TIMEOUT)
+            .clusters(config.otherUrls(), REQUEST_TIMEOUT)
             .flatMapIterable(Cluster::members)
             .any(member -> member.id() == self.value() && !member.clientUrls().isEmpty())
             .blockOptional()
@@ -119,11 +114,11 @@ record Bootstrap(
   }
 
   /** Joins an existing cluster, some of whose members may not know yet that this one was added. */
-  private static Bootstrap join(ServerConfig config, PeerClient client) throws IOException {
-    PeerUrls urls = urls(config);
+  private static Bootstrap join(InitialCluster config, PeerClient client) {
+    PeerUrls urls = config.ownUrls();
     List<Cluster> responses =
         client
-            .clusters(others(config), REQUEST_TIMEOUT)
+            .clusters(config.otherUrls(), REQUEST_TIMEOUT)
             .takeUntil(cluster -> self(cluster, urls).isPresent())
             .collectList()
             .blockOptional()
@@ -131,7 +126,7 @@ record Bootstrap(
     if (responses.isEmpty()) {
       throw new IllegalArgumentException(
           "initial cluster: "
-              + config.initialCluster
+              + config.members()
               + " (expected: with other members, of which one responds)");
     }
     Cluster cluster = responses.get(responses.size() - 1);
@@ -149,9 +144,7 @@ record Bootstrap(
     cluster
         .members()
         .forEach(member -> known.put(MemberId.of(member.id()), PeerUrls.of(member.peerUrls())));
-    Identity identity = new Identity(MemberId.of(self.id()), cluster.id());
-    identity.write(config.dataDir);
-    return new Bootstrap(identity, Map.of(), known);
+    return new Bootstrap(MemberId.of(self.id()), cluster.id(), Map.of(), known);
   }
 
   /** Returns the member that has exactly these peer URLs. */

@@ -1,11 +1,13 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.etcd.server;
+package io.raftwire.examples.etcd.server.tasks;
 
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseCheckpoint;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseCheckpointRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseRevokeRequest;
+import io.raftwire.examples.etcd.replication.Replica;
+import io.raftwire.examples.etcd.replication.Requests;
 import io.raftwire.examples.etcd.store.lease.Deadlines;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +17,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Revokes expired leases and checkpoints the remaining TTL of the others. Runs on the leader. */
-final class LeaseExpiry {
+public final class LeaseExpiry {
 
   private static final Logger log = LoggerFactory.getLogger(LeaseExpiry.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
@@ -27,21 +29,22 @@ final class LeaseExpiry {
   private final Duration checkpointInterval;
 
   /**
+   * Creates the task.
+   *
    * @param extension the time added to each lease when this member becomes leader
    * @param checkpointInterval zero for no checkpoints
    */
-  LeaseExpiry(Replica replica, Requests requests, Duration extension, Duration checkpointInterval) {
+  public LeaseExpiry(
+      Replica replica, Requests requests, Duration extension, Duration checkpointInterval) {
     this.checkpointInterval = checkpointInterval;
     this.replica = replica;
     this.requests = requests;
     this.extension = extension;
   }
 
-  /** Runs until cancelled on loss of leadership. */
-  Flux<Void> run() {
-    return replica
-        .ready() // The leases of earlier leaders are known then.
-        .doOnSuccess(all -> deadlines().promote(extension, checkpointInterval))
+  /** Runs from when the leader has applied the leases of its predecessors, until cancelled. */
+  public Flux<Void> run() {
+    return Mono.fromRunnable(() -> deadlines().promote(extension, checkpointInterval))
         .thenMany(Flux.interval(INTERVAL))
         .onBackpressureDrop()
         .concatMap(tick -> work(), 1)

@@ -1,8 +1,8 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.etcd.server;
+package io.raftwire.examples.etcd.server.migration;
 
-import io.raftwire.examples.etcd.store.backend.PrivateFiles;
+import io.raftwire.raft.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@code --wal-dir} as a symbolic link from the data directory's {@code log}. */
-final class WalDirectory {
+public final class WalDirectory {
 
   private WalDirectory() {}
 
@@ -25,12 +25,12 @@ final class WalDirectory {
    *
    * @throws IllegalArgumentException if the member already has its log elsewhere
    */
-  static void link(Path dataDir, @Nullable Path walDir) throws IOException {
+  public static void link(Path dataDir, @Nullable Path walDir) throws IOException {
     if (walDir == null || !isDedicated(dataDir, walDir)) {
       return;
     }
     Path log = dataDir.resolve("log");
-    PrivateFiles.createDirectories(walDir);
+    DurableFiles.createDirectories(walDir);
     if (!Files.exists(log, LinkOption.NOFOLLOW_LINKS)) {
       Files.createSymbolicLink(log, walDir.toRealPath());
     } else if (!Files.isSameFile(log, walDir)) {

@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.etcd.server;
+package io.raftwire.examples.etcd.server.peer;
 
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
@@ -9,10 +9,12 @@ import io.raftwire.examples.etcd.api.Threads;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdException;
 import io.raftwire.examples.etcd.replication.Failures;
+import io.raftwire.examples.etcd.replication.Replica;
 import io.raftwire.examples.etcd.store.membership.Member;
 import io.raftwire.examples.etcd.store.membership.MemberChange;
 import io.raftwire.raft.PeerProgress;
 import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.node.spi.LogAccess;
 import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.ConfChangeType;
 import io.raftwire.raftpb.ConfChangeV2;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
@@ -28,7 +31,7 @@ import reactor.util.retry.Retry;
  * Changes the cluster membership, after checks that prevent an operator from losing the quorum
  * (etcd's strict reconfiguration check).
  */
-final class Reconfiguration {
+public final class Reconfiguration {
 
   static final String PROMOTE = "/members/promote/";
 
@@ -37,25 +40,35 @@ final class Reconfiguration {
   private static final double READY_RATIO = 0.9;
 
   private final Replica replica;
-  private final RaftTransport transport;
+  private final LogAccess log;
+  private final Supplier<RaftTransport> transport;
   private final PeerClient client;
   private final boolean strict;
   private final Duration timeout;
 
-  Reconfiguration(
+  /**
+   * Creates an instance.
+   *
+   * @param transport returns the transport of the running node
+   * @param strict whether to reject changes that could cause a loss of quorum
+   */
+  public Reconfiguration(
       Replica replica,
-      RaftTransport transport,
+      LogAccess log,
+      Supplier<RaftTransport> transport,
       PeerClient client,
       boolean strict,
       Duration timeout) {
     this.replica = replica;
+    this.log = log;
     this.transport = transport;
     this.client = client;
     this.strict = strict;
     this.timeout = timeout;
   }
 
-  Mono<Void> add(Member member) {
+  /** Adds a voter or a learner. */
+  public Mono<Void> add(Member member) {
     return propose(
         MemberChange.add(member),
         () -> {
@@ -73,7 +86,8 @@ final class Reconfiguration {
         });
   }
 
-  Mono<Void> remove(long id) {
+  /** Removes a member. */
+  public Mono<Void> remove(long id) {
     return propose(
         MemberChange.remove(id),
         () -> {
@@ -91,7 +105,8 @@ final class Reconfiguration {
         });
   }
 
-  Mono<Void> update(long id, List<String> peerUrls) {
+  /** Changes a member's peer URLs. */
+  public Mono<Void> update(long id, List<String> peerUrls) {
     return propose(MemberChange.update(id, peerUrls), () -> {});
   }
 
@@ -99,7 +114,7 @@ final class Reconfiguration {
    * Promotes a learner to a voter. Runs on the leader, which knows whether the learner has caught
    * up.
    */
-  Mono<Void> promote(long id, @Nullable String token) {
+  public Mono<Void> promote(long id, @Nullable String token) {
     return replica.atLeader(
         () -> promoteLocally(id), leader -> promoteAt(leader, id, token), timeout);
   }
@@ -132,7 +147,7 @@ final class Reconfiguration {
   Mono<Void> promoteLocally(long id) {
     return replica
         .caughtUp()
-        .then(replica.node().log().progress())
+        .then(log.progress())
         .doOnNext(progress -> checkReady(id, progress))
         .then(
             propose(
@@ -168,7 +183,7 @@ final class Reconfiguration {
               if (strict) {
                 strictCheck.run();
               }
-              return replica.node().log().propose(raft(change));
+              return log.propose(raft(change));
             })
         .subscribeOn(Threads.CALLS) // The check reads the store.
         // Another change may not have taken effect yet at the leader.
@@ -222,7 +237,7 @@ final class Reconfiguration {
   }
 
   private boolean isActive(long id, Instant since) {
-    return transport.peers().stream()
+    return transport.get().peers().stream()
         .filter(peer -> peer.id().value() == id)
         .flatMap(peer -> peer.activeSince().stream())
         .anyMatch(start -> !start.isAfter(since));

@@ -1,9 +1,11 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.etcd.server;
+package io.raftwire.examples.etcd.server.tasks;
 
 import io.raftwire.examples.etcd.etcdserverpb.CompactionRequest;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
+import io.raftwire.examples.etcd.replication.Replica;
+import io.raftwire.examples.etcd.replication.Requests;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -51,14 +53,15 @@ public final class AutoCompaction {
     }
   }
 
-  AutoCompaction(Policy policy, Replica replica, Requests requests) {
+  /** Creates the task. */
+  public AutoCompaction(Policy policy, Replica replica, Requests requests) {
     this.policy = policy;
     this.replica = replica;
     this.requests = requests;
   }
 
   /** Runs until cancelled. */
-  Flux<Void> run() {
+  public Flux<Void> run() {
     if (policy.revisions() > 0) {
       return Flux.interval(REVISION_INTERVAL)
           .onBackpressureDrop()

@@ -1,11 +1,15 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.etcd.server;
+package io.raftwire.examples.etcd.server.tasks;
 
+import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmRequest;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmType;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
+import io.raftwire.examples.etcd.replication.Replica;
+import io.raftwire.examples.etcd.replication.Requests;
+import io.raftwire.examples.etcd.server.peer.PeerClient;
 import io.raftwire.examples.etcd.store.membership.Member;
 import io.raftwire.examples.etcd.store.mvcc.KvHash;
 import java.time.Duration;
@@ -25,9 +29,6 @@ import reactor.core.scheduler.Schedulers;
  * which blocks reads and writes until an operator disarms it.
  */
 public final class CorruptionCheck {
-
-  /** The peer endpoint that serves a member's hash. */
-  static final String PATH = "/members/hashkv";
 
   private static final Logger log = LoggerFactory.getLogger(CorruptionCheck.class);
 
@@ -58,7 +59,8 @@ public final class CorruptionCheck {
   /** A member's hash. */
   private record MemberHash(long member, KvHash hash) {}
 
-  CorruptionCheck(
+  /** Creates the check; {@code timeout} limits each request to a member. */
+  public CorruptionCheck(
       Settings settings, Replica replica, Requests requests, PeerClient client, Duration timeout) {
     this.settings = settings;
     this.replica = replica;
@@ -68,7 +70,7 @@ public final class CorruptionCheck {
   }
 
   /** Fails if a peer has a different hash at this member's revision. */
-  Mono<Void> initial() {
+  public Mono<Void> initial() {
     if (!settings.initially()) {
       return Mono.empty();
     }
@@ -79,11 +81,11 @@ public final class CorruptionCheck {
                 Mono.error(
                     new IllegalStateException(
                         "%s found data inconsistency with peers"
-                            .formatted(replica.identity().member()))));
+                            .formatted(MemberId.of(replica.memberId())))));
   }
 
   /** Runs the leader's periodic checks until cancelled. */
-  Flux<Void> run() {
+  public Flux<Void> run() {
     return Flux.merge(
         every(settings.interval(), Mono.defer(this::compareAll)),
         every(settings.compactionInterval(), Mono.defer(this::compareCompactions)));

@@ -1,12 +1,12 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.etcd.server;
+package io.raftwire.examples.etcd.server.peer;
 
-import static io.raftwire.examples.etcd.server.Members.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.PeerUrls;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseKeepAliveRequest;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -14,6 +14,8 @@ import reactor.netty.DisposableServer;
 import reactor.netty.http.server.HttpServer;
 
 class PeerClientTest {
+
+  private static final Duration SOON = Duration.ofSeconds(60);
 
   @Test
   void allConcurrentRequestsGetAResponse() {

@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.etcd;
+package io.raftwire.examples.etcd.server;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmMember;
@@ -15,18 +15,19 @@ import io.raftwire.examples.etcd.etcdserverpb.LeaseRevokeRequest;
 import io.raftwire.examples.etcd.etcdserverpb.RequestHeader;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdException;
-import io.raftwire.examples.etcd.server.EtcdServer;
+import io.raftwire.examples.etcd.replication.Replica;
+import io.raftwire.examples.etcd.replication.Requests;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.etcd.store.apply.Outcome;
 import io.raftwire.examples.etcd.store.auth.Auth;
 
 /** Removes all client data from a cluster. */
-record ClusterReset(EtcdServer member) {
+record ClusterReset(Replica replica, Requests requests) {
 
   private static final ByteString ALL = ByteString.copyFrom(new byte[] {0});
 
   void run() {
-    member.host().barrier().block();
+    replica.barrier().block();
     disableAuth();
     for (AlarmMember alarm : store().alarms().get(AlarmType.NONE)) {
       propose(
@@ -69,11 +70,11 @@ record ClusterReset(EtcdServer member) {
   }
 
   private EtcdStore store() {
-    return member.host().store();
+    return replica.store();
   }
 
   private void propose(InternalRaftRequest.Builder request) {
-    Outcome outcome = member.operations().propose(request.build()).blockOptional().orElseThrow();
+    Outcome outcome = requests.propose(request.build()).blockOptional().orElseThrow();
     // A lease may expire concurrently.
     if (outcome.error() != null && outcome.error() != EtcdError.LEASE_NOT_FOUND) {
       throw new EtcdException(outcome.error());

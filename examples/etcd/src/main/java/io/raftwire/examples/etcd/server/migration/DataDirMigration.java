@@ -1,24 +1,26 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.etcd.server;
+package io.raftwire.examples.etcd.server.migration;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.examples.etcd.replication.EtcdMemberFormat;
 import io.raftwire.examples.etcd.store.backend.Bucket;
-import io.raftwire.examples.etcd.store.backend.PrivateFiles;
 import io.raftwire.examples.etcd.store.bolt.BoltFile;
 import io.raftwire.examples.etcd.store.membership.Member;
 import io.raftwire.examples.etcd.store.wal.Wal;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.storage.DataDirectory;
+import io.raftwire.raft.storage.DirectoryLock;
 import io.raftwire.raft.storage.DurableFiles;
 import io.raftwire.raft.storage.GroupLog;
+import io.raftwire.raft.storage.Identity;
 import io.raftwire.raftpb.HardState;
 import io.raftwire.raftpb.Snapshot;
 import io.raftwire.raftpb.SnapshotMetadata;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,10 +42,13 @@ import org.slf4j.LoggerFactory;
  * The database becomes a snapshot, as if a leader had sent it, and the WAL entries after it are
  * copied to this member's log.
  */
-final class DataDirMigration {
+public final class DataDirMigration {
 
   private static final Logger log = LoggerFactory.getLogger(DataDirMigration.class);
   private static final int SEGMENT_BYTES = 1 << 20;
+
+  /** Exists from before the directory has an identity until the log is complete. */
+  private static final String INCOMPLETE = "migration-incomplete";
 
   private final Path member;
   private final Path database;
@@ -61,19 +66,20 @@ final class DataDirMigration {
   }
 
   /**
-   * Migrates if the directory has etcd's data and no identity file yet. A migration interrupted by
-   * a crash is repeated.
+   * Migrates if the directory has etcd's data and no identity yet. A migration interrupted by a
+   * crash is repeated.
    *
    * @param walDir etcd's {@code --wal-dir}, or null if it had none
    */
-  static void run(Path dataDir, @Nullable Path walDir) throws IOException {
-    Path member = dataDir.resolve("member");
-    if (Identity.read(dataDir) != null || !Files.exists(member)) {
+  public static void run(DirectoryLock lock, @Nullable Path walDir) throws IOException {
+    Path member = lock.directory().resolve("member");
+    boolean initialized =
+        lock.identity() != null && !Files.exists(lock.directory().resolve(INCOMPLETE));
+    if (initialized || !Files.exists(member)) {
       return;
     }
     try {
-      new DataDirMigration(member, walDir == null ? member.resolve("wal") : walDir)
-          .migrate(dataDir);
+      new DataDirMigration(member, walDir == null ? member.resolve("wal") : walDir).migrate(lock);
     } catch (IOException e) {
       throw new IllegalArgumentException(
           member
@@ -87,7 +93,8 @@ final class DataDirMigration {
     }
   }
 
-  private void migrate(Path dataDir) throws IOException {
+  private void migrate(DirectoryLock lock) throws IOException {
+    Path dataDir = lock.directory();
     requireStopped();
     readDatabase();
     Wal wal = Wal.read(walDir, applied);
@@ -95,22 +102,24 @@ final class DataDirMigration {
     if (applied != 0) {
       requireKnown(self);
     }
-    Identity identity = new Identity(self, ClusterId.of(wal.owner().getClusterID()));
     WalDirectory.link(dataDir, walDir);
-    DataDirectory directory = DataDirectory.open(dataDir, SEGMENT_BYTES, 0);
+    DurableFiles.replace(dataDir.resolve(INCOMPLETE), ByteBuffer.allocate(0));
+    DataDirectory directory = DataDirectory.open(lock, SEGMENT_BYTES, 0);
     boolean complete = false;
     try {
-      claim(directory, identity);
+      claim(directory, self, ClusterId.of(wal.owner().getClusterID()));
       write(directory, wal);
       complete = true;
     } finally {
       directory.close(complete);
     }
-    identity.write(dataDir);
+    Files.delete(dataDir.resolve(INCOMPLETE));
+    DurableFiles.syncDirectory(dataDir);
     // Prevents starting the Go etcd again by mistake, which could vote twice in a term.
     Path kept = dataDir.resolve("member.taken");
     if (WalDirectory.isDedicated(dataDir, walDir)) {
-      Path ownWal = PrivateFiles.createDirectories(member.resolve("wal"));
+      Path ownWal = member.resolve("wal");
+      DurableFiles.createDirectories(ownWal);
       for (Path file : walFiles()) {
         Files.move(file, ownWal.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
       }
@@ -124,14 +133,13 @@ final class DataDirMigration {
         kept);
   }
 
-  private static void claim(DataDirectory directory, Identity identity) throws IOException {
-    var owner = directory.identity();
+  private static void claim(DataDirectory directory, MemberId self, ClusterId cluster)
+      throws IOException {
+    Identity owner = directory.identity();
     if (owner == null) {
       long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-      directory.writeIdentity(
-          new io.raftwire.raft.storage.Identity(
-              identity.member(), identity.cluster(), id, Map.of()));
-    } else if (!identity.equals(new Identity(owner.member(), owner.cluster()))) {
+      directory.writeIdentity(new Identity(self, cluster, id, Map.of()));
+    } else if (!owner.member().equals(self) || !owner.cluster().equals(cluster)) {
       throw new IOException("the data directory also has the log of member " + owner.member());
     }
   }

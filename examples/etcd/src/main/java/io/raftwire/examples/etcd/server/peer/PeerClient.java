@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.etcd.server;
+package io.raftwire.examples.etcd.server.peer;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -31,7 +31,10 @@ import reactor.netty.http.client.HttpClient;
 import reactor.netty.resources.ConnectionProvider;
 
 /** An HTTP client for the peer endpoints other than the Raft transport. */
-final class PeerClient {
+public final class PeerClient {
+
+  /** The peer endpoint that serves a member's hash. */
+  static final String HASH_PATH = "/members/hashkv";
 
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int CONNECT_MILLIS = 1000;
@@ -48,14 +51,15 @@ final class PeerClient {
 
   private final Function<PeerUrl, HttpClient> clients;
 
-  PeerClient(@Nullable PeerTls tls) {
+  /** Creates a client; {@code tls} is for https URLs. */
+  public PeerClient(@Nullable PeerTls tls) {
     HttpClient plain =
         HttpClient.create(connections).option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
     this.clients = RaftHttpTransport.peerClients(plain, tls);
   }
 
   /** A cluster as reported by one of its members. */
-  record Cluster(ClusterId id, List<Member> members) {}
+  public record Cluster(ClusterId id, List<Member> members) {}
 
   /** Signals a response status other than 200. */
   static final class RefusedException extends IOException {
@@ -75,7 +79,7 @@ final class PeerClient {
   }
 
   /** Fetches the cluster ID and the member list from a member. */
-  Mono<Cluster> cluster(PeerUrls urls, Duration timeout) {
+  public Mono<Cluster> cluster(PeerUrls urls, Duration timeout) {
     return anyOf(
         urls,
         http ->
@@ -105,7 +109,7 @@ final class PeerClient {
   }
 
   /** Sends a GET request to a member and returns the response body. */
-  Mono<String> get(PeerUrls urls, String path, Duration timeout) {
+  public Mono<String> get(PeerUrls urls, String path, Duration timeout) {
     return anyOf(
         urls,
         http ->
@@ -116,13 +120,13 @@ final class PeerClient {
   }
 
   /** Fetches a member's server version. */
-  Mono<ProtocolVersion> version(PeerUrls urls, Duration timeout) {
+  public Mono<ProtocolVersion> version(PeerUrls urls, Duration timeout) {
     return get(urls, "/version", timeout)
         .map(text -> ProtocolVersion.parse(json(text).path("etcdserver").asText()));
   }
 
   /** Fetches a member's key-value hash at a revision. */
-  Mono<KvHash> hash(PeerUrls urls, ClusterId cluster, long revision, Duration timeout) {
+  public Mono<KvHash> hash(PeerUrls urls, ClusterId cluster, long revision, Duration timeout) {
     String request = JSON.createObjectNode().put("revision", revision).toString();
     return anyOf(
         urls,
@@ -134,7 +138,7 @@ final class PeerClient {
                             .set("X-Etcd-Cluster-ID", cluster)
                             .set(HttpHeaderNames.CONTENT_LENGTH, request.length()))
                 .request(HttpMethod.GET)
-                .uri(CorruptionCheck.PATH)
+                .uri(HASH_PATH)
                 .send(ByteBufMono.fromString(Mono.just(request)))
                 .responseSingle(
                     (response, body) ->
@@ -205,13 +209,14 @@ final class PeerClient {
   }
 
   /** Emits the cluster as reported by each of these members that responds. */
-  Flux<Cluster> clusters(List<PeerUrls> members, Duration timeout) {
+  public Flux<Cluster> clusters(List<PeerUrls> members, Duration timeout) {
     return Flux.fromIterable(members)
         .flatMap(urls -> cluster(urls, timeout).onErrorComplete())
         .filter(cluster -> !cluster.members().isEmpty());
   }
 
-  Mono<Void> close() {
+  /** Closes the connections. */
+  public Mono<Void> close() {
     return connections.disposeLater();
   }
 }

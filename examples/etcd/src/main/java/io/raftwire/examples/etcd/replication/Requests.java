@@ -1,11 +1,10 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.etcd.server;
+package io.raftwire.examples.etcd.replication;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import io.raftwire.examples.etcd.api.Threads;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmRequest;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmType;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
@@ -13,17 +12,18 @@ import io.raftwire.examples.etcd.etcdserverpb.RequestHeader;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdException;
 import io.raftwire.examples.etcd.protocol.Messages;
-import io.raftwire.examples.etcd.replication.Failures;
 import io.raftwire.examples.etcd.store.apply.Outcome;
 import io.raftwire.examples.etcd.store.apply.Quota;
 import io.raftwire.examples.etcd.store.auth.Auth;
+import io.raftwire.raft.node.RaftNode;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /** Proposes requests to the Raft log. */
-final class Requests {
+public final class Requests {
 
   private static final Logger log = LoggerFactory.getLogger(Requests.class);
 
@@ -37,21 +37,37 @@ final class Requests {
 
   private static final int MAX_INLINE_RESPONSE_BYTES = 64 << 10;
 
+  private final RaftNode<ByteString, Outcome, ?> node;
   private final Replica replica;
+  private final long quota;
+  private final Scheduler largeResponses;
   private final AtomicBoolean heapFullLogged = new AtomicBoolean();
   private final AtomicBoolean raising = new AtomicBoolean();
 
-  Requests(Replica replica) {
+  /**
+   * Creates an instance.
+   *
+   * @param quota the maximum size of the store's file in bytes; negative if unlimited
+   * @param largeResponses where large outcomes are delivered
+   */
+  public Requests(
+      RaftNode<ByteString, Outcome, ?> node,
+      Replica replica,
+      long quota,
+      Scheduler largeResponses) {
+    this.node = node;
     this.replica = replica;
+    this.quota = quota;
+    this.largeResponses = largeResponses;
   }
 
   /** Proposes a request, unless the apply backlog is too long or the backend quota is exceeded. */
-  Mono<Outcome> propose(InternalRaftRequest request) {
+  public Mono<Outcome> propose(InternalRaftRequest request) {
     return Mono.defer(
             () -> {
               // Lease revocations get a higher limit, so that leases still expire under load.
               long limit = request.hasLeaseRevoke() ? 2 * MAX_UNAPPLIED : MAX_UNAPPLIED;
-              if (replica.committedIndex() - replica.store().appliedIndex() > limit) {
+              if (node.status().commitIndex() - replica.store().appliedIndex() > limit) {
                 return Mono.error(new EtcdException(EtcdError.REQUEST_TOO_MANY_REQUESTS));
               }
               if (!fits(request)) {
@@ -60,17 +76,17 @@ final class Requests {
               if (!Quota.fitsHeap(request, replica.store(), MAX_STORE_HEAP_BYTES)) {
                 return Mono.error(heapFull());
               }
-              return replica.node().propose(encode(request)).flatMap(Requests::deliver);
+              return node.propose(encode(request)).flatMap(this::deliver);
             })
         .onErrorMap(Failures::translated);
   }
 
   /** Moves a large response off the node's only result thread, since its subscriber encodes it. */
-  private static Mono<Outcome> deliver(Outcome outcome) {
+  private Mono<Outcome> deliver(Outcome outcome) {
     Message response = outcome.response();
     return response == null || response.getSerializedSize() <= MAX_INLINE_RESPONSE_BYTES
         ? Mono.just(outcome)
-        : Mono.just(outcome).publishOn(Threads.CALLS);
+        : Mono.just(outcome).publishOn(largeResponses);
   }
 
   /** Raises no alarm, because other members may have larger heaps. */
@@ -84,7 +100,6 @@ final class Requests {
   }
 
   private boolean fits(InternalRaftRequest request) {
-    long quota = replica.quotaBytes();
     return quota < 0 || Quota.fits(request, replica.store().size(), quota);
   }
 
@@ -92,8 +107,7 @@ final class Requests {
    * Raises the NOSPACE alarm if an applied entry exceeds this member's quota, although it passed
    * the proposer's check (etcd's apply/quota.go).
    */
-  void applied(ByteString command) {
-    long quota = replica.quotaBytes();
+  public void applied(ByteString command) {
     if (quota >= 0
         && replica.store().size().total() + command.size() >= quota
         && replica.store().alarms().get(AlarmType.NOSPACE).isEmpty()
@@ -131,7 +145,7 @@ final class Requests {
   }
 
   /** Proposes one of the member's internal requests, as root if authentication is enabled. */
-  Mono<Outcome> proposeAsRoot(InternalRaftRequest.Builder request) {
+  public Mono<Outcome> proposeAsRoot(InternalRaftRequest.Builder request) {
     return Mono.defer(
         () -> {
           Auth auth = replica.store().auth();

@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.etcd.server;
+package io.raftwire.examples.etcd.server.peer;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
@@ -19,6 +19,8 @@ import io.raftwire.examples.etcd.leasepb.LeaseInternalRequest;
 import io.raftwire.examples.etcd.leasepb.LeaseInternalResponse;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdException;
+import io.raftwire.examples.etcd.replication.Replica;
+import io.raftwire.examples.etcd.replication.Requests;
 import io.raftwire.examples.etcd.store.lease.Deadlines;
 import io.raftwire.examples.etcd.store.lease.LeaseInfo;
 import java.time.Duration;
@@ -28,7 +30,7 @@ import reactor.core.publisher.Mono;
  * Serves lease renewals and TTL queries. Only the leader tracks expiry, so other members forward to
  * it.
  */
-final class LeaseRequests {
+public final class LeaseRequests {
 
   static final String RENEW = "/leases";
   static final String TIME_TO_LIVE = "/leases/internal";
@@ -45,7 +47,7 @@ final class LeaseRequests {
    *
    * @param election the election timeout
    */
-  LeaseRequests(
+  public LeaseRequests(
       Replica replica, Requests requests, PeerClient client, Duration timeout, Duration election) {
     this.replica = replica;
     this.requests = requests;
@@ -56,7 +58,7 @@ final class LeaseRequests {
   }
 
   /** Renews a lease, forwarding to the leader if necessary. */
-  Mono<Long> renew(long lease) {
+  public Mono<Long> renew(long lease) {
     LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(lease).build();
     return replica.atLeader(
         () -> renewLocally(lease),
@@ -67,7 +69,7 @@ final class LeaseRequests {
   }
 
   /** Returns a lease's remaining TTL, forwarding to the leader if necessary. */
-  Mono<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request) {
+  public Mono<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request) {
     LeaseInternalRequest forwarded =
         LeaseInternalRequest.newBuilder().setLeaseTimeToLiveRequest(request).build();
     return replica.atLeader(

@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.etcd.server;
+package io.raftwire.examples.etcd.server.peer;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -17,6 +17,7 @@ import io.raftwire.examples.etcd.leasepb.LeaseInternalResponse;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdException;
 import io.raftwire.examples.etcd.protocol.Messages;
+import io.raftwire.examples.etcd.replication.Replica;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.etcd.store.membership.Member;
 import io.raftwire.examples.etcd.store.mvcc.KvHash;
@@ -29,7 +30,7 @@ import reactor.netty.http.server.HttpServerRequest;
 import reactor.netty.http.server.HttpServerResponse;
 
 /** The HTTP handlers on a member's peer URLs (etcd's etcdhttp/peer.go, lease/leasehttp). */
-record PeerHandlers(
+public record PeerHandlers(
     RaftTransport links, Replica replica, LeaseRequests leases, Reconfiguration members) {
 
   // Requests contain little more than a lease ID.
@@ -40,11 +41,12 @@ record PeerHandlers(
     Mono<MessageLite> reply(byte[] request) throws InvalidProtocolBufferException;
   }
 
-  List<PeerRoute> routes() {
+  /** Returns the routes, which still lack access control. */
+  public List<PeerRoute> routes() {
     return List.of(
         PeerRoute.get("/version", (request, response) -> json(response, version())),
         PeerRoute.get("/members", (request, response) -> json(response, memberList())),
-        PeerRoute.get(CorruptionCheck.PATH, this::hash),
+        PeerRoute.get(PeerClient.HASH_PATH, this::hash),
         PeerRoute.get("/downgrade/enabled", (request, response) -> text(response, isDowngrading())),
         PeerRoute.get(
             Neighbours.PATH, (request, response) -> json(response, Neighbours.text(links))),
@@ -78,7 +80,7 @@ record PeerHandlers(
   }
 
   private String health() {
-    return "{\"health\":\"" + (replica.leader() != 0) + "\"}";
+    return "{\"health\":\"" + replica.status().leader().isPresent() + "\"}";
   }
 
   /** Serves the key-value hash. As in etcd, the request is the body of a GET. */

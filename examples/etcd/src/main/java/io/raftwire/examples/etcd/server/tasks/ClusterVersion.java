@@ -1,11 +1,14 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.etcd.server;
+package io.raftwire.examples.etcd.server.tasks;
 
 import io.raftwire.PeerUrls;
 import io.raftwire.examples.etcd.etcdserverpb.DowngradeInfo;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.membershippb.ClusterVersionSetRequest;
+import io.raftwire.examples.etcd.replication.Replica;
+import io.raftwire.examples.etcd.replication.Requests;
+import io.raftwire.examples.etcd.server.peer.PeerClient;
 import io.raftwire.examples.etcd.store.membership.Member;
 import io.raftwire.examples.etcd.store.membership.Members;
 import io.raftwire.http.config.ProtocolVersion;
@@ -21,7 +24,7 @@ import reactor.core.publisher.Mono;
  * Sets the cluster version to the lowest member version, or to the target version of a downgrade.
  * Runs on the leader.
  */
-final class ClusterVersion {
+public final class ClusterVersion {
 
   private static final Logger log = LoggerFactory.getLogger(ClusterVersion.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -31,17 +34,16 @@ final class ClusterVersion {
   private final Requests requests;
   private final PeerClient client;
 
-  ClusterVersion(Replica replica, Requests requests, PeerClient client) {
+  /** Creates the task. */
+  public ClusterVersion(Replica replica, Requests requests, PeerClient client) {
     this.replica = replica;
     this.requests = requests;
     this.client = client;
   }
 
   /** Runs until cancelled on loss of leadership. */
-  Flux<Void> run() {
-    return replica
-        .ready()
-        .thenMany(Flux.interval(Duration.ZERO, INTERVAL))
+  public Flux<Void> run() {
+    return Flux.interval(Duration.ZERO, INTERVAL)
         .onBackpressureDrop()
         .concatMap(
             tick ->
