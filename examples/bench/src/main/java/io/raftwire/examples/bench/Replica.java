@@ -4,7 +4,7 @@ package io.raftwire.examples.bench;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.PeerUrls;
-import io.raftwire.examples.etcd.api.routes.ReplicaApi;
+import io.raftwire.examples.etcd.api.routes.ApiRoutes;
 import io.raftwire.examples.etcd.etcdserverpb.PutRequest;
 import io.raftwire.examples.etcd.etcdserverpb.PutResponse;
 import io.raftwire.examples.etcd.etcdserverpb.RangeRequest;
@@ -107,7 +107,7 @@ final class Replica implements Callable<Integer> {
     read("replica, in this process", 1, () -> replica.get(randomKey()));
     ApiServer.Running server =
         Objects.requireNonNull(
-            ApiServer.start(ReplicaApi.routes(replica.host()), "127.0.0.1", 0, null).block());
+            ApiServer.start(ApiRoutes.forReplica(replica.host()), "127.0.0.1", 0, null).block());
     GrpcClient client = new GrpcClient(server.address());
     read("replica, over gRPC", CLIENTS, () -> get(client));
     server.close().block();

@@ -5,7 +5,7 @@ package io.raftwire.examples.learner;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
-import io.raftwire.examples.etcd.api.routes.ReplicaApi;
+import io.raftwire.examples.etcd.api.routes.ApiRoutes;
 import io.raftwire.examples.etcd.cli.AuthOptions;
 import io.raftwire.examples.etcd.cli.PeerTlsOptions;
 import io.raftwire.examples.etcd.cli.StopSignal;
@@ -329,7 +329,7 @@ public final class Main implements Callable<Integer> {
   private void serve(EtcdReplica replica) {
     if (serve != null) {
       PeerUrl at = urls("--serve", serve).urls().get(0);
-      ApiServer.start(ReplicaApi.routes(replica.host()), at.host(), at.port(), null).block();
+      ApiServer.start(ApiRoutes.forReplica(replica.host()), at.host(), at.port(), null).block();
       System.err.println("raftwire-learner: serving etcd's clients at " + at);
     }
   }

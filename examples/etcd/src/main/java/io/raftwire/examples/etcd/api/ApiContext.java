@@ -25,17 +25,17 @@ public final class ApiContext {
   /** The etcd version that this server implements. */
   public static final String VERSION = "3.7.1";
 
-  private final Host host;
+  private final LocalMember host;
   private final ApiSettings settings;
 
   /** Creates the context for one member. */
-  public ApiContext(Host host, ApiSettings settings) {
+  public ApiContext(LocalMember host, ApiSettings settings) {
     this.host = host;
     this.settings = settings;
   }
 
   /** Returns the member. */
-  public Host host() {
+  public LocalMember host() {
     return host;
   }
 
@@ -50,12 +50,12 @@ public final class ApiContext {
    * @param linearizable whether to wait until the store has applied all entries committed so far
    */
   public <T> Mono<T> read(boolean linearizable, Function<EtcdStore, T> reader) {
-    return read(linearizable, reader, Threads.CALLS);
+    return read(linearizable, reader, ApiSchedulers.CALLS);
   }
 
   /** Reads from the store on the scheduler reserved for hashing. */
   public <T> Mono<T> hash(boolean linearizable, Function<EtcdStore, T> reader) {
-    return read(linearizable, reader, Threads.HASHES);
+    return read(linearizable, reader, ApiSchedulers.HASHES);
   }
 
   private <T> Mono<T> read(boolean linearizable, Function<EtcdStore, T> reader, Scheduler threads) {

@@ -44,7 +44,7 @@ final class Feed implements Disposable {
    *
    * @param neighbours polled while at least one browser is subscribed
    */
-  Feed(Callable<Sample> sampler, Neighbours neighbours) {
+  Feed(Callable<Sample> sampler, PeerLinks neighbours) {
     this.neighbours = neighbours.<byte[]>poll().share();
     this.events =
         Flux.interval(Duration.ZERO, INTERVAL)

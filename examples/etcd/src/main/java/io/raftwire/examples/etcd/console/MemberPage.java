@@ -28,7 +28,7 @@ public final class MemberPage implements Disposable {
    * @param transport a {@link FaultyTransport} if the page may cut links
    */
   public MemberPage(
-      ApiContext session, RaftTransport transport, MemberMeters meters, Neighbours neighbours) {
+      ApiContext session, RaftTransport transport, MemberMeters meters, PeerLinks neighbours) {
     this.session = session;
     this.transport = transport;
     this.feed = new Feed(new Sampler(session, transport, meters, neighbours)::take, neighbours);
@@ -41,7 +41,7 @@ public final class MemberPage implements Disposable {
     List<Method<?, ?>> methods = new ArrayList<>();
     methods.add(SameOrigin.only(new Prefixes(session).method()));
     if (transport instanceof FaultyTransport network) {
-      methods.add(SameOrigin.only(new Links(network).method()));
+      methods.add(SameOrigin.only(new LinkFaults(network).method()));
     }
     return routes.and(methods, pages);
   }

@@ -7,7 +7,7 @@ import io.raftwire.MemberId;
 import io.raftwire.Peer;
 import io.raftwire.RaftTransport;
 import io.raftwire.examples.etcd.api.ApiContext;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.metrics.MemberMeters;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.etcd.store.membership.Member;
@@ -26,9 +26,9 @@ final class Sampler {
   private final ApiContext session;
   private final RaftTransport transport;
   private final MemberMeters meters;
-  private final Neighbours neighbours;
+  private final PeerLinks neighbours;
 
-  Sampler(ApiContext session, RaftTransport transport, MemberMeters meters, Neighbours neighbours) {
+  Sampler(ApiContext session, RaftTransport transport, MemberMeters meters, PeerLinks neighbours) {
     this.session = session;
     this.transport = transport;
     this.meters = meters;
@@ -37,7 +37,7 @@ final class Sampler {
 
   /** Takes a sample. May block on the file system. */
   Sample take() {
-    Host host = session.host();
+    LocalMember host = session.host();
     EtcdStore store = host.store();
     Map<MemberId, Peer> peers =
         transport.peers().stream().collect(Collectors.toMap(Peer::id, Function.identity()));

@@ -4,7 +4,7 @@ package io.raftwire.examples.etcd.metrics;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 
 /**
  * The body of {@code /debug/vars}: Raft status and memory usage. Unlike etcd, it omits the command
@@ -14,7 +14,7 @@ final class DebugVars {
 
   private DebugVars() {}
 
-  static String of(Host host) {
+  static String of(LocalMember host) {
     Runtime runtime = Runtime.getRuntime();
     ObjectNode vars = JsonNodeFactory.instance.objectNode();
     vars.putObject("memstats")

@@ -10,7 +10,7 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftwire.TransportRecorder;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.rpc.Method;
 import io.raftwire.examples.etcd.rpc.PlainResponse;
 import io.raftwire.http.tls.PeerTls;
@@ -79,7 +79,7 @@ public final class MemberMeters implements AutoCloseable {
    *
    * @param slowApplyThreshold the time above which applying an entry counts as slow
    */
-  public void measure(Host host, Duration slowApplyThreshold) {
+  public void measure(LocalMember host, Duration slowApplyThreshold) {
     StoreMeters.bind(registry, host);
     host.store().recordTo(new OperationMeters(registry, slowApplyThreshold));
   }
@@ -115,7 +115,7 @@ public final class MemberMeters implements AutoCloseable {
   }
 
   /** Returns the monitoring handlers, by path. */
-  public Map<String, PlainResponse.Handler> pages(Host host) {
+  public Map<String, PlainResponse.Handler> pages(LocalMember host) {
     return Map.of(
         "/metrics",
         call -> inBackground(() -> PlainResponse.text(200, EtcdText.CONTENT_TYPE, text())),

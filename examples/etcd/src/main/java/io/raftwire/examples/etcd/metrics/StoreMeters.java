@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.raftwire.examples.etcd.api.ApiContext;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.etcd.store.membership.Member;
 import java.time.Duration;
@@ -17,9 +17,9 @@ import java.util.function.ToDoubleFunction;
 final class StoreMeters {
 
   private final MeterRegistry registry;
-  private final Host host;
+  private final LocalMember host;
 
-  private StoreMeters(MeterRegistry registry, Host host) {
+  private StoreMeters(MeterRegistry registry, LocalMember host) {
     this.registry = registry;
     this.host = host;
   }
@@ -31,7 +31,7 @@ final class StoreMeters {
         .register(registry);
   }
 
-  static void bind(MeterRegistry registry, Host host) {
+  static void bind(MeterRegistry registry, LocalMember host) {
     StoreMeters all = new StoreMeters(registry, host);
     all.gauge(
         "etcd.mvcc.db.total.size.in.bytes",

@@ -7,7 +7,7 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportRecorder;
-import io.raftwire.examples.etcd.api.Threads;
+import io.raftwire.examples.etcd.api.ApiSchedulers;
 import io.raftwire.examples.etcd.rpc.Routes;
 import io.raftwire.examples.etcd.rpc.client.GrpcChannel;
 import io.raftwire.examples.etcd.rpc.client.InProcessServer;
@@ -29,7 +29,7 @@ final class ClientPort {
   private final ServerConfig config;
   private final @Nullable CertificateWatch certificates;
   private final List<ApiServer.Running> servers = new CopyOnWriteArrayList<>();
-  private final InProcessServer inProcess = new InProcessServer(Threads.SUBSCRIBERS);
+  private final InProcessServer inProcess = new InProcessServer(ApiSchedulers.SUBSCRIBERS);
 
   ClientPort(ServerConfig config, MemberId id) {
     this.config = config;

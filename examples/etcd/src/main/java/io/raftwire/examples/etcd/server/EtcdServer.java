@@ -7,14 +7,14 @@ import io.raftwire.MemberId;
 import io.raftwire.RaftTransport;
 import io.raftwire.TransportFactory;
 import io.raftwire.examples.etcd.api.ApiContext;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.api.Operations;
 import io.raftwire.examples.etcd.api.routes.AccessControl;
-import io.raftwire.examples.etcd.api.routes.MemberApi;
+import io.raftwire.examples.etcd.api.routes.ApiRoutes;
 import io.raftwire.examples.etcd.api.routes.PeerRoute;
 import io.raftwire.examples.etcd.client.EtcdClient;
 import io.raftwire.examples.etcd.console.MemberPage;
-import io.raftwire.examples.etcd.console.Neighbours;
+import io.raftwire.examples.etcd.console.PeerLinks;
 import io.raftwire.examples.etcd.metrics.MemberMeters;
 import io.raftwire.examples.etcd.replication.DataDirLock;
 import io.raftwire.examples.etcd.replication.DeferredSnapshotStore;
@@ -280,7 +280,7 @@ public final class EtcdServer {
   }
 
   /** Returns the member state that the client API reads. */
-  public Host host() {
+  public LocalMember host() {
     return replica;
   }
 
@@ -316,11 +316,11 @@ public final class EtcdServer {
 
   private Mono<Void> listen() {
     Routes api =
-        MemberApi.routes(replica, operations, config.api)
+        ApiRoutes.forMember(replica, operations, config.api)
             .intercept(meters::counted)
             .and(List.of(), meters.pages(replica));
-    Neighbours neighbours =
-        new Neighbours(links, urls -> client.get(urls, Neighbours.PATH, NEIGHBOUR_TIMEOUT));
+    PeerLinks neighbours =
+        new PeerLinks(links, urls -> client.get(urls, PeerLinks.PATH, NEIGHBOUR_TIMEOUT));
     MemberPage page =
         new MemberPage(new ApiContext(replica, config.api), links, meters, neighbours);
     tasks.add(page);

@@ -6,8 +6,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.raftwire.PeerUrls;
-import io.raftwire.examples.etcd.api.Threads;
-import io.raftwire.examples.etcd.api.lease.LeaseReads;
+import io.raftwire.examples.etcd.api.ApiSchedulers;
+import io.raftwire.examples.etcd.api.lease.LeaseService;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseCheckpoint;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseCheckpointRequest;
@@ -121,11 +121,11 @@ final class LeaseRequests {
     // A lease may have any number of keys.
     return replica
         .caughtUp()
-        .then(request.getKeys() ? response.subscribeOn(Threads.CALLS) : response);
+        .then(request.getKeys() ? response.subscribeOn(ApiSchedulers.CALLS) : response);
   }
 
   private LeaseTimeToLiveResponse response(LeaseTimeToLiveRequest request) {
-    LeaseTimeToLiveResponse response = LeaseReads.known(replica.store(), request);
+    LeaseTimeToLiveResponse response = LeaseService.known(replica.store(), request);
     if (!replica.isLeader()) {
       throw new EtcdException(EtcdError.NOT_LEADER);
     }

@@ -3,8 +3,8 @@
 package io.raftwire.examples.etcd.server;
 
 import io.raftwire.MemberId;
+import io.raftwire.examples.etcd.api.ApiSchedulers;
 import io.raftwire.examples.etcd.api.Operations;
-import io.raftwire.examples.etcd.api.Threads;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseTimeToLiveResponse;
@@ -93,14 +93,14 @@ record MemberOperations(
               replica.stateMachine().defragment();
               return null;
             })
-        .subscribeOn(Threads.COPIES)
+        .subscribeOn(ApiSchedulers.COPIES)
         .onErrorMap(InsufficientSpaceException.class, MemberOperations::resourceExhausted);
   }
 
   @Override
   public Mono<Path> snapshot() {
     return Mono.<Path>create(client -> client.success(writeSnapshot()))
-        .subscribeOn(Threads.COPIES)
+        .subscribeOn(ApiSchedulers.COPIES)
         .doOnDiscard(Path.class, MemberOperations::delete); // If the client is gone by then.
   }
 

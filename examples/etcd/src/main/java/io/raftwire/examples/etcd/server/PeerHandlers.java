@@ -9,7 +9,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.raftwire.RaftTransport;
 import io.raftwire.examples.etcd.api.routes.PeerRoute;
-import io.raftwire.examples.etcd.console.Neighbours;
+import io.raftwire.examples.etcd.console.PeerLinks;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseKeepAliveRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseKeepAliveResponse;
 import io.raftwire.examples.etcd.leasepb.LeaseInternalRequest;
@@ -46,8 +46,7 @@ record PeerHandlers(
         PeerRoute.get("/members", (request, response) -> json(response, memberList())),
         PeerRoute.get(CorruptionCheck.PATH, this::hash),
         PeerRoute.get("/downgrade/enabled", (request, response) -> text(response, isDowngrading())),
-        PeerRoute.get(
-            Neighbours.PATH, (request, response) -> json(response, Neighbours.text(links))),
+        PeerRoute.get(PeerLinks.PATH, (request, response) -> json(response, PeerLinks.text(links))),
         PeerRoute.get("/health", (request, response) -> json(response, health())),
         PeerRoute.post(
             LeaseRequests.RENEW, (request, response) -> reply(request, response, this::renew)),

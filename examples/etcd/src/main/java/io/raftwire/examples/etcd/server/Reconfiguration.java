@@ -5,7 +5,7 @@ package io.raftwire.examples.etcd.server;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
-import io.raftwire.examples.etcd.api.Threads;
+import io.raftwire.examples.etcd.api.ApiSchedulers;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdException;
 import io.raftwire.examples.etcd.replication.Failures;
@@ -170,7 +170,7 @@ final class Reconfiguration {
               }
               return replica.node().log().propose(raft(change));
             })
-        .subscribeOn(Threads.CALLS) // The check reads the store.
+        .subscribeOn(ApiSchedulers.CALLS) // The check reads the store.
         // Another change may not have taken effect yet at the leader.
         .retryWhen(
             Retry.fixedDelay(Long.MAX_VALUE, PAUSE)

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdException;
 import io.raftwire.examples.etcd.replication.EtcdStateMachine;
@@ -31,7 +31,7 @@ record Replica(
     EtcdStateMachine stateMachine,
     ServerConfig config,
     Mono<Void> onCaughtUp)
-    implements Host {
+    implements LocalMember {
 
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final Duration LEADER_PAUSE = Duration.ofMillis(50);

@@ -5,7 +5,7 @@ package io.raftwire.examples.etcd.server;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import io.raftwire.examples.etcd.api.Threads;
+import io.raftwire.examples.etcd.api.ApiSchedulers;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmRequest;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmType;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
@@ -70,7 +70,7 @@ final class Requests {
     Message response = outcome.response();
     return response == null || response.getSerializedSize() <= MAX_INLINE_RESPONSE_BYTES
         ? Mono.just(outcome)
-        : Mono.just(outcome).publishOn(Threads.CALLS);
+        : Mono.just(outcome).publishOn(ApiSchedulers.CALLS);
   }
 
   /** Raises no alarm, because other members may have larger heaps. */

@@ -5,7 +5,7 @@ package io.raftwire.examples.etcd.server;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftwire.PeerUrls;
 import io.raftwire.examples.etcd.api.ApiSettings;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.rpc.server.ApiServer;
 import io.raftwire.examples.etcd.rpc.server.PortSettings;
 import io.raftwire.examples.etcd.store.auth.AuthSettings;
@@ -143,7 +143,7 @@ public final class ServerConfig {
     private Duration election = Duration.ofSeconds(1);
     private long snapshotCount = 10_000;
     private long snapshotCatchUpEntries = 5_000;
-    private long quotaBackendBytes = Host.DEFAULT_QUOTA_BYTES;
+    private long quotaBackendBytes = LocalMember.DEFAULT_QUOTA_BYTES;
     private AutoCompaction.Policy autoCompaction = AutoCompaction.Policy.NONE;
     private int maxLearners = 1;
     private boolean strictReconfigCheck = true;
@@ -259,7 +259,7 @@ public final class ServerConfig {
 
     /** Sets the maximum size of the store's file; 0 for 2 GiB, negative for no limit. */
     public Builder quotaBackendBytes(long bytes) {
-      this.quotaBackendBytes = bytes == 0 ? Host.DEFAULT_QUOTA_BYTES : bytes;
+      this.quotaBackendBytes = bytes == 0 ? LocalMember.DEFAULT_QUOTA_BYTES : bytes;
       return this;
     }
 

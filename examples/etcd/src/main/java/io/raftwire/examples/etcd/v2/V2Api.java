@@ -9,7 +9,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.raftwire.ClusterId;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.api.Operations;
 import io.raftwire.examples.etcd.api.ReadMemory;
 import io.raftwire.examples.etcd.rpc.GrpcException;
@@ -29,12 +29,12 @@ public final class V2Api implements Routes.Handler {
   private static final List<String> METHODS = List.of("HEAD", "GET", "PUT", "POST", "DELETE");
   private static final String FORM = "application/x-www-form-urlencoded";
 
-  private final Host host;
+  private final LocalMember host;
   private final V2Keys keys;
   private final V2ClusterHandlers cluster;
 
   /** Creates the v2 API of a member. */
-  public V2Api(Host host, Operations operations) {
+  public V2Api(LocalMember host, Operations operations) {
     this.host = host;
     this.keys = new V2Keys(host, operations, new ReadMemory(Runtime.getRuntime().maxMemory() / 8));
     this.cluster = new V2ClusterHandlers(host);

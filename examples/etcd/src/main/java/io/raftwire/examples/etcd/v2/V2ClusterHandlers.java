@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.raftwire.MemberId;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.store.membership.Member;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -21,9 +21,9 @@ final class V2ClusterHandlers {
 
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
-  private final Host host;
+  private final LocalMember host;
 
-  V2ClusterHandlers(Host host) {
+  V2ClusterHandlers(LocalMember host) {
     this.host = host;
   }
 

@@ -5,10 +5,10 @@ package io.raftwire.examples.etcd.v2;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.ApiSchedulers;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.api.Operations;
 import io.raftwire.examples.etcd.api.ReadMemory;
-import io.raftwire.examples.etcd.api.Threads;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseGrantRequest;
 import io.raftwire.examples.etcd.etcdserverpb.TxnResponse;
@@ -33,11 +33,11 @@ final class V2Keys {
   /** The number of copies of the text in memory while a response is built. */
   private static final int COPIES = 4;
 
-  private final Host host;
+  private final LocalMember host;
   private final Operations operations;
   private final ReadMemory memory;
 
-  V2Keys(Host host, Operations operations, ReadMemory memory) {
+  V2Keys(LocalMember host, Operations operations, ReadMemory memory) {
     this.host = host;
     this.operations = operations;
     this.memory = memory;
@@ -79,7 +79,7 @@ final class V2Keys {
     LongConsumer json = bytes -> taken.accept(KEY_BYTES + COPIES * bytes);
     Function<EtcdStore, T> whole =
         store -> store.keys().read(json, keys -> reader.apply(new Tree(keys, 0, store.leases())));
-    return Mono.fromCallable(() -> host.read(whole)).subscribeOn(Threads.CALLS);
+    return Mono.fromCallable(() -> host.read(whole)).subscribeOn(ApiSchedulers.CALLS);
   }
 
   /** Watches the request's path. */

@@ -3,8 +3,8 @@
 package io.raftwire.examples.etcd.v2;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.examples.etcd.api.Host;
-import io.raftwire.examples.etcd.api.Threads;
+import io.raftwire.examples.etcd.api.ApiSchedulers;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.mvccpb.KeyValue;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.etcd.store.mvcc.CompactedException;
@@ -23,14 +23,14 @@ import reactor.core.publisher.FluxSink;
 final class Wait {
 
   private final KeyRequest request;
-  private final Host host;
+  private final LocalMember host;
   private final FluxSink<Event> client;
   private final Watch watch;
 
   /** The work-in-progress counter; the thread that increments it from 0 schedules the drain. */
   private final AtomicInteger wip = new AtomicInteger();
 
-  private Wait(KeyRequest request, Host host, FluxSink<Event> client) {
+  private Wait(KeyRequest request, LocalMember host, FluxSink<Event> client) {
     this.request = request;
     this.host = host;
     this.client = client;
@@ -47,7 +47,7 @@ final class Wait {
   }
 
   /** Emits all events from the request's index on, with backpressure; never completes. */
-  static Flux<Event> events(KeyRequest request, Host host) {
+  static Flux<Event> events(KeyRequest request, LocalMember host) {
     return Flux.create(
         client -> {
           try {
@@ -75,7 +75,7 @@ final class Wait {
 
   private void wake() {
     if (wip.getAndIncrement() == 0) {
-      Threads.CALLS.schedule(this::read);
+      ApiSchedulers.CALLS.schedule(this::read);
     }
   }
 

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
-import io.raftwire.examples.etcd.api.lease.LeaseReads;
-import io.raftwire.examples.etcd.api.routes.MemberApi;
+import io.raftwire.examples.etcd.api.lease.LeaseService;
+import io.raftwire.examples.etcd.api.routes.ApiRoutes;
 import io.raftwire.examples.etcd.authpb.Permission;
 import io.raftwire.examples.etcd.etcdserverpb.AuthStatusRequest;
 import io.raftwire.examples.etcd.etcdserverpb.DowngradeRequest;
@@ -40,7 +40,8 @@ class EtcdDifferencesTest {
 
   private final TestMember member = new TestMember("http://localhost:2379");
   private final ApiServer.Running server =
-      ApiServer.start(MemberApi.routes(member, member, ApiSettings.DEFAULT), "127.0.0.1", 0, null)
+      ApiServer.start(
+              ApiRoutes.forMember(member, member, ApiSettings.DEFAULT), "127.0.0.1", 0, null)
           .block(TIMEOUT);
   private GrpcClient client = new GrpcClient(server.address());
 
@@ -53,7 +54,7 @@ class EtcdDifferencesTest {
   void theTimeToLiveThatALeaderSendsToAFollowerHasAHeader() {
     member.apply(r -> r.getLeaseGrantBuilder().setID(1).setTTL(1_000));
     LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(1).build();
-    assertThat(LeaseReads.known(member.store(), request).hasHeader()).isTrue();
+    assertThat(LeaseService.known(member.store(), request).hasHeader()).isTrue();
   }
 
   @Test

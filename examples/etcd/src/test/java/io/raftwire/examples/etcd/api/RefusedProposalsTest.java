@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Message;
-import io.raftwire.examples.etcd.api.routes.MemberApi;
+import io.raftwire.examples.etcd.api.routes.ApiRoutes;
 import io.raftwire.examples.etcd.etcdserverpb.AuthEnableRequest;
 import io.raftwire.examples.etcd.etcdserverpb.AuthRoleAddRequest;
 import io.raftwire.examples.etcd.etcdserverpb.AuthUserAddRequest;
@@ -35,7 +35,8 @@ class RefusedProposalsTest {
 
   private final TestMember member = new TestMember("http://localhost:2379");
   private final ApiServer.Running server =
-      ApiServer.start(MemberApi.routes(member, member, ApiSettings.DEFAULT), "127.0.0.1", 0, null)
+      ApiServer.start(
+              ApiRoutes.forMember(member, member, ApiSettings.DEFAULT), "127.0.0.1", 0, null)
           .block(TIMEOUT);
   private final GrpcClient client = new GrpcClient(server.address());
 

@@ -3,8 +3,8 @@
 package io.raftwire.examples.etcd.api;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.examples.etcd.api.lease.LeaseReads;
-import io.raftwire.examples.etcd.api.routes.MemberApi;
+import io.raftwire.examples.etcd.api.lease.LeaseService;
+import io.raftwire.examples.etcd.api.routes.ApiRoutes;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseRevokeRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseTimeToLiveRequest;
@@ -38,7 +38,7 @@ import reactor.core.scheduler.Schedulers;
  * An in-memory, single-member cluster without a log: proposals are applied immediately. Run with a
  * port as its argument, it serves clients until the process is terminated.
  */
-public final class TestMember implements Host, Operations {
+public final class TestMember implements LocalMember, Operations {
 
   public static final long ID = 0x8e9e05c52164694dL;
 
@@ -67,7 +67,8 @@ public final class TestMember implements Host, Operations {
   public static void main(String... args) {
     int port = Integer.parseInt(args[0]);
     TestMember member = new TestMember("http://127.0.0.1:" + port);
-    ApiServer.start(MemberApi.routes(member, member, ApiSettings.DEFAULT), "127.0.0.1", port, null)
+    ApiServer.start(
+            ApiRoutes.forMember(member, member, ApiSettings.DEFAULT), "127.0.0.1", port, null)
         .block();
     Flux.interval(Duration.ofMillis(500))
         .onBackpressureDrop()
@@ -160,7 +161,7 @@ public final class TestMember implements Host, Operations {
 
   @Override
   public Mono<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request) {
-    return Mono.fromCallable(() -> LeaseReads.known(store, request));
+    return Mono.fromCallable(() -> LeaseService.known(store, request));
   }
 
   @Override

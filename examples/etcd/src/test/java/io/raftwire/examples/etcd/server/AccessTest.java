@@ -17,7 +17,7 @@ import io.raftwire.examples.etcd.RealMember;
 import io.raftwire.examples.etcd.TestClient;
 import io.raftwire.examples.etcd.api.ApiSettings;
 import io.raftwire.examples.etcd.api.routes.AccessTable;
-import io.raftwire.examples.etcd.api.routes.MemberApi;
+import io.raftwire.examples.etcd.api.routes.ApiRoutes;
 import io.raftwire.examples.etcd.api.routes.PeerRoute;
 import io.raftwire.examples.etcd.etcdserverpb.AuthUserAddRequest;
 import io.raftwire.examples.etcd.etcdserverpb.AuthUserGrantRoleRequest;
@@ -167,7 +167,7 @@ class AccessTest {
   void aRouteWithoutAnEntryIsRejected() {
     try (Members members = new Members(directory, "a")) {
       EtcdServer server = members.create(members.config("a"));
-      Routes routes = MemberApi.routes(server.host(), server.operations(), ApiSettings.DEFAULT);
+      Routes routes = ApiRoutes.forMember(server.host(), server.operations(), ApiSettings.DEFAULT);
       Method<?, ?> method = Method.unary("new/Method", EMPTY, (call, request) -> Mono.just(EMPTY));
 
       assertThatIllegalArgumentException()
@@ -352,7 +352,7 @@ class AccessTest {
   }
 
   private static List<Method<?, ?>> methods(EtcdServer server) {
-    return MemberApi.routes(server.host(), server.operations(), ApiSettings.DEFAULT)
+    return ApiRoutes.forMember(server.host(), server.operations(), ApiSettings.DEFAULT)
         .methods()
         .stream()
         .sorted(Comparator.comparing(method -> method.name().endsWith("AuthDisable")))

@@ -5,7 +5,7 @@ package io.raftwire.examples.etcd.v2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.PutRequest;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
@@ -43,7 +43,7 @@ class WaitTest {
     store.apply(store.appliedIndex() + 1, 1, request.toByteString());
   }
 
-  private record Replaced(EtcdStore store, EtcdStore now) implements Host {
+  private record Replaced(EtcdStore store, EtcdStore now) implements LocalMember {
 
     @Override
     public <T> T read(Function<EtcdStore, T> reader) {

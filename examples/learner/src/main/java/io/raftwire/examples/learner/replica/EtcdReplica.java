@@ -3,7 +3,7 @@
 package io.raftwire.examples.learner.replica;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.mvccpb.KeyValue;
 import io.raftwire.examples.etcd.rpc.Interruption;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
@@ -165,8 +165,8 @@ public final class EtcdReplica {
     return node.store();
   }
 
-  /** Returns the host that {@code ReplicaApi} needs to serve etcd clients from this replica. */
-  public Host host() {
+  /** Returns the host that {@code ApiRoutes} needs to serve etcd clients from this replica. */
+  public LocalMember host() {
     return new ReplicaHost(this, node);
   }
 

@@ -3,7 +3,7 @@
 package io.raftwire.examples.learner.replica;
 
 import io.raftwire.MemberId;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.learner.node.LearnerNode;
 import java.util.List;
@@ -11,8 +11,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** Adapts a replica to the {@link Host} that etcd's client API is served from. */
-record ReplicaHost(EtcdReplica replica, LearnerNode node) implements Host {
+/** Adapts a replica to the {@link LocalMember} that etcd's client API is served from. */
+record ReplicaHost(EtcdReplica replica, LearnerNode node) implements LocalMember {
 
   @Override
   public EtcdStore store() {

@@ -9,7 +9,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.PeerUrls;
 import io.raftwire.examples.etcd.Programs;
 import io.raftwire.examples.etcd.Web;
-import io.raftwire.examples.etcd.api.routes.ReplicaApi;
+import io.raftwire.examples.etcd.api.routes.ApiRoutes;
 import io.raftwire.examples.etcd.client.EtcdClient;
 import io.raftwire.examples.etcd.mvccpb.Event;
 import io.raftwire.examples.etcd.mvccpb.KeyValue;
@@ -163,7 +163,7 @@ class ReplicaIT {
   /** Returns the HTTP status of a serializable read from the replica with each token. */
   private List<Integer> statuses(String... tokens) {
     ApiServer.Running server =
-        ApiServer.start(ReplicaApi.routes(replica.host()), "127.0.0.1", 0, null).block(SOON);
+        ApiServer.start(ApiRoutes.forReplica(replica.host()), "127.0.0.1", 0, null).block(SOON);
     try {
       Web web = new Web("http://127.0.0.1:" + server.address().getPort());
       String range = "{\"key\":\"aw==\",\"serializable\":true}";
@@ -187,7 +187,7 @@ class ReplicaIT {
     cluster.put("key", 3);
     int port = Ports.free();
     ApiServer.Running server =
-        ApiServer.start(ReplicaApi.routes(replica.host()), "127.0.0.1", port, null).block(SOON);
+        ApiServer.start(ApiRoutes.forReplica(replica.host()), "127.0.0.1", port, null).block(SOON);
     try {
       String etcdctl = Programs.etcdctl("3.4");
       String endpoint = "--endpoints=127.0.0.1:" + port;

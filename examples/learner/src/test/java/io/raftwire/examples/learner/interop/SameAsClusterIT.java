@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.PeerUrls;
-import io.raftwire.examples.etcd.api.routes.ReplicaApi;
+import io.raftwire.examples.etcd.api.routes.ApiRoutes;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmMember;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmRequest;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmType;
@@ -126,7 +126,8 @@ class SameAsClusterIT {
   private void open() {
     replica = EtcdReplica.open(config, api);
     replica.start().block(SOON);
-    server = ApiServer.start(ReplicaApi.routes(replica.host()), "127.0.0.1", 0, null).block(SOON);
+    server =
+        ApiServer.start(ApiRoutes.forReplica(replica.host()), "127.0.0.1", 0, null).block(SOON);
   }
 
   @AfterEach

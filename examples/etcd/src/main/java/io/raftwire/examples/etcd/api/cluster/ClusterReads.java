@@ -3,7 +3,7 @@
 package io.raftwire.examples.etcd.api.cluster;
 
 import io.raftwire.examples.etcd.api.ApiContext;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmMember;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmType;
 import io.raftwire.examples.etcd.etcdserverpb.AuthStatusRequest;
@@ -66,7 +66,7 @@ public final class ClusterReads {
   }
 
   private StatusResponse status(EtcdStore store) {
-    Host host = context.host();
+    LocalMember host = context.host();
     Backend.Size size = store.size();
     Member self = store.members().get(host.memberId());
     StatusResponse.Builder response =

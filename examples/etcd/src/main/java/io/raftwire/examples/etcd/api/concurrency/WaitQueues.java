@@ -5,7 +5,7 @@ package io.raftwire.examples.etcd.api.concurrency;
 import com.google.protobuf.ByteString;
 import io.raftwire.examples.etcd.api.ApiContext;
 import io.raftwire.examples.etcd.api.RequestProposer;
-import io.raftwire.examples.etcd.api.kv.KeyReads;
+import io.raftwire.examples.etcd.api.kv.KvService;
 import io.raftwire.examples.etcd.api.lease.LeaseCalls;
 import io.raftwire.examples.etcd.api.watch.WatchStream;
 import io.raftwire.examples.etcd.etcdserverpb.Compare;
@@ -45,7 +45,7 @@ public final class WaitQueues {
   private static final long TTL = 60;
 
   private final ApiContext context;
-  private final KeyReads reads;
+  private final KvService reads;
   private final LeaseCalls leases;
   private final RequestProposer proposer;
 
@@ -53,7 +53,7 @@ public final class WaitQueues {
   private final Map<ByteString, Claim> claims = new HashMap<>();
 
   public WaitQueues(
-      ApiContext context, KeyReads reads, LeaseCalls leases, RequestProposer proposer) {
+      ApiContext context, KvService reads, LeaseCalls leases, RequestProposer proposer) {
     this.context = context;
     this.reads = reads;
     this.leases = leases;

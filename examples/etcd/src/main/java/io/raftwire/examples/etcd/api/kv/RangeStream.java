@@ -23,7 +23,7 @@ public final class RangeStream {
   private static final int FIRST_KEYS = 10;
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-  private final KeyReads keys;
+  private final KvService keys;
   private final int partBytes;
 
   /**
@@ -31,7 +31,7 @@ public final class RangeStream {
    *
    * @param partBytes the approximate target size of a chunk
    */
-  public RangeStream(KeyReads keys, int partBytes) {
+  public RangeStream(KvService keys, int partBytes) {
     this.keys = keys;
     this.partBytes = partBytes;
   }

@@ -4,9 +4,9 @@ package io.raftwire.examples.etcd.api.lease;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.examples.etcd.api.ApiContext;
+import io.raftwire.examples.etcd.api.ApiSchedulers;
 import io.raftwire.examples.etcd.api.Operations;
 import io.raftwire.examples.etcd.api.RequestProposer;
-import io.raftwire.examples.etcd.api.Threads;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseGrantRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseGrantResponse;
@@ -61,7 +61,7 @@ public final class LeaseCalls {
           ResponseHeader header = context.header();
           return checkKeys(context.caller(call), lease)
               .then(Mono.defer(() -> operations.renew(lease)))
-              .onErrorReturn(LeaseReads::isNotFound, 0L)
+              .onErrorReturn(LeaseService::isNotFound, 0L)
               .map(
                   ttl ->
                       LeaseKeepAliveResponse.newBuilder()
@@ -91,6 +91,6 @@ public final class LeaseCalls {
                     .forEach(key -> access.checkWrite(caller, key, ByteString.EMPTY)));
     return leases.keyCount(lease) <= MAX_INLINE_KEYS
         ? check
-        : check.subscribeOn(Threads.LEASE_KEYS);
+        : check.subscribeOn(ApiSchedulers.LEASE_KEYS);
   }
 }

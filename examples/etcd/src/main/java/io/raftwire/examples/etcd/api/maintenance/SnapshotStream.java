@@ -4,8 +4,8 @@ package io.raftwire.examples.etcd.api.maintenance;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftwire.examples.etcd.api.ApiContext;
+import io.raftwire.examples.etcd.api.ApiSchedulers;
 import io.raftwire.examples.etcd.api.Operations;
-import io.raftwire.examples.etcd.api.Threads;
 import io.raftwire.examples.etcd.etcdserverpb.SnapshotRequest;
 import io.raftwire.examples.etcd.etcdserverpb.SnapshotResponse;
 import io.raftwire.examples.etcd.rpc.Call;
@@ -42,10 +42,10 @@ public final class SnapshotStream {
             request ->
                 Flux.usingWhen(
                     operations.snapshot(),
-                    file -> read(file).subscribeOn(Threads.CALLS),
+                    file -> read(file).subscribeOn(ApiSchedulers.CALLS),
                     file ->
                         Mono.fromCallable(() -> Files.deleteIfExists(file))
-                            .subscribeOn(Threads.CALLS)));
+                            .subscribeOn(ApiSchedulers.CALLS)));
   }
 
   private Flux<SnapshotResponse> read(Path file) {

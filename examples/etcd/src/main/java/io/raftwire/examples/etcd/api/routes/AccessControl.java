@@ -5,9 +5,9 @@ package io.raftwire.examples.etcd.api.routes;
 import com.google.protobuf.Message;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.raftwire.examples.etcd.api.ApiContext;
-import io.raftwire.examples.etcd.api.Host;
-import io.raftwire.examples.etcd.api.auth.Logins;
-import io.raftwire.examples.etcd.api.cluster.MemberChanges;
+import io.raftwire.examples.etcd.api.LocalMember;
+import io.raftwire.examples.etcd.api.auth.AuthService;
+import io.raftwire.examples.etcd.api.cluster.ClusterService;
 import io.raftwire.examples.etcd.api.routes.AccessTable.Rule;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmRequest;
 import io.raftwire.examples.etcd.etcdserverpb.AuthUserAddRequest;
@@ -132,7 +132,7 @@ public final class AccessControl implements Routes.Guard {
    * entry that this member has not applied yet (etcd's auth/simple_token.go).
    */
   private Mono<Void> ready(Call call) {
-    Host host = context.host();
+    LocalMember host = context.host();
     return host.onCaughtUp()
         .then(
             Mono.defer(
@@ -173,13 +173,13 @@ public final class AccessControl implements Routes.Guard {
   /** Throws the errors that etcd reports in preference to a missing permission. */
   private void validate(Rule rule, Message request, EtcdException refusal) {
     if (request instanceof MemberAddRequest add) {
-      MemberChanges.checked(add.getPeerURLsList());
+      ClusterService.checked(add.getPeerURLsList());
     } else if (request instanceof MemberUpdateRequest update) {
-      MemberChanges.checked(update.getPeerURLsList());
+      ClusterService.checked(update.getPeerURLsList());
     } else if (request instanceof AuthUserAddRequest add && !add.getOptions().getNoPassword()) {
-      Logins.checkLength(add.getPasswordBytes());
+      AuthService.checkLength(add.getPasswordBytes());
     } else if (request instanceof AuthUserChangePasswordRequest change) {
-      Logins.checkLength(change.getPasswordBytes());
+      AuthService.checkLength(change.getPasswordBytes());
     }
     // etcd resolves the token before it measures the entry.
     if (rule == Rule.ROOT_IN_LOG

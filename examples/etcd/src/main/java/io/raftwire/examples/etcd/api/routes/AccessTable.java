@@ -14,7 +14,9 @@ import java.util.Map;
  */
 public final class AccessTable {
 
-  /** Who may call a route. All rules but {@link #ALWAYS} wait for {@code Host#onCaughtUp}. */
+  /**
+   * Who may call a route. All rules but {@link #ALWAYS} wait for {@code LocalMember#onCaughtUp}.
+   */
   public enum Rule {
     /** Anyone, even before the member has caught up. The route serves no keys, users or leases. */
     ALWAYS,

@@ -3,7 +3,7 @@
 package io.raftwire.examples.etcd.api.routes;
 
 import com.google.protobuf.Message;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdException;
 import io.raftwire.examples.etcd.rpc.Interruption;
@@ -24,12 +24,12 @@ final class LeaderCheck {
    */
   private static final int MAX_NO_LEADER_COUNT = 3;
 
-  private final Host host;
+  private final LocalMember host;
 
   /** Counts consecutive ticks without a leader. All streams share this timer. */
   private final Flux<Integer> noLeaderCount;
 
-  LeaderCheck(Host host) {
+  LeaderCheck(LocalMember host) {
     this.host = host;
     this.noLeaderCount =
         Flux.interval(host.electionTimeout())

@@ -3,7 +3,7 @@
 package io.raftwire.examples.etcd.api.routes;
 
 import com.google.protobuf.Message;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.etcdserverpb.RangeRequest;
 import io.raftwire.examples.etcd.etcdserverpb.StatusRequest;
 import io.raftwire.examples.etcd.protocol.EtcdError;
@@ -19,9 +19,9 @@ import reactor.core.publisher.Flux;
  */
 final class LearnerCheck {
 
-  private final Host host;
+  private final LocalMember host;
 
-  LearnerCheck(Host host) {
+  LearnerCheck(LocalMember host) {
     this.host = host;
   }
 

@@ -5,9 +5,9 @@ package io.raftwire.examples.etcd.api.routes;
 import io.raftwire.examples.etcd.api.ApiContext;
 import io.raftwire.examples.etcd.api.Operations;
 import io.raftwire.examples.etcd.api.cluster.ClusterReads;
-import io.raftwire.examples.etcd.api.kv.KeyReads;
+import io.raftwire.examples.etcd.api.kv.KvService;
 import io.raftwire.examples.etcd.api.kv.RangeStream;
-import io.raftwire.examples.etcd.api.lease.LeaseReads;
+import io.raftwire.examples.etcd.api.lease.LeaseService;
 import io.raftwire.examples.etcd.api.watch.WatchStream;
 import io.raftwire.examples.etcd.etcdserverpb.AuthStatusRequest;
 import io.raftwire.examples.etcd.etcdserverpb.HashKVRequest;
@@ -25,8 +25,8 @@ final class ReadMethods {
 
   private ReadMethods() {}
 
-  static List<Method<?, ?>> of(ApiContext context, Operations operations, KeyReads keys) {
-    LeaseReads leases = new LeaseReads(context, operations);
+  static List<Method<?, ?>> of(ApiContext context, Operations operations, KvService keys) {
+    LeaseService leases = new LeaseService(context, operations);
     ClusterReads cluster = new ClusterReads(context);
     return List.of(
         EtcdMethods.unary("KV/Range", RangeRequest.getDefaultInstance(), keys::range, "kv/range"),

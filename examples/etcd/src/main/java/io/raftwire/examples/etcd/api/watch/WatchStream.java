@@ -4,8 +4,8 @@ package io.raftwire.examples.etcd.api.watch;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.examples.etcd.api.ApiContext;
+import io.raftwire.examples.etcd.api.ApiSchedulers;
 import io.raftwire.examples.etcd.api.ReadMemory;
-import io.raftwire.examples.etcd.api.Threads;
 import io.raftwire.examples.etcd.etcdserverpb.WatchCreateRequest;
 import io.raftwire.examples.etcd.etcdserverpb.WatchRequest;
 import io.raftwire.examples.etcd.etcdserverpb.WatchResponse;
@@ -58,7 +58,7 @@ public final class WatchStream extends BaseSubscriber<WatchRequest> {
   private final ApiContext context;
   private final Call call;
   private final FluxSink<WatchResponse> client;
-  private final Scheduler.Worker worker = Threads.WATCHES.createWorker();
+  private final Scheduler.Worker worker = ApiSchedulers.WATCHES.createWorker();
 
   private final Map<Long, ServedWatch> watches = new HashMap<>();
   private final Set<ServedWatch> ready = new LinkedHashSet<>();

@@ -9,12 +9,12 @@ import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdError.Status;
 import io.raftwire.examples.etcd.protocol.EtcdException;
 import io.raftwire.examples.etcd.rpc.Call;
-import io.raftwire.examples.etcd.rpc.Failure;
 import io.raftwire.examples.etcd.rpc.GrpcException;
 import io.raftwire.examples.etcd.rpc.Interruption;
 import io.raftwire.examples.etcd.rpc.Method;
 import io.raftwire.examples.etcd.rpc.OpenCalls;
 import io.raftwire.examples.etcd.rpc.Routes;
+import io.raftwire.examples.etcd.rpc.RpcError;
 import io.raftwire.examples.etcd.rpc.grpc.GrpcExchange;
 import io.raftwire.examples.etcd.rpc.grpc.MessageReader;
 import java.time.Duration;
@@ -140,7 +140,7 @@ public final class InProcessServer {
   }
 
   private static RefusedException refusal(Throwable error) {
-    Failure failure = Failure.of(error);
+    RpcError failure = RpcError.of(error);
     return new RefusedException(failure.status().number(), failure.text());
   }
 

@@ -15,12 +15,12 @@ import io.raftwire.examples.etcd.protocol.EtcdError.Status;
 import io.raftwire.examples.etcd.rpc.Call;
 import io.raftwire.examples.etcd.rpc.Certificates;
 import io.raftwire.examples.etcd.rpc.ClientMemory;
-import io.raftwire.examples.etcd.rpc.Failure;
 import io.raftwire.examples.etcd.rpc.GrpcException;
 import io.raftwire.examples.etcd.rpc.Interruption;
 import io.raftwire.examples.etcd.rpc.Method;
 import io.raftwire.examples.etcd.rpc.PlainResponse;
 import io.raftwire.examples.etcd.rpc.Routes;
+import io.raftwire.examples.etcd.rpc.RpcError;
 import io.raftwire.examples.etcd.rpc.grpc.GrpcExchange;
 import io.raftwire.examples.etcd.rpc.grpc.MessageReader;
 import java.io.ByteArrayOutputStream;
@@ -46,7 +46,7 @@ public final class JsonExchange {
   private static final String PREFIX = "/v3/";
   private static final String LEGACY_PREFIX = "/v3beta/";
 
-  private static final Failure NOT_FOUND = new Failure(Status.NOT_FOUND, "Not Found");
+  private static final RpcError NOT_FOUND = new RpcError(Status.NOT_FOUND, "Not Found");
 
   private final HttpServerRequest request;
   private final HttpServerResponse response;
@@ -80,7 +80,7 @@ public final class JsonExchange {
     }
     return plain
         .handle(call(request.requestHeaders()))
-        .onErrorResume(error -> Mono.just(refusal(Failure.of(error))))
+        .onErrorResume(error -> Mono.just(refusal(RpcError.of(error))))
         .flatMap(this::send);
   }
 
@@ -110,13 +110,13 @@ public final class JsonExchange {
       return gateway ? refuse(NOT_FOUND) : send(PlainResponse.text(404, "404 page not found\n"));
     }
     if (!request.method().equals(HttpMethod.POST)) {
-      return refuse(new Failure(Status.UNIMPLEMENTED, "Method Not Allowed"));
+      return refuse(new RpcError(Status.UNIMPLEMENTED, "Method Not Allowed"));
     }
     Mono<Void> deadline;
     try {
       deadline = GatewayHeaders.deadline(headers);
     } catch (GrpcException e) {
-      return refuse(Failure.of(e));
+      return refuse(RpcError.of(e));
     }
     // The status page's methods see all headers, because they check the origin.
     HttpHeaders metadata = gateway ? GatewayHeaders.metadata(headers) : headers;
@@ -134,7 +134,7 @@ public final class JsonExchange {
   private Mono<Void> upgrade(
       @Nullable Method<?, ?> method, Set<String> origins, Mono<Void> stopped) {
     WebSocketExchange socket = new WebSocketExchange(request, response, origins, received);
-    Failure refusal = socket.refusal();
+    RpcError refusal = socket.refusal();
     if (refusal != null) {
       return refuse(refusal);
     }
@@ -196,10 +196,10 @@ public final class JsonExchange {
   private Flux<String> lines(Method<?, ?> method, Flux<String> replies) {
     return replies
         .map(reply -> method.streams() ? "{\"result\":" + reply + "}" : reply)
-        .onErrorResume(error -> Flux.just(errorLine(method, Failure.of(error))));
+        .onErrorResume(error -> Flux.just(errorLine(method, RpcError.of(error))));
   }
 
-  private String errorLine(Method<?, ?> method, Failure failure) {
+  private String errorLine(Method<?, ?> method, RpcError failure) {
     return method.streams() && !unreadable
         ? "{\"error\":" + error(failure) + "}"
         : error(failure).toString();
@@ -210,7 +210,7 @@ public final class JsonExchange {
     Throwable error = first.getThrowable();
     String reply = first.get();
     if (error != null) {
-      Failure failure = Failure.of(error);
+      RpcError failure = RpcError.of(error);
       return (method.streams()
               ? send(failure.http(), errorLine(method, failure) + "\n")
               : refuse(failure))
@@ -230,18 +230,18 @@ public final class JsonExchange {
             1);
   }
 
-  public Mono<Void> refuse(Failure failure) {
+  public Mono<Void> refuse(RpcError failure) {
     if (failure.status() == Status.UNAUTHENTICATED) {
       response.header(HttpHeaderNames.WWW_AUTHENTICATE, failure.text());
     }
     return send(refusal(failure));
   }
 
-  private static PlainResponse refusal(Failure failure) {
+  private static PlainResponse refusal(RpcError failure) {
     return PlainResponse.json(failure.http(), error(failure).toString());
   }
 
-  private static ObjectNode error(Failure failure) {
+  private static ObjectNode error(RpcError failure) {
     return JsonNodeFactory.instance
         .objectNode()
         .put("code", failure.status().number())

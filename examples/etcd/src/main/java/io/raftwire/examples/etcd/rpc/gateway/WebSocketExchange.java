@@ -14,7 +14,7 @@ import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.raftwire.examples.etcd.protocol.EtcdError.Status;
 import io.raftwire.examples.etcd.rpc.ClientMemory;
-import io.raftwire.examples.etcd.rpc.Failure;
+import io.raftwire.examples.etcd.rpc.RpcError;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -69,11 +69,11 @@ public final class WebSocketExchange {
    * Returns the reason to refuse the handshake, or null. Browsers do not apply CORS to WebSockets,
    * so the server checks the origin; etcd does not.
    */
-  @Nullable Failure refusal() {
+  @Nullable RpcError refusal() {
     if (!request.method().equals(HttpMethod.GET)
         || !headers.contains(HttpHeaderNames.SEC_WEBSOCKET_VERSION, "13", false)
         || headers.get(HttpHeaderNames.SEC_WEBSOCKET_KEY, "").isEmpty()) {
-      return new Failure(
+      return new RpcError(
           Status.INVALID_ARGUMENT,
           "malformed WebSocket handshake (expected: GET, version 13 and a key)");
     }
@@ -82,7 +82,7 @@ public final class WebSocketExchange {
         && !origins.contains("*")
         && !origins.contains(origin)
         && !authority(origin).equalsIgnoreCase(headers.get(HttpHeaderNames.HOST))) {
-      return new Failure(
+      return new RpcError(
           Status.PERMISSION_DENIED, "Origin: " + origin + " (expected: one of --cors)");
     }
     return null;

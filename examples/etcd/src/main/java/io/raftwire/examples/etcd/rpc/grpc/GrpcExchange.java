@@ -14,10 +14,10 @@ import io.raftwire.examples.etcd.protocol.EtcdException;
 import io.raftwire.examples.etcd.rpc.Call;
 import io.raftwire.examples.etcd.rpc.Certificates;
 import io.raftwire.examples.etcd.rpc.ClientMemory;
-import io.raftwire.examples.etcd.rpc.Failure;
 import io.raftwire.examples.etcd.rpc.GrpcException;
 import io.raftwire.examples.etcd.rpc.Interruption;
 import io.raftwire.examples.etcd.rpc.Method;
+import io.raftwire.examples.etcd.rpc.RpcError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -72,7 +72,7 @@ public final class GrpcExchange {
   /** Serves a call, or responds with UNIMPLEMENTED if the method is null. */
   public Mono<Void> reply(@Nullable Method<?, ?> method, Mono<Void> stopped) {
     if (method == null) {
-      return end(new Failure(Status.UNIMPLEMENTED, "unknown method " + request.uri()));
+      return end(new RpcError(Status.UNIMPLEMENTED, "unknown method " + request.uri()));
     }
     String encoding = request.requestHeaders().get(ENCODING, "");
     if (gzip) {
@@ -80,7 +80,7 @@ public final class GrpcExchange {
       response.header(ENCODING, encoding);
     } else if (!encoding.isEmpty() && !encoding.equals("identity")) {
       return end(
-          new Failure(
+          new RpcError(
               Status.UNIMPLEMENTED,
               "grpc: Decompressor is not installed for grpc-encoding \"" + encoding + "\""));
     }
@@ -118,19 +118,19 @@ public final class GrpcExchange {
       return stream(streams, replies);
     }
     Throwable error = first.getThrowable();
-    return end(error == null ? null : Failure.of(error)).flux();
+    return end(error == null ? null : RpcError.of(error)).flux();
   }
 
   /** Requests a response only after the previous one is written, so a slow client holds one. */
   private Flux<Void> stream(boolean streams, Flux<? extends Message> replies) {
-    AtomicReference<@Nullable Failure> failure = new AtomicReference<>();
+    AtomicReference<@Nullable RpcError> failure = new AtomicReference<>();
     response
         .header(HttpHeaderNames.TRAILER, STATUS + "," + MESSAGE)
         .trailerHeaders(trailers -> write(failure.get(), trailers));
     return replies
         .onErrorResume(
             error -> {
-              failure.set(Failure.of(error));
+              failure.set(RpcError.of(error));
               return Flux.empty();
             })
         .concatMap(
@@ -154,12 +154,12 @@ public final class GrpcExchange {
   }
 
   /** Sends a trailers-only response: the status is in the headers. */
-  Mono<Void> end(@Nullable Failure failure) {
+  Mono<Void> end(@Nullable RpcError failure) {
     write(failure, response.responseHeaders());
     return response.send();
   }
 
-  private static void write(@Nullable Failure failure, HttpHeaders headers) {
+  private static void write(@Nullable RpcError failure, HttpHeaders headers) {
     headers.set(STATUS, failure == null ? 0 : failure.status().number());
     if (failure != null) {
       headers.set(MESSAGE, percentEncoded(failure.text()));

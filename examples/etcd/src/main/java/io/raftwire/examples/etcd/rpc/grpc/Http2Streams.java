@@ -28,8 +28,8 @@ import io.netty.util.ReferenceCountUtil;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdException;
 import io.raftwire.examples.etcd.rpc.ClientMemory;
-import io.raftwire.examples.etcd.rpc.Failure;
 import io.raftwire.examples.etcd.rpc.QueuedChunk;
+import io.raftwire.examples.etcd.rpc.RpcError;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -226,7 +226,7 @@ public final class Http2Streams extends ChannelInboundHandlerAdapter {
   private void evict(Http2FrameStream stream, boolean grpc) {
     Http2Stream open = codec.connection().stream(stream.id());
     if (grpc && open != null && !open.isHeadersSent()) {
-      Failure failure = Failure.of(new EtcdException(EtcdError.REQUEST_TOO_MANY_REQUESTS));
+      RpcError failure = RpcError.of(new EtcdException(EtcdError.REQUEST_TOO_MANY_REQUESTS));
       Http2Headers trailers =
           new DefaultHttp2Headers()
               .status("200")

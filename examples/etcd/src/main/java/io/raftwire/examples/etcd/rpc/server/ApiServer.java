@@ -19,11 +19,12 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import io.raftwire.examples.etcd.protocol.EtcdError.Status;
 import io.raftwire.examples.etcd.rpc.CallProgress;
 import io.raftwire.examples.etcd.rpc.ClientMemory;
-import io.raftwire.examples.etcd.rpc.Failure;
 import io.raftwire.examples.etcd.rpc.Method;
 import io.raftwire.examples.etcd.rpc.OpenCalls;
 import io.raftwire.examples.etcd.rpc.PlainResponse;
 import io.raftwire.examples.etcd.rpc.Routes;
+import io.raftwire.examples.etcd.rpc.RpcError;
+import io.raftwire.examples.etcd.rpc.fault.PausedConnection;
 import io.raftwire.examples.etcd.rpc.gateway.JsonExchange;
 import io.raftwire.examples.etcd.rpc.grpc.GrpcExchange;
 import io.raftwire.examples.etcd.rpc.grpc.Http2Streams;
@@ -178,7 +179,7 @@ public final class ApiServer {
     connection.closeFuture().addListener(closed -> account.release());
     connections.add(connection);
     if (paused) {
-      Frozen.freeze(connection);
+      PausedConnection.pause(connection);
     }
   }
 
@@ -248,7 +249,7 @@ public final class ApiServer {
     } catch (IllegalArgumentException e) {
       // The path or the query has an invalid percent-encoding.
       return exchange.refuse(
-          new Failure(Status.INVALID_ARGUMENT, "malformed URI: " + e.getMessage()));
+          new RpcError(Status.INVALID_ARGUMENT, "malformed URI: " + e.getMessage()));
     }
   }
 
@@ -292,7 +293,7 @@ public final class ApiServer {
       public Mono<Void> close() {
         server.dispose();
         if (paused) {
-          connections.forEach(Frozen::drop);
+          connections.forEach(PausedConnection::drop);
         }
         open.stop();
         List<Channel> closing = List.copyOf(connections);
@@ -304,13 +305,13 @@ public final class ApiServer {
       @Override
       public void pause() {
         paused = true;
-        connections.forEach(Frozen::freeze);
+        connections.forEach(PausedConnection::pause);
       }
 
       @Override
       public void resume() {
         paused = false;
-        connections.forEach(Frozen::thaw);
+        connections.forEach(PausedConnection::resume);
       }
     };
   }

@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.Message;
 import io.raftwire.examples.etcd.api.ApiSettings;
 import io.raftwire.examples.etcd.api.TestMember;
-import io.raftwire.examples.etcd.api.routes.MemberApi;
+import io.raftwire.examples.etcd.api.routes.ApiRoutes;
 import io.raftwire.examples.etcd.client.EtcdClient;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseGrantRequest;
 import io.raftwire.examples.etcd.etcdserverpb.RangeRequest;
@@ -48,7 +48,7 @@ class WaitQueuesTest {
 
   @BeforeEach
   void start() {
-    server.start(MemberApi.routes(member, member, ApiSettings.DEFAULT));
+    server.start(ApiRoutes.forMember(member, member, ApiSettings.DEFAULT));
     for (long lease = 1; lease <= 2; lease++) {
       client.leaseGrant(LeaseGrantRequest.newBuilder().setID(lease).setTTL(600).build()).block();
     }

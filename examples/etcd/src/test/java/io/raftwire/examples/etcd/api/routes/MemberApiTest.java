@@ -85,7 +85,8 @@ class MemberApiTest {
 
   private final TestMember member = new TestMember("http://localhost:2379");
   private final ApiServer.Running server =
-      ApiServer.start(MemberApi.routes(member, member, ApiSettings.DEFAULT), "127.0.0.1", 0, null)
+      ApiServer.start(
+              ApiRoutes.forMember(member, member, ApiSettings.DEFAULT), "127.0.0.1", 0, null)
           .block(TIMEOUT);
   private final GrpcClient client = new GrpcClient(server.address());
 

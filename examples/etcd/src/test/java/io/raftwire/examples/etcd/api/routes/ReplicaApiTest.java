@@ -5,7 +5,7 @@ package io.raftwire.examples.etcd.api.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmMember;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmRequest;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmResponse;
@@ -45,11 +45,11 @@ class ReplicaApiTest {
   private final EtcdStore store = new EtcdStore(new MemoryBackend(), Rules.DEFAULT, () -> 0);
   private final Sinks.Empty<Void> caughtUp = Sinks.empty();
   private final ApiServer.Running server =
-      ApiServer.start(ReplicaApi.routes(new TestHost()), "127.0.0.1", 0, null).block(TIMEOUT);
+      ApiServer.start(ApiRoutes.forReplica(new TestHost()), "127.0.0.1", 0, null).block(TIMEOUT);
   private final GrpcClient client = new GrpcClient(server.address());
   private final Sinks.Many<WatchRequest> requests = Sinks.many().unicast().onBackpressureBuffer();
 
-  private final class TestHost implements Host {
+  private final class TestHost implements LocalMember {
     @Override
     public EtcdStore store() {
       return store;

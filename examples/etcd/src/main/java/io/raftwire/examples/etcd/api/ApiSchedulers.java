@@ -10,7 +10,7 @@ import reactor.core.scheduler.Schedulers;
  * where the member compacts and saves its store: once there are more tasks than threads, a task
  * queues up on a thread that is already busy.
  */
-public final class Threads {
+public final class ApiSchedulers {
 
   /** For the parts of a call that block, such as large reads. */
   public static final Scheduler CALLS =
@@ -44,7 +44,7 @@ public final class Threads {
   public static final Scheduler SUBSCRIBERS =
       Schedulers.newParallel("etcd-client", Schedulers.DEFAULT_POOL_SIZE, true);
 
-  private Threads() {}
+  private ApiSchedulers() {}
 
   private static Scheduler threads(String name, int maxThreads) {
     return Schedulers.newBoundedElastic(

@@ -3,7 +3,7 @@
 package io.raftwire.examples.etcd.api.maintenance;
 
 import io.raftwire.examples.etcd.api.ApiContext;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.api.Operations;
 import io.raftwire.examples.etcd.etcdserverpb.DefragmentRequest;
 import io.raftwire.examples.etcd.etcdserverpb.DefragmentResponse;
@@ -18,12 +18,12 @@ import io.raftwire.examples.etcd.store.membership.Member;
 import reactor.core.publisher.Mono;
 
 /** Serves maintenance requests for this member (etcd's v3rpc/maintenance.go). */
-public final class Maintenance {
+public final class MaintenanceService {
 
   private final ApiContext context;
   private final Operations operations;
 
-  public Maintenance(ApiContext context, Operations operations) {
+  public MaintenanceService(ApiContext context, Operations operations) {
     this.context = context;
     this.operations = operations;
   }
@@ -51,7 +51,7 @@ public final class Maintenance {
   }
 
   private void checkMove(long to) {
-    Host host = context.host();
+    LocalMember host = context.host();
     if (host.leader() != host.memberId()) {
       throw new EtcdException(EtcdError.NOT_LEADER);
     }

@@ -13,7 +13,7 @@ import io.raftwire.testing.FaultyTransport;
 import reactor.core.publisher.Mono;
 
 /** Injects faults from the status page: cuts and heals the links to other members. */
-record Links(FaultyTransport network) {
+record LinkFaults(FaultyTransport network) {
 
   Method<LinkRequest, LinkResponse> method() {
     return Method.unary(

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.api.routes;
 
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.api.Operations;
-import io.raftwire.examples.etcd.api.lease.LeaseReads;
+import io.raftwire.examples.etcd.api.lease.LeaseService;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmRequest;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmResponse;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
@@ -24,7 +24,7 @@ import reactor.core.publisher.Mono;
 /**
  * Rejects the operations that only full members support, and names their endpoints in the error.
  */
-record ReadOnly(Host host) implements Operations {
+record ReadOnlyOperations(LocalMember host) implements Operations {
 
   /** etcd sends even alarm queries through the log. A replica can serve them locally. */
   @Override
@@ -47,7 +47,7 @@ record ReadOnly(Host host) implements Operations {
   /** Only the leader tracks renewals, so the TTL returned here is an upper bound. */
   @Override
   public Mono<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request) {
-    return Mono.fromSupplier(() -> LeaseReads.known(host.store(), request));
+    return Mono.fromSupplier(() -> LeaseService.known(host.store(), request));
   }
 
   @Override

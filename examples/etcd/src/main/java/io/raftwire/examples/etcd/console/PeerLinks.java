@@ -23,7 +23,7 @@ import reactor.core.publisher.Mono;
  * by the remote member's id. Each member knows only its own links, so the peers are polled for
  * theirs.
  */
-public final class Neighbours {
+public final class PeerLinks {
 
   /** The peer endpoint at which a member serves its link states. */
   public static final String PATH = "/page/links";
@@ -41,7 +41,7 @@ public final class Neighbours {
    *
    * @param fetcher fetches {@link #PATH} from a member's peer URLs
    */
-  public Neighbours(RaftTransport transport, Function<PeerUrls, Mono<String>> fetcher) {
+  public PeerLinks(RaftTransport transport, Function<PeerUrls, Mono<String>> fetcher) {
     this.transport = transport;
     this.fetcher = fetcher;
   }

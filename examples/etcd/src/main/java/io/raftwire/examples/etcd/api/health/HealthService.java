@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.etcd.api.maintenance;
+package io.raftwire.examples.etcd.api.health;
 
 import com.google.protobuf.Int32Value;
 import com.google.protobuf.StringValue;
@@ -15,14 +15,14 @@ import reactor.core.publisher.Mono;
  * stands for the whole server. The wrapper types have the same encoding as {@code
  * HealthCheckRequest} and {@code HealthCheckResponse}.
  */
-public final class GrpcHealth {
+public final class HealthService {
 
   public static final StringValue REQUEST = StringValue.getDefaultInstance();
 
   private static final Int32Value SERVING = Int32Value.of(1);
   private static final Int32Value SERVICE_UNKNOWN = Int32Value.of(3);
 
-  private GrpcHealth() {}
+  private HealthService() {}
 
   public static Mono<Int32Value> check(Call call, StringValue service) {
     return service.getValue().isEmpty()

@@ -21,12 +21,12 @@ import java.util.stream.Stream;
 import reactor.core.publisher.Mono;
 
 /** Serves range requests and read-only transactions (etcd's v3rpc/key.go). */
-public final class KeyReads {
+public final class KvService {
 
   private final ApiContext context;
   private final ReadMemory memory = new ReadMemory(Runtime.getRuntime().maxMemory() / 8);
 
-  public KeyReads(ApiContext context) {
+  public KvService(ApiContext context) {
     this.context = context;
   }
 

@@ -21,12 +21,12 @@ import java.util.List;
 import reactor.core.publisher.Mono;
 
 /** Serves the read-only lease requests (etcd's v3rpc/lease.go). */
-public final class LeaseReads {
+public final class LeaseService {
 
   private final ApiContext context;
   private final Operations operations;
 
-  public LeaseReads(ApiContext context, Operations operations) {
+  public LeaseService(ApiContext context, Operations operations) {
     this.context = context;
     this.operations = operations;
   }
@@ -37,7 +37,7 @@ public final class LeaseReads {
     return context
         .read(false, store -> check(store, context.caller(call), request))
         .then(Mono.defer(() -> operations.timeToLive(request)))
-        .onErrorReturn(LeaseReads::isNotFound, none)
+        .onErrorReturn(LeaseService::isNotFound, none)
         .map(response -> response.toBuilder().setHeader(context.header()).build());
   }
 

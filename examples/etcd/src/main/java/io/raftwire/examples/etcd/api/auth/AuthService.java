@@ -5,8 +5,8 @@ package io.raftwire.examples.etcd.api.auth;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.raftwire.examples.etcd.api.ApiContext;
+import io.raftwire.examples.etcd.api.ApiSchedulers;
 import io.raftwire.examples.etcd.api.RequestProposer;
-import io.raftwire.examples.etcd.api.Threads;
 import io.raftwire.examples.etcd.etcdserverpb.AuthUserAddRequest;
 import io.raftwire.examples.etcd.etcdserverpb.AuthUserChangePasswordRequest;
 import io.raftwire.examples.etcd.etcdserverpb.AuthenticateRequest;
@@ -23,7 +23,7 @@ import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
 /** Serves requests that carry a password. Only its hash is written to the log. */
-public final class Logins {
+public final class AuthService {
 
   private static final String LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
   private static final int TOKEN_LENGTH = 16;
@@ -33,9 +33,10 @@ public final class Logins {
   private final RequestProposer proposer;
   private final SecureRandom random = new SecureRandom();
   private final FairQueue hashes =
-      new FairQueue(Threads.HASHES::schedule, Threads.HASH_THREADS, MAX_WAITING_PER_CONNECTION);
+      new FairQueue(
+          ApiSchedulers.HASHES::schedule, ApiSchedulers.HASH_THREADS, MAX_WAITING_PER_CONNECTION);
 
-  public Logins(ApiContext context, RequestProposer proposer) {
+  public AuthService(ApiContext context, RequestProposer proposer) {
     this.context = context;
     this.proposer = proposer;
   }

@@ -11,27 +11,27 @@ import org.slf4j.LoggerFactory;
 import reactor.netty.channel.AbortedException;
 
 /** The client-visible form of an error: a status and a message, without internal details. */
-public record Failure(Status status, String text) {
+public record RpcError(Status status, String text) {
 
-  private static final Logger log = LoggerFactory.getLogger(Failure.class);
+  private static final Logger log = LoggerFactory.getLogger(RpcError.class);
 
-  public static Failure of(Throwable error) {
+  public static RpcError of(Throwable error) {
     if (error instanceof EtcdException known) {
-      return new Failure(known.error().status(), known.error().text());
+      return new RpcError(known.error().status(), known.error().text());
     }
     if (error instanceof GrpcException known) {
-      return new Failure(known.status(), String.valueOf(known.getMessage()));
+      return new RpcError(known.status(), String.valueOf(known.getMessage()));
     }
     if (error instanceof AbortedException) {
       // Never delivered: the client has cancelled the call or disconnected.
-      return new Failure(EtcdError.CANCELED.status(), EtcdError.CANCELED.text());
+      return new RpcError(EtcdError.CANCELED.status(), EtcdError.CANCELED.text());
     }
     if (error instanceof Http2Exception) {
       // The client's fault, and the codec has reset its stream.
-      return new Failure(Status.INTERNAL, String.valueOf(error.getMessage()));
+      return new RpcError(Status.INTERNAL, String.valueOf(error.getMessage()));
     }
     log.error("A call failed with an internal error", error);
-    return new Failure(Status.INTERNAL, "internal error");
+    return new RpcError(Status.INTERNAL, "internal error");
   }
 
   /** Returns the HTTP status that the JSON gateway maps this error to. */

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 import reactor.core.publisher.Mono;
 
 /** Serves membership changes (etcd's v3rpc/member.go). */
-public final class MemberChanges {
+public final class ClusterService {
 
   private static final Pattern AUTHORITY = Pattern.compile("\\w+://([^/]*)");
 
@@ -41,7 +41,7 @@ public final class MemberChanges {
   private final ApiContext context;
   private final Operations operations;
 
-  public MemberChanges(ApiContext context, Operations operations) {
+  public ClusterService(ApiContext context, Operations operations) {
     this.context = context;
     this.operations = operations;
   }
@@ -104,7 +104,7 @@ public final class MemberChanges {
 
   public static List<String> checked(List<String> texts) {
     List<String> urls = texts.stream().map(String::strip).sorted().toList();
-    if (urls.isEmpty() || !urls.stream().allMatch(MemberChanges::isAddress)) {
+    if (urls.isEmpty() || !urls.stream().allMatch(ClusterService::isAddress)) {
       throw new EtcdException(EtcdError.MEMBER_BAD_URLS);
     }
     return urls;

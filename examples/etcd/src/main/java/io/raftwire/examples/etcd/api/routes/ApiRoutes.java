@@ -4,21 +4,21 @@ package io.raftwire.examples.etcd.api.routes;
 
 import io.raftwire.examples.etcd.api.ApiContext;
 import io.raftwire.examples.etcd.api.ApiSettings;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.api.Operations;
 import io.raftwire.examples.etcd.api.RequestProposer;
-import io.raftwire.examples.etcd.api.auth.Logins;
-import io.raftwire.examples.etcd.api.cluster.MemberChanges;
-import io.raftwire.examples.etcd.api.concurrency.Elections;
-import io.raftwire.examples.etcd.api.concurrency.Locks;
+import io.raftwire.examples.etcd.api.auth.AuthService;
+import io.raftwire.examples.etcd.api.cluster.ClusterService;
+import io.raftwire.examples.etcd.api.concurrency.ElectionService;
+import io.raftwire.examples.etcd.api.concurrency.LockService;
 import io.raftwire.examples.etcd.api.concurrency.WaitQueues;
+import io.raftwire.examples.etcd.api.health.HealthHandlers;
+import io.raftwire.examples.etcd.api.health.HealthService;
 import io.raftwire.examples.etcd.api.kv.Compactions;
-import io.raftwire.examples.etcd.api.kv.KeyReads;
+import io.raftwire.examples.etcd.api.kv.KvService;
 import io.raftwire.examples.etcd.api.lease.LeaseCalls;
 import io.raftwire.examples.etcd.api.maintenance.Downgrades;
-import io.raftwire.examples.etcd.api.maintenance.GrpcHealth;
-import io.raftwire.examples.etcd.api.maintenance.HealthHandlers;
-import io.raftwire.examples.etcd.api.maintenance.Maintenance;
+import io.raftwire.examples.etcd.api.maintenance.MaintenanceService;
 import io.raftwire.examples.etcd.api.maintenance.SnapshotStream;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmRequest;
 import io.raftwire.examples.etcd.etcdserverpb.AuthDisableRequest;
@@ -62,20 +62,26 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** etcd's client API for a full member of a cluster. */
-public final class MemberApi {
+public final class ApiRoutes {
 
   private final ApiContext context;
   private final Operations operations;
   private final RequestProposer proposer;
 
-  private MemberApi(ApiContext context, Operations operations) {
+  private ApiRoutes(ApiContext context, Operations operations) {
     this.context = context;
     this.operations = operations;
     this.proposer = new RequestProposer(context, operations);
   }
 
   /** Returns the routes of the client API. */
-  public static Routes routes(Host host, Operations operations, ApiSettings settings) {
+  public static Routes forReplica(LocalMember host) {
+    return routes(new ApiContext(host, ApiSettings.DEFAULT), new ReadOnlyOperations(host), true)
+        .intercept(new LeaderCheck(host)::intercept);
+  }
+
+  /** Returns the routes of a full member. */
+  public static Routes forMember(LocalMember host, Operations operations, ApiSettings settings) {
     return routes(new ApiContext(host, settings), operations, false)
         .intercept(new LearnerCheck(host)::intercept)
         .intercept(new LeaderCheck(host)::intercept);
@@ -87,8 +93,8 @@ public final class MemberApi {
    * @param learnersServe whether a learner reports itself as ready
    */
   static Routes routes(ApiContext context, Operations operations, boolean learnersServe) {
-    MemberApi api = new MemberApi(context, operations);
-    KeyReads keys = new KeyReads(context);
+    ApiRoutes api = new ApiRoutes(context, operations);
+    KvService keys = new KvService(context);
     LeaseCalls leases = new LeaseCalls(context, operations, api.proposer);
     WaitQueues queues = new WaitQueues(context, keys, leases, api.proposer);
     List<Method<?, ?>> methods =
@@ -100,8 +106,8 @@ public final class MemberApi {
                 api.maintenance(),
                 api.users(),
                 api.roles(),
-                new Locks(queues, keys).methods(),
-                new Elections(context, queues).methods())
+                new LockService(queues, keys).methods(),
+                new ElectionService(context, queues).methods())
             .flatMap(List::stream)
             .toList();
     return new Routes(
@@ -111,7 +117,7 @@ public final class MemberApi {
         .guardedBy(new AccessControl(context));
   }
 
-  private List<Method<?, ?>> keys(KeyReads reads) {
+  private List<Method<?, ?>> keys(KvService reads) {
     return List.of(
         proposer.method(
             "KV/Put",
@@ -161,7 +167,7 @@ public final class MemberApi {
   }
 
   private List<Method<?, ?>> cluster() {
-    MemberChanges members = new MemberChanges(context, operations);
+    ClusterService members = new ClusterService(context, operations);
     return List.of(
         EtcdMethods.unary(
             "Cluster/MemberAdd",
@@ -186,7 +192,7 @@ public final class MemberApi {
   }
 
   private List<Method<?, ?>> maintenance() {
-    Maintenance maintenance = new Maintenance(context, operations);
+    MaintenanceService maintenance = new MaintenanceService(context, operations);
     return List.of(
         proposer.method(
             "Maintenance/Alarm",
@@ -218,12 +224,13 @@ public final class MemberApi {
             DowngradeRequest.getDefaultInstance(),
             new Downgrades(context, operations)::handle,
             "maintenance/downgrade"),
-        Method.unary("grpc.health.v1.Health/Check", GrpcHealth.REQUEST, GrpcHealth::check),
-        Method.streaming("grpc.health.v1.Health/Watch", GrpcHealth.REQUEST, GrpcHealth::watch));
+        Method.unary("grpc.health.v1.Health/Check", HealthService.REQUEST, HealthService::check),
+        Method.streaming(
+            "grpc.health.v1.Health/Watch", HealthService.REQUEST, HealthService::watch));
   }
 
   private List<Method<?, ?>> users() {
-    Logins logins = new Logins(context, proposer);
+    AuthService logins = new AuthService(context, proposer);
     return List.of(
         proposer.method(
             "Auth/AuthEnable",

@@ -13,7 +13,7 @@ import reactor.core.publisher.Mono;
  * The API's view of the member that serves it. Methods are called from any thread and must not
  * block.
  */
-public interface Host {
+public interface LocalMember {
 
   /** etcd's default for {@code --quota-backend-bytes}. */
   long DEFAULT_QUOTA_BYTES = 2L << 30;

@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.etcd.rpc.server;
+package io.raftwire.examples.etcd.rpc.fault;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
@@ -13,26 +13,30 @@ import java.util.Queue;
  * Blocks all inbound and outbound traffic at the head of the pipeline until it is removed. To the
  * client, the server appears to hang.
  */
-final class Frozen extends ChannelDuplexHandler {
+public final class PausedConnection extends ChannelDuplexHandler {
 
-  private static final String NAME = "frozen";
+  private static final String NAME = "paused";
 
   // Messages from reads that were in flight when this handler was added.
   private final Queue<Object> held = new ArrayDeque<>();
   private boolean readAsked;
 
-  static void freeze(Channel connection) {
+  private PausedConnection() {}
+
+  /** Pauses a connection. Callable from any thread. */
+  public static void pause(Channel connection) {
     connection
         .eventLoop()
         .execute(
             () -> {
               if (connection.pipeline().get(NAME) == null) {
-                connection.pipeline().addFirst(NAME, new Frozen());
+                connection.pipeline().addFirst(NAME, new PausedConnection());
               }
             });
   }
 
-  static void thaw(Channel connection) {
+  /** Resumes a connection. Callable from any thread. */
+  public static void resume(Channel connection) {
     connection
         .eventLoop()
         .execute(
@@ -44,7 +48,7 @@ final class Frozen extends ChannelDuplexHandler {
   }
 
   /** Closes a connection abruptly, as a crashed process does. */
-  static void drop(Channel connection) {
+  public static void drop(Channel connection) {
     connection.pipeline().firstContext().close();
   }
 

@@ -3,7 +3,7 @@
 package io.raftwire.examples.etcd.api.concurrency;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.examples.etcd.api.kv.KeyReads;
+import io.raftwire.examples.etcd.api.kv.KvService;
 import io.raftwire.examples.etcd.etcdserverpb.RangeRequest;
 import io.raftwire.examples.etcd.protocol.EtcdError.Status;
 import io.raftwire.examples.etcd.rpc.Call;
@@ -17,12 +17,12 @@ import java.util.List;
 import reactor.core.publisher.Mono;
 
 /** The Lock service, for clients without an etcd client library (etcd's v3lock/lock.go). */
-public final class Locks {
+public final class LockService {
 
   private final WaitQueues queues;
-  private final KeyReads reads;
+  private final KvService reads;
 
-  public Locks(WaitQueues queues, KeyReads reads) {
+  public LockService(WaitQueues queues, KvService reads) {
     this.queues = queues;
     this.reads = reads;
   }

@@ -32,12 +32,12 @@ import reactor.core.publisher.Mono;
  * The Election service, for clients without an etcd client library (etcd's v3election/election.go).
  * The first candidate in the queue is the leader, and the value of its key is the proclaimed value.
  */
-public final class Elections {
+public final class ElectionService {
 
   private final ApiContext context;
   private final WaitQueues queues;
 
-  public Elections(ApiContext context, WaitQueues queues) {
+  public ElectionService(ApiContext context, WaitQueues queues) {
     this.context = context;
     this.queues = queues;
   }
