@@ -24,17 +24,11 @@ final class AutoTlsOptions {
 
   @Option(
       names = "--auto-tls",
-      arity = "0..1",
-      paramLabel = "true|false",
-      fallbackValue = "true",
       description = "Generate a certificate for client TLS if --cert-file is not set.")
   private boolean clients;
 
   @Option(
       names = "--peer-auto-tls",
-      arity = "0..1",
-      paramLabel = "true|false",
-      fallbackValue = "true",
       description = "Generate a certificate for peer TLS if --peer-cert-file is not set.")
   private boolean peers;
 

@@ -28,12 +28,7 @@ final class ClientTlsOptions {
       description = "CA certificates for verifying clients.")
   private @Nullable Path trustedCaFile;
 
-  @Option(
-      names = "--client-cert-auth",
-      arity = "0..1",
-      paramLabel = "true|false",
-      fallbackValue = "true",
-      description = "Require a client certificate.")
+  @Option(names = "--client-cert-auth", description = "Require a client certificate.")
   boolean clientCertAuth;
 
   @Option(

@@ -23,8 +23,7 @@ import reactor.core.publisher.Flux;
       ""
     },
     showDefaultValues = true,
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class)
+    mixinStandardHelpOptions = true)
 final class ClusterCommand {
 
   private static final int PORTS_APART = 10_000;

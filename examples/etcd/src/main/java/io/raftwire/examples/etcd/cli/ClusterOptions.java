@@ -77,18 +77,12 @@ final class ClusterOptions {
 
   @Option(
       names = "--force-new-cluster",
-      arity = "0..1",
-      paramLabel = "true|false",
-      fallbackValue = "true",
       description = "Force a single-member cluster from existing data, after a loss of quorum.")
   private boolean forceNewCluster;
 
   @Option(
       names = "--strict-reconfig-check",
-      arity = "0..1",
-      paramLabel = "true|false",
-      fallbackValue = "true",
-      description = "Reject membership changes that would cause a loss of quorum.")
+      description = "Reject membership changes that would cause a loss of quorum. Default: true")
   private boolean strictReconfigCheck = true;
 
   @Option(

@@ -28,7 +28,6 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.UnicodeReader;
-import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Sets flags from etcd's YAML configuration file (embed/config.go). Keys are case-insensitive,
@@ -122,12 +121,11 @@ final class ConfigFile {
   }
 
   private void set(String key, @Nullable String flag, Node value) {
-    OptionSpec option = flag == null ? null : flags.find(flag);
-    if (flag == null || option == null) {
+    Class<?> type = flag == null ? null : flags.type(flag);
+    if (flag == null || type == null) {
       unknown.add(key);
     } else if (!value.getTag().equals(Tag.NULL)) {
-      String text =
-          LIST.matcher(flag).matches() ? list(key, value) : scalar(key, option.type(), value);
+      String text = LIST.matcher(flag).matches() ? list(key, value) : scalar(key, type, value);
       // In the file only, etcd replaces these two zero values with the defaults.
       if (!Set.of("initial-cluster-state=", "self-signed-cert-validity=0")
           .contains(flag + "=" + text)) {

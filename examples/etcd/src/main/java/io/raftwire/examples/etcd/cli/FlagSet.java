@@ -2,26 +2,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.cli;
 
+import java.lang.reflect.Field;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /**
- * Sets a command's options as etcd does (Go's flag package and etcd's pkg/flags). Picocli only
- * declares the options and prints the help, because its syntax differs from Go's. Every error is a
- * {@link StartupException}.
+ * Sets a command's options as etcd does (Go's flag package and etcd's pkg/flags). The options are
+ * declared with picocli's annotations, but picocli only prints the help: its syntax differs from
+ * Go's, and its model is slow to load. Every error is a {@link StartupException}.
  */
 final class FlagSet {
 
@@ -45,27 +50,72 @@ final class FlagSet {
           "max-learners",
           "quota-backend-bytes");
 
-  private final CommandSpec command;
-  private final Set<String> optional = new TreeSet<>();
-  private final Set<String> given = new TreeSet<>();
+  /** The switches that every command has. They have no environment variables. */
+  private static final Set<String> STANDARD = Set.of("h", "help", "version");
 
-  /** Applies the default values that the options declare as text. */
-  FlagSet(CommandSpec command) {
-    this.command = command;
-    for (OptionSpec option : command.options()) {
-      String name = option.longestName().substring(2);
-      String text = option.defaultValue();
-      if (text != null) {
-        option.setValue(convert(option, name, text));
-      } else if (option.getValue() == null) {
-        optional.add(name);
+  private record Flag(Class<?> type, boolean needsValue, Consumer<String> setter) {}
+
+  // Names have no dashes in front.
+  private final Map<String, Flag> flags = new LinkedHashMap<>();
+  private final Map<String, String> given = new HashMap<>();
+
+  /** Binds the options of a command and its mixins, and applies defaults declared as text. */
+  FlagSet(Object command) {
+    STANDARD.forEach(name -> accept(name, boolean.class, false));
+    bind(command);
+  }
+
+  private void bind(Object options) {
+    for (Field field : options.getClass().getDeclaredFields()) {
+      field.setAccessible(true);
+      Option option = field.getAnnotation(Option.class);
+      if (option != null) {
+        bind(options, field, option);
+      } else if (field.isAnnotationPresent(Mixin.class)) {
+        bind(Objects.requireNonNull(read(options, field)));
       }
     }
   }
 
-  /** Returns the option of a flag, whose name has no dashes in front, or null if there is none. */
-  @Nullable OptionSpec find(String name) {
-    return command.optionsMap().get(name.equals("h") ? "-h" : "--" + name);
+  private void bind(Object options, Field field, Option option) {
+    String name = option.names()[0].substring(2);
+    Class<?> type = field.getType();
+    boolean optional = read(options, field) == null;
+    // Go represents an absent string as the empty one.
+    Consumer<String> setter =
+        text ->
+            write(options, field, optional && text.isEmpty() ? null : convert(type, name, text));
+    flags.put(name, new Flag(type, type != boolean.class, setter));
+    if (type == Duration.class) {
+      setter.accept(option.defaultValue());
+    }
+  }
+
+  private static @Nullable Object read(Object options, Field field) {
+    try {
+      return field.get(options);
+    } catch (IllegalAccessException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static void write(Object options, Field field, @Nullable Object value) {
+    try {
+      field.set(options, value);
+    } catch (IllegalAccessException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Adds a flag whose value is checked, but not stored in an option. */
+  void accept(String name, Class<?> type, boolean needsValue) {
+    flags.put(name, new Flag(type, needsValue, text -> convert(type, name, text)));
+  }
+
+  /** Returns the type of a flag, or null if there is no such flag. */
+  @Nullable Class<?> type(String name) {
+    Flag flag = flags.get(name);
+    return flag == null ? null : flag.type;
   }
 
   /**
@@ -87,7 +137,7 @@ final class FlagSet {
       String name = flag.group(1);
       String value = flag.group(2);
       if (value == null) {
-        value = option(name).arity().min() == 0 ? "true" : rest.poll();
+        value = flag(name).needsValue ? rest.poll() : "true";
       }
       if (value == null) {
         throw new StartupException(argument + " has no value (expected: --" + name + "=value)");
@@ -106,14 +156,13 @@ final class FlagSet {
   Set<String> parse(Map<String, String> environment) {
     Set<String> unknown = new TreeSet<>(environment.keySet());
     unknown.removeIf(variable -> !variable.startsWith(ENVIRONMENT));
-    for (OptionSpec option : command.options()) {
-      String name = option.longestName().substring(2);
+    for (String name : flags.keySet()) {
       String variable = ENVIRONMENT + name.toUpperCase(Locale.ROOT).replace('-', '_');
       String value = environment.get(variable);
-      if (value == null || option.usageHelp() || option.versionHelp()) {
+      if (value == null || STANDARD.contains(name)) {
         continue;
       }
-      if (given.contains(name)) {
+      if (given.containsKey(name)) {
         throw new StartupException(
             "%s conflicts with --%s (expected: only one of them)".formatted(variable, name));
       }
@@ -131,30 +180,33 @@ final class FlagSet {
 
   /** Sets a flag from its text. The last value wins, except that feature gates accumulate. */
   void set(String name, String text) {
-    OptionSpec option = option(name);
-    boolean repeated = !given.add(name);
-    Object before = option.getValue();
-    boolean accumulates = repeated && before != null && name.equals("feature-gates");
-    option.setValue(convert(option, name, accumulates ? before + "," + text : text));
+    boolean accumulates = name.equals("feature-gates") && isSet(name);
+    String value = accumulates ? given.get(name) + "," + text : text;
+    flag(name).setter.accept(value);
+    given.put(name.equals("h") ? "help" : name, value);
   }
 
-  /** Returns the value of a boolean flag. */
+  /** Returns whether a flag has been set to a value that is not empty. */
+  boolean isSet(String name) {
+    return !given.getOrDefault(name, "").isEmpty();
+  }
+
+  /** Returns whether a boolean flag has been set to true. */
   boolean isTrue(String name) {
-    return Boolean.TRUE.equals(option(name).getValue());
+    return bool("--" + name, given.getOrDefault(name, "false"));
   }
 
-  private OptionSpec option(String name) {
-    OptionSpec option = find(name);
-    if (option == null) {
+  private Flag flag(String name) {
+    Flag flag = flags.get(name);
+    if (flag == null) {
       throw new StartupException("--" + name + " is unknown (expected: a flag listed by --help)");
     }
-    return option;
+    return flag;
   }
 
   /** Converts a value. Integers saturate, since Go's are wider and etcd uses them as limits. */
-  private @Nullable Object convert(OptionSpec option, String name, String text) {
-    Class<?> type = option.type();
-    if (option.typeInfo().isBoolean()) {
+  private static Object convert(Class<?> type, String name, String text) {
+    if (type == boolean.class) {
       return bool("--" + name, text);
     } else if (type == int.class) {
       return (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, integer(name, text)));
@@ -162,8 +214,6 @@ final class FlagSet {
       return integer(name, text);
     } else if (type == Duration.class) {
       return GoDuration.parse("--" + name, text);
-    } else if (text.isEmpty() && optional.contains(name)) {
-      return null; // Go represents an absent string as the empty one.
     }
     return type == Path.class ? Path.of(text) : text;
   }

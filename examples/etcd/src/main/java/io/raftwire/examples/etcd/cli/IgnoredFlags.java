@@ -5,8 +5,6 @@ package io.raftwire.examples.etcd.cli;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * The etcd flags that have no effect here. They are accepted so that existing scripts still work.
@@ -94,40 +92,27 @@ final class IgnoredFlags {
 
   private IgnoredFlags() {}
 
-  static void addTo(CommandSpec command) {
-    add(command, STRINGS, String.class, "1");
-    add(command, DISCOVERY, String.class, "1");
-    add(command, INTEGERS, long.class, "1");
-    add(command, DURATIONS, Duration.class, "1");
-    add(command, SWITCHES, boolean.class, "0..1");
-    add(command, OBSOLETE, String.class, "0..1");
+  static void addTo(FlagSet flags) {
+    STRINGS.forEach(name -> flags.accept(name, String.class, true));
+    DISCOVERY.forEach(name -> flags.accept(name, String.class, true));
+    INTEGERS.forEach(name -> flags.accept(name, long.class, true));
+    DURATIONS.forEach(name -> flags.accept(name, Duration.class, true));
+    SWITCHES.forEach(name -> flags.accept(name, boolean.class, false));
+    OBSOLETE.forEach(name -> flags.accept(name, String.class, false));
   }
 
-  private static void add(CommandSpec command, List<String> names, Class<?> type, String arity) {
-    for (String name : names) {
-      command.addOption(
-          OptionSpec.builder("--" + name).type(type).arity(arity).hidden(true).build());
-    }
-  }
-
-  /** Returns the ignored flags that are set on a command; fails if an unsupported flag is set. */
-  static List<String> in(CommandSpec command) {
+  /** Returns the ignored flags that are set; fails if an unsupported flag is set. */
+  static List<String> in(FlagSet flags) {
     for (String name : DISCOVERY) {
-      if (isGiven(command, name)) {
+      if (flags.isSet(name)) {
         throw new StartupException(
             "--" + name + " is not supported (expected: --initial-cluster with all members)");
       }
     }
     return Stream.of(STRINGS, INTEGERS, DURATIONS, SWITCHES, OBSOLETE)
         .flatMap(List::stream)
-        .filter(name -> isGiven(command, name))
+        .filter(flags::isSet)
         .map(name -> "--" + name)
         .toList();
-  }
-
-  /** Returns whether a flag is set on the command line, in the environment or in a file. */
-  private static boolean isGiven(CommandSpec command, String name) {
-    Object value = command.findOption("--" + name).getValue();
-    return value != null;
   }
 }

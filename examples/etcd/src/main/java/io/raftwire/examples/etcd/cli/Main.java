@@ -3,6 +3,7 @@
 package io.raftwire.examples.etcd.cli;
 
 import io.netty.handler.ssl.SslContextBuilder;
+import io.raftwire.examples.etcd.api.ApiContext;
 import io.raftwire.examples.etcd.server.EtcdServer;
 import io.raftwire.examples.etcd.server.ServerConfig;
 import io.raftwire.examples.etcd.store.backend.BackendException;
@@ -27,6 +28,7 @@ import reactor.core.Exceptions;
     name = "raftwire-etcd",
     description = {
       "An etcd member. Its flags, their defaults and the environment variables are etcd's.",
+      "To turn a switch off, append =false.",
       "",
       "To run a local three-member cluster and print example etcdctl commands:",
       "",
@@ -37,16 +39,8 @@ import reactor.core.Exceptions;
     sortOptions = false,
     showDefaultValues = true,
     usageHelpWidth = 100,
-    mixinStandardHelpOptions = true,
-    versionProvider = Version.class)
+    mixinStandardHelpOptions = true)
 public final class Main {
-
-  static {
-    // Must precede the first logger. Embedding applications use their own logback.xml.
-    if (System.getProperty("logback.configurationFile") == null) {
-      System.setProperty("logback.configurationFile", "io/raftwire/examples/etcd/cli/logback.xml");
-    }
-  }
 
   /** The exit code for a malformed command line, as in Go. Other failures exit with 1. */
   private static final int USAGE = 2;
@@ -71,18 +65,17 @@ public final class Main {
       description = "Configuration file. If set, other flags and the environment are ignored.")
   private @Nullable Path configFile;
 
-  private final CommandLine line = new CommandLine(this).setUsageHelpLongOptionsMaxWidth(48);
-  private final FlagSet flags;
+  private final FlagSet flags = new FlagSet(this); // Follows the options, whose defaults it reads.
 
   private Main() {
-    IgnoredFlags.addTo(line.getCommandSpec());
-    flags = new FlagSet(line.getCommandSpec());
+    IgnoredFlags.addTo(flags);
   }
 
   /** Runs the program and exits. */
   public static void main(String[] args) {
     StopSignal signal = new StopSignal();
     signal.install();
+    Logging.install();
     System.exit(run(System.getenv(), signal, List.of(args)));
   }
 
@@ -91,21 +84,21 @@ public final class Main {
     boolean isCluster = args.indexOf("cluster") == 0;
     ClusterCommand local = new ClusterCommand();
     Main main = new Main();
-    CommandLine line = isCluster ? new CommandLine(local) : main.line;
     int failure = USAGE;
     try {
-      FlagSet flags = isCluster ? new FlagSet(line.getCommandSpec()) : main.flags;
+      FlagSet flags = isCluster ? new FlagSet(local) : main.flags;
       List<String> rest = flags.parse(args.subList(isCluster ? 1 : 0, args.size()));
       failure = 1;
       if (!rest.isEmpty()) {
         throw new StartupException(rest.get(0) + " is not a flag (expected: --name=value)");
       }
       if (flags.isTrue("help")) {
-        line.usage(System.out);
+        Object defaults = isCluster ? new ClusterCommand() : new Main();
+        new CommandLine(defaults).setUsageHelpLongOptionsMaxWidth(48).usage(System.out);
         return 0;
       }
       if (flags.isTrue("version")) {
-        line.printVersionHelp(System.out);
+        printVersion();
         return 0;
       }
       return isCluster
@@ -115,6 +108,14 @@ public final class Main {
       System.err.println("raftwire-etcd: " + e.getMessage());
       return failure;
     }
+  }
+
+  /** Prints the compatible etcd version, in the format that etcd's own tools parse. */
+  private static void printVersion() {
+    String own = Main.class.getPackage().getImplementationVersion();
+    System.out.println("etcd Version: " + ApiContext.VERSION);
+    System.out.println("Raftwire Version: " + (own == null ? "development" : own));
+    System.out.println("Java Version: " + Runtime.version());
   }
 
   /** Returns the final options: those of the configuration file, or these and the environment. */
@@ -128,7 +129,7 @@ public final class Main {
     if (!unknown.isEmpty()) {
       log.warn("ignoring unrecognized {}: {}", hasFile ? "keys in " + file : "variables", unknown);
     }
-    List<String> unused = IgnoredFlags.in(main.line.getCommandSpec());
+    List<String> unused = IgnoredFlags.in(main.flags);
     if (!unused.isEmpty()) {
       log.info("ignoring etcd flags that have no effect: {}", String.join(", ", unused));
     }

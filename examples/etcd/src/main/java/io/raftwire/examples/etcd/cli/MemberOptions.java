@@ -94,20 +94,12 @@ final class MemberOptions {
       description = "Interval between progress notifications, for watches that request them.")
   private Duration progressInterval = Duration.ZERO;
 
-  @Option(
-      names = "--enable-v2",
-      arity = "0..1",
-      paramLabel = "true|false",
-      fallbackValue = "true",
-      description = "Also serve the v2 API at /v2, on the same keys.")
+  @Option(names = "--enable-v2", description = "Also serve the v2 API at /v2, on the same keys.")
   private boolean enableV2;
 
   @Option(
       names = "--enable-grpc-gateway",
-      arity = "0..1",
-      paramLabel = "true|false",
-      fallbackValue = "true",
-      description = "Also serve the API as JSON at /v3.")
+      description = "Also serve the API as JSON at /v3. Default: true")
   private boolean enableGateway = true;
 
   @Option(
