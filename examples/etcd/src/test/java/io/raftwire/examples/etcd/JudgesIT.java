@@ -4,13 +4,10 @@ package io.raftwire.examples.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +29,7 @@ class JudgesIT {
   /** The README explains why these tests are skipped. */
   private static final String SKIPPED = "^TestAuthority$";
 
-  private static final Path JAR = Path.of("target", "raftwire-etcd.jar").toAbsolutePath();
+  private static final Path LAUNCHER = Path.of("bin", "raftwire-etcd").toAbsolutePath();
   private static final Path LOGS = Path.of("target", "judges").toAbsolutePath();
 
   @TempDir private Path directory;
@@ -54,7 +51,18 @@ class JudgesIT {
     Path programs = Files.createDirectory(directory.resolve("bin"));
     Files.createSymbolicLink(programs.resolve("etcdctl"), Path.of(Programs.etcdctl("3.7")));
     Files.createSymbolicLink(programs.resolve("etcdutl"), Path.of(Programs.etcdutl("3.7")));
-    member(programs.resolve("etcd"));
+    Path etcd = Files.createSymbolicLink(programs.resolve("etcd"), LAUNCHER);
+    Map<String, String> environment =
+        Map.of(
+            "E2E_TEST_MINIMAL",
+            "true",
+            "JAVA_HOME",
+            System.getProperty("java.home"),
+            "JAVA_OPTS",
+            "-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC",
+            "RAFTWIRE_ETCD_CACHE",
+            directory.resolve("cache").toString());
+    run(1, "archive", environment, etcd.toString(), "archive");
     String module =
         Programs.run(
                 "go",
@@ -72,7 +80,7 @@ class JudgesIT {
     run(
         attempts,
         "common",
-        Map.of("E2E_TEST_MINIMAL", "true"),
+        environment,
         Programs.judge("common", "go.etcd.io/etcd/tests/v3/common"),
         "-test.v",
         "-test.timeout=60m",
@@ -80,36 +88,6 @@ class JudgesIT {
         "-test.skip=" + SKIPPED,
         "--bin-dir=" + programs,
         "--cert-dir=" + fixtures);
-  }
-
-  /** Writes a launcher script for a member, with a class data sharing archive for fast startup. */
-  private void member(Path program) throws Exception {
-    Path classes = directory.resolve("classes.jsa");
-    List<String> java =
-        List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-Xmx256m");
-    List<String> first = new ArrayList<>(java);
-    first.add("-XX:ArchiveClassesAtExit=" + classes);
-    first.addAll(List.of("-jar", JAR.toString(), "--data-dir=" + directory.resolve("first")));
-    first.add("--listen-client-urls=http://127.0.0.1:0");
-    first.add("--listen-peer-urls=http://127.0.0.1:20001");
-    Process process = new ProcessBuilder(first).redirectErrorStream(true).start();
-    try (BufferedReader log = process.inputReader()) {
-      assertThat(log.lines().anyMatch(line -> line.contains("ready to serve"))).isTrue();
-      process.toHandle().destroy(); // Unlike Process.destroy, keeps its output open.
-      log.lines().forEach(line -> {}); // Otherwise it would block on a full pipe.
-      assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-    } finally {
-      process.destroyForcibly();
-    }
-    Files.writeString(
-        program,
-        "#!/bin/sh\nexec %s -XX:SharedArchiveFile=%s -jar %s \"$@\"\n"
-            .formatted(String.join(" ", java), classes, JAR));
-    assertThat(program.toFile().setExecutable(true)).isTrue();
   }
 
   @Tag("interop")
