@@ -87,7 +87,8 @@ class LauncherTest {
     } finally {
       Files.delete(hold);
     }
-    assertThat(run()).contains(ARCHIVE + awaitOnlyArchive());
+    Path archive = awaitOnlyArchive();
+    assertThat(run()).contains(ARCHIVE + archive);
     assertThat(jdk.resolve("dumps")).hasContent("x");
   }
 
