@@ -6,15 +6,15 @@ import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.RaftTransport;
 import io.raftwire.examples.etcd.api.ApiContext;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.api.Operations;
-import io.raftwire.examples.etcd.api.Threads;
+import io.raftwire.examples.etcd.api.ApiSchedulers;
 import io.raftwire.examples.etcd.api.routes.AccessControl;
-import io.raftwire.examples.etcd.api.routes.MemberApi;
+import io.raftwire.examples.etcd.api.routes.ApiRoutes;
 import io.raftwire.examples.etcd.api.routes.PeerRoute;
 import io.raftwire.examples.etcd.client.EtcdClient;
 import io.raftwire.examples.etcd.console.MemberPage;
-import io.raftwire.examples.etcd.console.Neighbours;
+import io.raftwire.examples.etcd.console.PeerLinks;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.metrics.MemberMeters;
 import io.raftwire.examples.etcd.replication.Assembly;
@@ -84,7 +84,7 @@ public final class EtcdServer {
   private final Assembly assembly;
   private final RaftNode<ByteString, Outcome, EtcdStateMachine> node;
   private final Replica replica;
-  private final Host host;
+  private final LocalMember host;
   private final Requests requests;
   private final MemberOperations operations;
   private final @Nullable Faults faults;
@@ -122,7 +122,7 @@ public final class EtcdServer {
             () -> {});
     this.clients = new ClientPort(config, MemberId.of(replica.memberId()));
     this.faults = config.allowFaults ? new Faults(clients) : null;
-    this.requests = new Requests(node, replica, quota, Threads.CALLS);
+    this.requests = new Requests(node, replica, quota, ApiSchedulers.CALLS);
     this.corruption =
         new CorruptionCheck(config.corruptionCheck, replica, requests, client, timeout);
     LeaseRequests leases = new LeaseRequests(replica, requests, client, timeout, config.election);
@@ -282,7 +282,7 @@ public final class EtcdServer {
         .subscribeOn(Schedulers.boundedElastic());
   }
 
-  Host host() {
+  LocalMember host() {
     return host;
   }
 
@@ -332,11 +332,11 @@ public final class EtcdServer {
   private Mono<Void> listen() {
     RaftTransport links = transport();
     Routes api =
-        MemberApi.routes(host, operations, config.api)
+        ApiRoutes.forMember(host, operations, config.api)
             .intercept(meters::counted)
             .and(List.of(), meters.pages(host));
-    Neighbours neighbours =
-        new Neighbours(links, urls -> client.get(urls, Neighbours.PATH, NEIGHBOUR_TIMEOUT));
+    PeerLinks neighbours =
+        new PeerLinks(links, urls -> client.get(urls, PeerLinks.PATH, NEIGHBOUR_TIMEOUT));
     MemberPage page = new MemberPage(new ApiContext(host, config.api), links, meters, neighbours);
     tasks.add(page);
     Routes all = page.addTo(api);

@@ -3,7 +3,7 @@
 package io.raftwire.examples.etcd.server;
 
 import io.raftwire.MemberId;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.replication.Replica;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import java.time.Duration;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * Adapts a replica to the {@link Host} from which the client API is served.
+ * Adapts a replica to the {@link LocalMember} from which the client API is served.
  *
  * @param guard runs before each access to the store, and throws if the store must not be served
  */
@@ -25,7 +25,7 @@ record ReplicaHost(
     Mono<Void> barrier,
     Mono<Void> onCaughtUp,
     Runnable guard)
-    implements Host {
+    implements LocalMember {
 
   @Override
   public EtcdStore store() {

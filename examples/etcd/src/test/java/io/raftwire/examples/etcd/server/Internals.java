@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.server;
 
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.api.Operations;
 
 /** Gives tests in other packages the parts of a member that are not public API. */
@@ -10,7 +10,7 @@ public final class Internals {
 
   private Internals() {}
 
-  public static Host host(EtcdServer server) {
+  public static LocalMember host(EtcdServer server) {
     return server.host();
   }
 
