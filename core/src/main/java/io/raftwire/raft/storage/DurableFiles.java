@@ -143,7 +143,8 @@ public final class DurableFiles {
     Files.createDirectory(directory, mode(directory, DIRECTORY_MODE));
   }
 
-  static FileChannel open(Path file, OpenOption... options) throws IOException {
+  /** Opens a file as {@link FileChannel#open} does; a new one is accessible to its owner only. */
+  public static FileChannel open(Path file, OpenOption... options) throws IOException {
     return FileChannel.open(file, Set.of(options), mode(file, FILE_MODE));
   }
 
@@ -155,7 +156,15 @@ public final class DurableFiles {
     }
   }
 
-  static void makePrivate(Path path, boolean directory) throws IOException {
+  /** Returns whether users other than the owner have any POSIX permission on a path. */
+  public static boolean isShared(Path path) throws IOException {
+    return isPosix(path)
+        && !PosixFilePermissions.fromString(DIRECTORY_MODE)
+            .containsAll(Files.getPosixFilePermissions(path));
+  }
+
+  /** Restricts a file or a directory to its owner, where the file system has POSIX permissions. */
+  public static void makePrivate(Path path, boolean directory) throws IOException {
     if (isPosix(path)) {
       Files.setPosixFilePermissions(
           path, PosixFilePermissions.fromString(directory ? DIRECTORY_MODE : FILE_MODE));

@@ -4,7 +4,6 @@ package io.raftwire.examples.bench;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.PeerUrls;
-import io.raftwire.examples.etcd.api.routes.ApiRoutes;
 import io.raftwire.examples.etcd.etcdserverpb.PutRequest;
 import io.raftwire.examples.etcd.etcdserverpb.PutResponse;
 import io.raftwire.examples.etcd.etcdserverpb.RangeRequest;
@@ -12,11 +11,11 @@ import io.raftwire.examples.etcd.etcdserverpb.RangeResponse;
 import io.raftwire.examples.etcd.etcdserverpb.TxnRequest;
 import io.raftwire.examples.etcd.etcdserverpb.TxnResponse;
 import io.raftwire.examples.etcd.rpc.client.GrpcClient;
-import io.raftwire.examples.etcd.rpc.server.ApiServer;
+import io.raftwire.examples.etcd.server.EtcdReplica;
 import io.raftwire.examples.learner.cluster.Enrolment;
 import io.raftwire.examples.learner.cluster.EtcdApi;
 import io.raftwire.examples.learner.node.LearnerConfig;
-import io.raftwire.examples.learner.replica.EtcdReplica;
+import io.raftwire.examples.learner.node.LearnerNode;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.nio.file.Path;
@@ -77,12 +76,12 @@ final class Replica implements Callable<Integer> {
     EtcdApi api = new EtcdApi(List.of(endpoint), null, null);
     Enrolment enrolment = new Enrolment(api, dataDir);
     LearnerConfig config = LearnerConfig.of(dataDir, enrolment.join(listen), listen);
-    EtcdReplica replica = EtcdReplica.open(config, api);
+    LearnerNode learner = LearnerNode.open(config);
     try {
-      replica.start().block();
-      measure(replica, new GrpcClient(endpoint, null));
+      learner.start();
+      measure(learner.replica(), new GrpcClient(endpoint, null));
     } finally {
-      replica.stop().block();
+      learner.stop();
       enrolment.leave();
     }
     return 0;
@@ -102,15 +101,12 @@ final class Replica implements Callable<Integer> {
         KEYS,
         VALUE.size(),
         ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20,
-        replica.host().store().size().total() >> 20);
+        replica.storeBytes() >> 20);
     System.out.printf("%-28s%12s%12s%12s%n", "", "reads/s", "median, µs", "p99, µs");
     read("replica, in this process", 1, () -> replica.get(randomKey()));
-    ApiServer.Running server =
-        Objects.requireNonNull(
-            ApiServer.start(ApiRoutes.forReplica(replica.host()), "127.0.0.1", 0, null).block());
-    GrpcClient client = new GrpcClient(server.address());
+    GrpcClient client =
+        new GrpcClient(Objects.requireNonNull(replica.serve("127.0.0.1", 0).block()));
     read("replica, over gRPC", CLIENTS, () -> get(client));
-    server.close().block();
     read("member, over gRPC", CLIENTS, () -> get(member));
     Histogram delays = new Histogram(3);
     Flux.range(0, PUTS)

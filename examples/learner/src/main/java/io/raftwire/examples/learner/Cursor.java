@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.learner;
 
-import io.raftwire.examples.etcd.store.backend.PrivateFiles;
+import io.raftwire.raft.storage.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -27,7 +27,7 @@ final class Cursor implements AutoCloseable {
   static Cursor open(Path dataDir) {
     try {
       return new Cursor(
-          PrivateFiles.open(
+          DurableFiles.open(
               dataDir.resolve("cursor"),
               StandardOpenOption.CREATE,
               StandardOpenOption.READ,

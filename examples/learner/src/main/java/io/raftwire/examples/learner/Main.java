@@ -2,16 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.learner;
 
+import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
-import io.raftwire.examples.etcd.api.routes.ApiRoutes;
 import io.raftwire.examples.etcd.cli.AuthOptions;
 import io.raftwire.examples.etcd.cli.PeerTlsOptions;
 import io.raftwire.examples.etcd.cli.StopSignal;
-import io.raftwire.examples.etcd.replication.DataDirLock;
-import io.raftwire.examples.etcd.rpc.server.ApiServer;
-import io.raftwire.examples.etcd.store.auth.AuthSettings;
+import io.raftwire.examples.etcd.server.AuthTokens;
+import io.raftwire.examples.etcd.server.EtcdReplica;
 import io.raftwire.examples.etcd.store.backend.BackendException;
 import io.raftwire.examples.learner.cluster.ClusterException;
 import io.raftwire.examples.learner.cluster.Enrolment;
@@ -22,9 +21,9 @@ import io.raftwire.examples.learner.feed.JsonFormat;
 import io.raftwire.examples.learner.feed.TextFormat;
 import io.raftwire.examples.learner.node.LearnerConfig;
 import io.raftwire.examples.learner.node.LearnerNode;
-import io.raftwire.examples.learner.node.Termination;
-import io.raftwire.examples.learner.replica.EtcdReplica;
 import io.raftwire.http.tls.PeerTls;
+import io.raftwire.raft.storage.DirectoryLock;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -239,7 +238,7 @@ public final class Main implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
     check();
     PeerUrls listen = urls("--listen-peer-urls", listenPeerUrls);
     PeerUrls advertised =
@@ -254,10 +253,9 @@ public final class Main implements Callable<Integer> {
       return 0;
     }
     PeerTls tls = peerTls.tls(settings -> {});
-    AuthSettings auth =
-        AuthOptions.parse(authToken, authTokenTtl, AuthSettings.DEFAULT.bcryptCost());
+    AuthTokens auth = AuthOptions.parse(authToken, authTokenTtl);
     // Lock first, so that no membership request is sent for a directory another learner is using.
-    try (DataDirLock lock = DataDirLock.acquire(dataDir)) {
+    try (DirectoryLock lock = EtcdReplica.lock(dataDir)) {
       LearnerNode.requireFree(listen);
       Identity identity = enrolment.join(advertised, maxLearners);
       LearnerConfig config =
@@ -277,11 +275,12 @@ public final class Main implements Callable<Integer> {
 
   private int follow(LearnerNode node, EtcdApi api, Runnable whenListening) {
     AtomicInteger exit = new AtomicInteger();
-    EtcdReplica replica = new EtcdReplica(node, api, dataDir.resolve("replacement.db"));
+    EtcdReplica replica = node.replica();
     try (Output output = new Output(dataDir, format())) {
       long from = fromIndex == null ? output.next() : fromIndex;
       node.delivered(from - 1); // Before starting, so that the log retains the later entries.
-      replica.start().block();
+      node.start();
+      node.checkAgainst(api);
       whenListening.run();
       serve(replica);
       signal.onSignal(this::stop);
@@ -296,21 +295,23 @@ public final class Main implements Callable<Integer> {
                     stopping.countDown();
                   },
                   stopping::countDown);
-      node.onTermination()
+      replica
+          .onTermination()
           .subscribe(
-              termination -> {
-                exit.set(code(termination));
+              nothing -> {},
+              cause -> {
+                exit.set(code(cause));
                 stopping.countDown();
               });
       stopping.await();
-      replica.stop().block();
+      node.stop();
       feed.dispose();
     } catch (InterruptedException e) {
-      replica.stop().block();
+      node.stop();
       Thread.currentThread().interrupt();
     } catch (RuntimeException e) {
       try {
-        replica.stop().block();
+        node.stop();
       } catch (RuntimeException stopping) {
         e.addSuppressed(stopping);
       }
@@ -329,17 +330,18 @@ public final class Main implements Callable<Integer> {
   private void serve(EtcdReplica replica) {
     if (serve != null) {
       PeerUrl at = urls("--serve", serve).urls().get(0);
-      ApiServer.start(ApiRoutes.forReplica(replica.host()), at.host(), at.port(), null).block();
+      replica.serve(at.host(), at.port()).block();
       System.err.println("raftwire-learner: serving etcd's clients at " + at);
     }
   }
 
-  private static int code(Termination termination) {
+  private static int code(Throwable cause) {
+    boolean removed = cause instanceof MemberRemovedException;
     System.err.println(
         "raftwire-learner: "
-            + (termination.removed() ? "removed from the cluster: " : "failed: ")
-            + termination.detail());
-    return termination.removed() ? REMOVED : 1;
+            + (removed ? "removed from the cluster: " : "failed: ")
+            + cause.getMessage());
+    return removed ? REMOVED : 1;
   }
 
   private EventFormat format() {

@@ -4,8 +4,10 @@ package io.raftwire.examples.learner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftwire.examples.etcd.replication.DataDirLock;
+import io.raftwire.examples.etcd.server.EtcdReplica;
 import io.raftwire.examples.etcd.testing.Ports;
+import io.raftwire.raft.storage.DirectoryLock;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
@@ -177,8 +179,8 @@ class MainTest {
   }
 
   @Test
-  void aSecondLearnerOfADirectoryDoesNothing() {
-    try (DataDirLock first = DataDirLock.acquire(directory)) {
+  void aSecondLearnerOfADirectoryDoesNothing() throws IOException {
+    try (DirectoryLock first = EtcdReplica.lock(directory)) {
       assertThat(first).isNotNull();
       Result result = run("--endpoints=http://127.0.0.1:1", "--data-dir=" + directory);
       assertThat(result.code()).isEqualTo(1);

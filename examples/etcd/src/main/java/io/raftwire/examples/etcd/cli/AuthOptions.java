@@ -2,8 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.cli;
 
+import io.raftwire.examples.etcd.server.AuthTokens;
+import io.raftwire.examples.etcd.server.ServerConfig;
 import io.raftwire.examples.etcd.store.auth.AuthSettings;
-import io.raftwire.examples.etcd.store.auth.JwtKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -40,11 +41,11 @@ public final class AuthOptions {
 
   AuthOptions() {}
 
-  /** Returns the settings that the flags specify. */
-  AuthSettings settings() {
+  /** Applies the flags. */
+  void addTo(ServerConfig.Builder config) {
     // As in etcd, the defaults replace values that are out of range.
     int cost = bcryptCost < 4 || bcryptCost > 31 ? AuthSettings.DEFAULT.bcryptCost() : bcryptCost;
-    return parse(token, tokenTtl, cost);
+    config.auth(parse(token, tokenTtl), cost);
   }
 
   /**
@@ -52,7 +53,7 @@ public final class AuthOptions {
    *
    * @param tokenTtl the TTL of simple tokens, in seconds
    */
-  public static AuthSettings parse(String token, int tokenTtl, int bcryptCost) {
+  public static AuthTokens parse(String token, int tokenTtl) {
     String[] parts = token.split(",", -1);
     Map<String, String> options = new HashMap<>();
     for (int i = 1; i < parts.length; i++) {
@@ -65,21 +66,17 @@ public final class AuthOptions {
       }
     }
     if (parts[0].equals("simple") || token.isEmpty()) {
-      Duration idle =
-          tokenTtl == 0 ? AuthSettings.DEFAULT.tokenTtl() : Duration.ofSeconds(tokenTtl);
-      return new AuthSettings(null, idle, bcryptCost);
+      return tokenTtl == 0 ? AuthTokens.DEFAULT : AuthTokens.simple(Duration.ofSeconds(tokenTtl));
     }
     if (!parts[0].equals("jwt")) {
       throw unexpected(parts[0]);
     }
     String ttl = options.getOrDefault("ttl", "");
-    return new AuthSettings(
-        JwtKeys.read(
-            options.getOrDefault("sign-method", ""),
-            path(options.get("pub-key")),
-            path(options.get("priv-key"))),
-        GoDuration.parse("--auth-token ttl", ttl.isEmpty() ? "5m" : ttl),
-        bcryptCost);
+    return AuthTokens.jwt(
+        options.getOrDefault("sign-method", ""),
+        path(options.get("pub-key")),
+        path(options.get("priv-key")),
+        GoDuration.parse("--auth-token ttl", ttl.isEmpty() ? "5m" : ttl));
   }
 
   private static IllegalArgumentException unexpected(String part) {

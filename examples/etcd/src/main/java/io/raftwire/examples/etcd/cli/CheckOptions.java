@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.cli;
 
-import io.raftwire.examples.etcd.server.tasks.CorruptionCheck;
+import io.raftwire.examples.etcd.server.ServerConfig;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -55,14 +55,14 @@ final class CheckOptions {
       description = "Interval between checks of compaction hashes, with " + COMPACTIONS + ".")
   private Duration compactionInterval = Duration.ZERO;
 
-  /** Returns the settings that the flags specify. */
-  CorruptionCheck.Settings settings() {
+  /** Applies the flags of the corruption checks. */
+  void addTo(ServerConfig.Builder config) {
     Map<String, Boolean> features = features();
     if (compactionInterval.toNanos() <= 0) {
       throw new StartupException(
           "--compact-hash-check-time " + compactionInterval.toNanos() + "ns (expected: > 0)");
     }
-    return new CorruptionCheck.Settings(
+    config.corruptionCheck(
         isEnabled(features, INITIALLY),
         GoDuration.positiveOr(interval, Duration.ZERO),
         isEnabled(features, COMPACTIONS) ? compactionInterval : Duration.ZERO);

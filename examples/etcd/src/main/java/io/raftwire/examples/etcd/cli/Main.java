@@ -140,10 +140,10 @@ public final class Main {
     try {
       ServerConfig.Builder config = member.config(clientTls.clientCertAuth);
       cluster.addTo(config);
-      config.auth(auth.settings());
-      config.corruptionCheck(checks.settings());
+      auth.addTo(config);
+      checks.addTo(config);
       config.leaseCheckpointInterval(checks.leaseCheckpointInterval());
-      config.clientPort(port.settings());
+      port.addTo(config);
       Consumer<SslContextBuilder> forAll = tls.settings();
       PeerTls forPeers =
           peerTls.hasIdentity()

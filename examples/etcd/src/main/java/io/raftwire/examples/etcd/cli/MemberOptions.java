@@ -2,9 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.cli;
 
-import io.raftwire.examples.etcd.api.ApiSettings;
 import io.raftwire.examples.etcd.server.ServerConfig;
-import io.raftwire.examples.etcd.server.tasks.AutoCompaction;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -126,28 +124,26 @@ final class MemberOptions {
           "--election-timeout %d (expected: at most %d)"
               .formatted(electionMillis, MAX_ELECTION_MILLIS));
     }
-    return ServerConfig.builder(name, dataDir())
-        .walDir(walDir)
-        .snapshots(
-            snapshotCount == 0 ? SNAPSHOT_COUNT : snapshotCount,
-            catchUpEntries == 0 ? CATCH_UP_ENTRIES : catchUpEntries)
-        .timing(Duration.ofMillis(heartbeatMillis), Duration.ofMillis(electionMillis))
-        .quotaBackendBytes(quotaBytes)
-        .autoCompaction(compaction())
-        .v2(enableV2)
-        .grpcGateway(enableGateway)
-        .extensiveMetrics(metrics.equals("extensive"))
-        .slowApplyThreshold(slowApply)
-        .api(
-            new ApiSettings(
-                maxRequestBytes,
-                maxTxnOperations,
-                GoDuration.positiveOr(progressInterval, Duration.ZERO),
-                namesInCertificates));
+    ServerConfig.Builder config =
+        ServerConfig.builder(name, dataDir())
+            .walDir(walDir)
+            .snapshots(
+                snapshotCount == 0 ? SNAPSHOT_COUNT : snapshotCount,
+                catchUpEntries == 0 ? CATCH_UP_ENTRIES : catchUpEntries)
+            .timing(Duration.ofMillis(heartbeatMillis), Duration.ofMillis(electionMillis))
+            .quotaBackendBytes(quotaBytes)
+            .v2(enableV2)
+            .grpcGateway(enableGateway)
+            .extensiveMetrics(metrics.equals("extensive"))
+            .slowApplyThreshold(slowApply)
+            .requestLimits(maxRequestBytes, maxTxnOperations)
+            .watchProgressNotifyInterval(GoDuration.positiveOr(progressInterval, Duration.ZERO))
+            .clientCertAuth(namesInCertificates);
+    return withCompaction(config);
   }
 
   /** Parses the retention like etcd, for which a duration in revision mode is its nanoseconds. */
-  private AutoCompaction.Policy compaction() {
+  private ServerConfig.Builder withCompaction(ServerConfig.Builder config) {
     String text = compactionRetention.isEmpty() ? "0" : compactionRetention;
     boolean isNumber = text.matches("\\+?[0-9]{1,19}") && new BigInteger(text).bitLength() < 64;
     long amount =
@@ -156,11 +152,11 @@ final class MemberOptions {
             : Math.max(0, GoDuration.parse("--auto-compaction-retention", text).toNanos());
     return switch (compactionMode) {
       case "periodic" ->
-          AutoCompaction.Policy.periodic(
+          config.autoCompactionPeriod(
               isNumber
                   ? Duration.ofHours(Math.min(amount, GoDuration.MAX.toHours()))
                   : Duration.ofNanos(amount));
-      case "revision" -> AutoCompaction.Policy.revision(amount);
+      case "revision" -> config.autoCompactionRevisions(amount);
       default ->
           throw new StartupException(
               "--auto-compaction-mode " + compactionMode + " (expected: periodic or revision)");

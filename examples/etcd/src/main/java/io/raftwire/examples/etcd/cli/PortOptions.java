@@ -3,6 +3,7 @@
 package io.raftwire.examples.etcd.cli;
 
 import io.raftwire.examples.etcd.rpc.server.PortSettings;
+import io.raftwire.examples.etcd.server.ServerConfig;
 import java.time.Duration;
 import java.util.Set;
 import picocli.CommandLine.Option;
@@ -42,18 +43,14 @@ final class PortOptions {
       description = "Host names accepted from clients without TLS; * for any.")
   private String hosts = "*";
 
-  /** Returns the settings that the flags specify. */
-  PortSettings settings() {
+  /** Applies the flags. */
+  void addTo(ServerConfig.Builder config) {
     // As in etcd, gRPC's defaults apply unless both are positive, and its minimum interval is 1 s.
-    boolean custom = Math.min(pingInterval.toNanos(), pingTimeout.toNanos()) > 0;
-    return new PortSettings(
-        maxCalls,
-        custom
-            ? Duration.ofMillis(Math.max(1_000, pingInterval.toMillis()))
-            : PortSettings.DEFAULT.pingInterval(),
-        custom ? pingTimeout : PortSettings.DEFAULT.pingTimeout(),
-        allowed(origins),
-        allowed(hosts));
+    if (Math.min(pingInterval.toNanos(), pingTimeout.toNanos()) > 0) {
+      config.grpcKeepalive(
+          Duration.ofMillis(Math.max(1_000, pingInterval.toMillis())), pingTimeout);
+    }
+    config.maxConcurrentStreams(maxCalls).allowedClients(allowed(origins), allowed(hosts));
   }
 
   private static Set<String> allowed(String list) {

@@ -3,7 +3,7 @@
 package io.raftwire.examples.etcd.cli;
 
 import io.netty.util.NetUtil;
-import io.raftwire.examples.etcd.store.backend.PrivateFiles;
+import io.raftwire.raft.storage.DurableFiles;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.math.BigInteger;
@@ -68,7 +68,7 @@ record SelfSigned(Path certificate, Path key) {
     SelfSigned files = new SelfSigned(directory.resolve("cert.pem"), directory.resolve("key.pem"));
     if (!Files.exists(files.certificate) || !Files.exists(files.key)) {
       try {
-        PrivateFiles.createDirectories(directory);
+        DurableFiles.createDirectories(directory);
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(256);
         KeyPair keys = generator.generateKeyPair();

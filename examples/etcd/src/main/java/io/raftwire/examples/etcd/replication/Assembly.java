@@ -9,15 +9,17 @@ import io.raftwire.TransportFactory;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.etcd.store.apply.Outcome;
 import io.raftwire.examples.etcd.store.apply.Rules;
-import io.raftwire.examples.etcd.store.backend.PrivateFiles;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.storage.DirectoryLock;
+import io.raftwire.raft.storage.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -34,7 +36,6 @@ public final class Assembly {
 
   private static final Logger log = LoggerFactory.getLogger(Assembly.class);
 
-  private final DirectoryLock lock;
   private final RaftHttpConfig.Builder http;
   private final EtcdStateMachine stateMachine;
   private final RaftNode<ByteString, Outcome, EtcdStateMachine> node;
@@ -45,7 +46,7 @@ public final class Assembly {
   /**
    * Opens the store and builds the node, without starting it. Blocks.
    *
-   * @param lock released by {@link #close}, but not if this constructor fails
+   * @param lock held by the caller until after {@link #close}
    * @param http the member's IDs and URLs, and the settings of its transport
    * @param members creates the format of the membership, given the current store
    * @param settings configures the node
@@ -58,7 +59,6 @@ public final class Assembly {
       Consumer<RaftNodeBuilder<?, ?, ?>> settings)
       throws IOException {
     RaftHttpConfig self = http.build();
-    this.lock = lock;
     this.http = http;
     this.stateMachine = new EtcdStateMachine(lock.directory(), rules);
     try {
@@ -83,7 +83,13 @@ public final class Assembly {
    */
   public static DirectoryLock lock(Path dataDir) {
     try {
-      PrivateFiles.createOrWarn(dataDir);
+      DurableFiles.createDirectories(dataDir);
+      if (DurableFiles.isShared(dataDir)) { // As in etcd, it keeps its mode.
+        log.warn(
+            "directory {} has the permissions {} (recommended: rwx------)",
+            dataDir,
+            PosixFilePermissions.toString(Files.getPosixFilePermissions(dataDir)));
+      }
       DirectoryLock lock = DirectoryLock.tryAcquire(dataDir);
       if (lock == null) {
         throw new IllegalArgumentException(
@@ -94,18 +100,6 @@ public final class Assembly {
       throw new UncheckedIOException(
           "data directory: " + dataDir + " (expected: one that can be written): " + e, e);
     }
-  }
-
-  /** Releases the lock after a failure to assemble a member, and returns what to throw. */
-  public static RuntimeException abandon(DirectoryLock lock, Exception cause) {
-    try {
-      lock.close();
-    } catch (IOException e) {
-      cause.addSuppressed(e);
-    }
-    return cause instanceof IOException io
-        ? new UncheckedIOException("data directory: " + lock.directory() + ": " + io, io)
-        : (RuntimeException) cause;
   }
 
   private RaftTransport createTransport(TransportFactory.Context context) {
@@ -154,11 +148,11 @@ public final class Assembly {
         .then(node.onTermination().onErrorComplete());
   }
 
-  /** Closes the store and releases the lock, once the node has stopped. Blocks; never fails. */
+  /** Closes the store, once the node has stopped. Blocks; never fails. */
   public void close() {
-    try (lock) {
+    try {
       stateMachine.close();
-    } catch (IOException | RuntimeException e) {
+    } catch (RuntimeException e) {
       // Changes that the store has lost are replayed from the log.
       log.warn("store: unclean shutdown: {}", e.toString());
     }

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.replication;
 
-import io.raftwire.examples.etcd.store.backend.PrivateFiles;
 import io.raftwire.raft.storage.DurableFiles;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -27,7 +27,20 @@ final class StoreDirectory {
     old = dataDir.resolve("store.old");
     recover();
     DurableFiles.deleteRecursively(next);
-    PrivateFiles.createOrRestrict(current);
+    DurableFiles.createDirectories(current);
+    restrict(current);
+  }
+
+  /** Protects the keys, password hashes and tokens in files that have default permissions. */
+  private static void restrict(Path directory) throws IOException {
+    if (DurableFiles.isShared(directory)) {
+      try {
+        DurableFiles.makePrivate(directory, true);
+      } catch (FileSystemException e) {
+        // Such as a volume that belongs to another user.
+        log.warn("directory {} remains accessible to other users: {}", directory, e.toString());
+      }
+    }
   }
 
   /** Restores the old store if a replacement failed or was interrupted by a crash. */
@@ -45,7 +58,8 @@ final class StoreDirectory {
   /** Returns an empty staging directory for a new store. */
   Path next() throws IOException {
     DurableFiles.deleteRecursively(next);
-    return PrivateFiles.createDirectories(next);
+    DurableFiles.createDirectories(next);
+    return next;
   }
 
   /** Discards the staged store. */

@@ -41,6 +41,7 @@ import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.storage.DirectoryLock;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -79,6 +80,7 @@ public final class EtcdServer {
   private static final Duration NEIGHBOUR_TIMEOUT = Duration.ofSeconds(2);
 
   private final ServerConfig config;
+  private final DirectoryLock lock;
   private final PeerClient client;
   private final MemberMeters meters;
   private final Assembly assembly;
@@ -102,8 +104,13 @@ public final class EtcdServer {
   private volatile boolean killed;
 
   private EtcdServer(
-      ServerConfig config, PeerClient client, MemberMeters meters, Assembly assembly) {
+      ServerConfig config,
+      DirectoryLock lock,
+      PeerClient client,
+      MemberMeters meters,
+      Assembly assembly) {
     this.config = config;
+    this.lock = lock;
     this.client = client;
     this.meters = meters;
     this.assembly = assembly;
@@ -157,13 +164,16 @@ public final class EtcdServer {
       Bootstrap bootstrap = Bootstrap.of(lock, config.walDir, config.initialCluster, client);
       MemberMeters meters = new MemberMeters(config.meters, config.extensiveMetrics);
       assembly = assemble(config, lock, bootstrap, meters);
-      return new EtcdServer(config, client, meters, assembly);
+      return new EtcdServer(config, lock, client, meters, assembly);
     } catch (IOException | RuntimeException e) {
       if (assembly != null) {
         assembly.close();
       }
       client.close().subscribe();
-      throw Assembly.abandon(lock, e);
+      unlock(lock);
+      throw e instanceof IOException io
+          ? new UncheckedIOException("data directory: " + config.dataDir + ": " + io, io)
+          : (RuntimeException) e;
     }
   }
 
@@ -438,6 +448,15 @@ public final class EtcdServer {
 
   private void close() {
     assembly.close();
+    unlock(lock);
     meters.close();
+  }
+
+  private static void unlock(DirectoryLock lock) {
+    try {
+      lock.close();
+    } catch (IOException e) {
+      log.warn("lock: unclean shutdown: {}", e.toString());
+    }
   }
 }

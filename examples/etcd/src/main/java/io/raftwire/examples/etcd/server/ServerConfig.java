@@ -6,7 +6,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.raftwire.PeerUrls;
 import io.raftwire.examples.etcd.api.ApiSettings;
 import io.raftwire.examples.etcd.api.LocalMember;
-import io.raftwire.examples.etcd.rpc.server.ApiServer;
 import io.raftwire.examples.etcd.rpc.server.PortSettings;
 import io.raftwire.examples.etcd.server.bootstrap.InitialCluster;
 import io.raftwire.examples.etcd.server.tasks.AutoCompaction;
@@ -86,13 +85,24 @@ public final class ServerConfig {
     this.maxLearners = builder.maxLearners;
     this.strictReconfigCheck = builder.strictReconfigCheck;
     this.auth = builder.auth;
-    this.api = builder.api;
+    this.api =
+        new ApiSettings(
+            builder.maxRequestBytes,
+            builder.maxTxnOps,
+            builder.progressInterval,
+            builder.clientCertAuth);
     this.v2 = builder.v2;
     this.grpcGateway = builder.grpcGateway;
     this.extensiveMetrics = builder.extensiveMetrics;
     this.slowApplyThreshold = builder.slowApplyThreshold;
     this.leaseCheckpointInterval = builder.leaseCheckpointInterval;
-    this.clientPort = builder.clientPort;
+    this.clientPort =
+        new PortSettings(
+            builder.maxStreams,
+            builder.pingInterval,
+            builder.pingTimeout,
+            builder.origins,
+            builder.hosts);
     this.corruptionCheck = builder.corruptionCheck;
     this.peerTls = builder.peerTls;
     this.clientTls = builder.clientTls;
@@ -161,13 +171,20 @@ public final class ServerConfig {
     private int maxLearners = 1;
     private boolean strictReconfigCheck = true;
     private AuthSettings auth = AuthSettings.DEFAULT;
-    private ApiSettings api = ApiSettings.DEFAULT;
+    private int maxRequestBytes = ApiSettings.DEFAULT.maxRequestBytes();
+    private int maxTxnOps = ApiSettings.DEFAULT.maxTransactionOperations();
+    private Duration progressInterval = ApiSettings.DEFAULT.progressInterval();
+    private boolean clientCertAuth;
     private boolean v2;
     private boolean grpcGateway = true;
     private boolean extensiveMetrics;
     private Duration slowApplyThreshold = Duration.ofMillis(100);
     private Duration leaseCheckpointInterval = Duration.ZERO;
-    private PortSettings clientPort = PortSettings.DEFAULT;
+    private long maxStreams = PortSettings.DEFAULT.maxCalls();
+    private Duration pingInterval = PortSettings.DEFAULT.pingInterval();
+    private Duration pingTimeout = PortSettings.DEFAULT.pingTimeout();
+    private Set<String> origins = PortSettings.DEFAULT.origins();
+    private Set<String> hosts = PortSettings.DEFAULT.hosts();
     private CorruptionCheck.Settings corruptionCheck = CorruptionCheck.Settings.NONE;
     private @Nullable PeerTls peerTls;
     private @Nullable PeerTls clientTls;
@@ -276,9 +293,15 @@ public final class ServerConfig {
       return this;
     }
 
-    /** Sets the policy for compacting old revisions automatically. Default: none. */
-    public Builder autoCompaction(AutoCompaction.Policy policy) {
-      this.autoCompaction = policy;
+    /** Compacts the revisions that are older than a period. Default: zero, for never. */
+    public Builder autoCompactionPeriod(Duration period) {
+      this.autoCompaction = new AutoCompaction.Policy(period, 0);
+      return this;
+    }
+
+    /** Compacts all but the latest revisions, instead of by age. Default: 0, for never. */
+    public Builder autoCompactionRevisions(long revisions) {
+      this.autoCompaction = new AutoCompaction.Policy(Duration.ZERO, revisions);
       return this;
     }
 
@@ -294,15 +317,37 @@ public final class ServerConfig {
       return this;
     }
 
-    /** Sets the authentication settings; must be the same on all members. */
-    public Builder auth(AuthSettings settings) {
-      this.auth = settings;
+    /**
+     * Sets the type of auth tokens, which must be the same on all members, and the cost factor of
+     * password hashes, 4 to 31. Default: simple tokens and 10.
+     */
+    public Builder auth(AuthTokens tokens, int bcryptCost) {
+      this.auth = tokens.settings(bcryptCost);
       return this;
     }
 
-    /** Sets the client API's settings. */
-    public Builder api(ApiSettings settings) {
-      this.api = settings;
+    /**
+     * Sets the maximum size of a request in bytes, and the maximum number of operations in a
+     * transaction. Default: 1.5 MiB and 128.
+     */
+    public Builder requestLimits(int bytes, int txnOperations) {
+      this.maxRequestBytes = bytes;
+      this.maxTxnOps = txnOperations;
+      return this;
+    }
+
+    /**
+     * Sets how often idle watches get a progress notification, at least 100 ms. Default, and for
+     * zero: 10 minutes.
+     */
+    public Builder watchProgressNotifyInterval(Duration interval) {
+      this.progressInterval = interval;
+      return this;
+    }
+
+    /** Sets whether a caller without a token is identified by the name in its certificate. */
+    public Builder clientCertAuth(boolean enabled) {
+      this.clientCertAuth = enabled;
       return this;
     }
 
@@ -344,15 +389,45 @@ public final class ServerConfig {
       return this;
     }
 
-    /** Sets the access rules and limits of the client ports. Default: open to all clients. */
-    public Builder clientPort(PortSettings settings) {
-      this.clientPort = settings;
+    /**
+     * Sets the maximum number of concurrent calls per connection; 0 for as many as the heap allows.
+     * Default: 10,000.
+     */
+    public Builder maxConcurrentStreams(long streams) {
+      this.maxStreams = streams;
       return this;
     }
 
-    /** Sets when members compare their key-value hashes. Default: never. */
-    public Builder corruptionCheck(CorruptionCheck.Settings settings) {
-      this.corruptionCheck = settings;
+    /**
+     * Sets the idle time before a client is pinged, and the time it has to respond. Default: 2
+     * hours and 20 s.
+     */
+    public Builder grpcKeepalive(Duration interval, Duration timeout) {
+      this.pingInterval = interval;
+      this.pingTimeout = timeout;
+      return this;
+    }
+
+    /**
+     * Sets the allowed CORS origins, and the {@code Host} values that are allowed without TLS.
+     * Default: {@code *}, for all.
+     */
+    public Builder allowedClients(Set<String> corsOrigins, Set<String> hostWhitelist) {
+      this.origins = corsOrigins;
+      this.hosts = hostWhitelist;
+      return this;
+    }
+
+    /**
+     * Sets when members compare their key-value hashes. Default: never.
+     *
+     * @param initially whether a member compares before it serves clients
+     * @param interval how often the leader compares the hashes of all keys; zero for never
+     * @param compactionInterval how often it compares those of recent compactions; zero for never
+     */
+    public Builder corruptionCheck(
+        boolean initially, Duration interval, Duration compactionInterval) {
+      this.corruptionCheck = new CorruptionCheck.Settings(initially, interval, compactionInterval);
       return this;
     }
 
@@ -362,9 +437,7 @@ public final class ServerConfig {
       return this;
     }
 
-    /**
-     * Sets the TLS configuration for https client URLs; it must apply {@link ApiServer#forHttp2}.
-     */
+    /** Sets the TLS configuration for https client URLs; it must offer h2 and http/1.1 in ALPN. */
     public Builder clientTls(PeerTls tls) {
       this.clientTls = tls;
       return this;

@@ -32,7 +32,6 @@ import io.raftwire.examples.etcd.rpc.Routes;
 import io.raftwire.examples.etcd.rpc.client.GrpcChannel;
 import io.raftwire.examples.etcd.rpc.client.GrpcClient;
 import io.raftwire.examples.etcd.rpc.client.RefusedException;
-import io.raftwire.examples.etcd.store.auth.AuthSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -207,7 +206,7 @@ class AccessTest {
             .pendingAcquireMaxCount(attempts)
             .build();
     try (Members members = new Members(directory, "a")) {
-      members.start(members.config("a").auth(AuthSettings.DEFAULT)).block(SOON);
+      members.start(members.config("a").auth(AuthTokens.DEFAULT, 10)).block(SOON);
       String url = url(members.get("a"));
       enableAuth(url);
       Mono<Integer> guess = login(HttpClient.create(one).protocol(HttpProtocol.H2C), url, "guess");

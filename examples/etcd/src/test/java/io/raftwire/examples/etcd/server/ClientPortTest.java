@@ -14,7 +14,6 @@ import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
-import io.raftwire.examples.etcd.api.ApiSettings;
 import io.raftwire.examples.etcd.rpc.Routes;
 import io.raftwire.examples.etcd.rpc.server.ApiServer;
 import io.raftwire.examples.etcd.testing.Ports;
@@ -92,13 +91,13 @@ class ClientPortTest {
             .trustedCa(directory.resolve("cert.pem"))
             .build();
     X509Bundle unnamed = new CertificateBuilder().subject("O=m1").ecp256().buildIssuedBy(own);
-    ApiSettings api = new ApiSettings(1000, 128, Duration.ZERO, true);
     EtcdServer server =
         EtcdServer.create(
             config()
                 .listenPeerUrls(PeerUrls.of("http://127.0.0.1:" + Ports.free()))
                 .clientTls(tls)
-                .api(api)
+                .requestLimits(1000, 128)
+                .clientCertAuth(true)
                 .build());
     try {
       server.start().then(server.ready()).block(SOON);

@@ -71,7 +71,15 @@ class CorruptionCheckTest {
     Members members = new Members(directory, "a", "b", "c");
     Flux.merge(
             List.of("a", "b", "c").stream()
-                .map(name -> members.start(members.config(name).corruptionCheck(settings)))
+                .map(
+                    name ->
+                        members.start(
+                            members
+                                .config(name)
+                                .corruptionCheck(
+                                    settings.initially(),
+                                    settings.interval(),
+                                    settings.compactionInterval())))
                 .toList())
         .blockLast(SOON);
     for (int i = 0; i < 5; i++) {
@@ -82,7 +90,13 @@ class CorruptionCheckTest {
   }
 
   private static void start(Members members, String name, Settings settings) {
-    members.start(members.config(name).corruptionCheck(settings)).block(SOON);
+    members
+        .start(
+            members
+                .config(name)
+                .corruptionCheck(
+                    settings.initially(), settings.interval(), settings.compactionInterval()))
+        .block(SOON);
   }
 
   /** Stops a member and modifies a value directly in its backend. */

@@ -35,7 +35,6 @@ import io.raftwire.examples.etcd.server.FuzzRequests.Request;
 import io.raftwire.examples.etcd.server.peer.PeerClient;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.etcd.store.apply.RequestCheck;
-import io.raftwire.examples.etcd.store.auth.AuthSettings;
 import io.raftwire.examples.etcd.store.mvcc.KvHash;
 import io.raftwire.examples.etcd.testing.Ports;
 import io.raftwire.examples.etcd.testing.RandomRequests;
@@ -135,7 +134,7 @@ class DifferentialFuzzInteropTest {
               members
                   .config("java")
                   .timing(Duration.ofMillis(100), ELECTION_TIMEOUT)
-                  .auth(new AuthSettings(null, FOREVER, 4))
+                  .auth(AuthTokens.simple(FOREVER), 4)
                   // A member that installs a snapshot misses the tokens in the skipped entries.
                   .snapshots(1_000, 5_000))
           .block(SOON);

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.raftwire.examples.etcd.Web;
-import io.raftwire.examples.etcd.rpc.server.PortSettings;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -19,7 +18,6 @@ import java.net.http.HttpResponse;
 import java.net.http.WebSocketHandshakeException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
@@ -146,10 +144,10 @@ class GatewayTest {
 
   @Test
   void webSocketsObeyTheAllowedOriginsAndHosts() throws Exception {
-    Duration hour = Duration.ofHours(1);
-    PortSettings port =
-        new PortSettings(100, hour, hour, Set.of("http://good"), Set.of("127.0.0.1"));
-    String url = start(config -> config.clientPort(port)).endpoint() + "/v3/watch";
+    String url =
+        start(config -> config.allowedClients(Set.of("http://good"), Set.of("127.0.0.1")))
+                .endpoint()
+            + "/v3/watch";
     try (WebSocketClient watch = new WebSocketClient(url, o -> o.header("Origin", "http://good"))) {
       assertThat(watch.exchange(WATCH)).contains("\"created\":true");
     }

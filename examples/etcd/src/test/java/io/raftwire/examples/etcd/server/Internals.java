@@ -14,6 +14,10 @@ public final class Internals {
     return server.host();
   }
 
+  public static LocalMember host(EtcdReplica replica) {
+    return replica.host();
+  }
+
   public static Operations operations(EtcdServer server) {
     return server.operations();
   }

@@ -11,7 +11,6 @@ import io.raftwire.examples.etcd.etcdserverpb.PutRequest;
 import io.raftwire.examples.etcd.etcdserverpb.RangeRequest;
 import io.raftwire.examples.etcd.etcdserverpb.RangeResponse;
 import io.raftwire.examples.etcd.store.apply.Outcome;
-import io.raftwire.examples.etcd.store.auth.AuthSettings;
 import io.raftwire.examples.etcd.store.auth.Caller;
 import io.raftwire.examples.etcd.store.mvcc.KvHash;
 import io.raftwire.examples.etcd.testing.Ports;
@@ -62,7 +61,7 @@ final class Members implements AutoCloseable {
             .listenPeerUrls(cluster.get(name))
             .listenClientUrls(PeerUrls.of("http://127.0.0.1:0"))
             .timing(Duration.ofMillis(50), Duration.ofMillis(500))
-            .auth(new AuthSettings(null, Duration.ofMinutes(5), 4))
+            .auth(AuthTokens.DEFAULT, 4)
             .strictReconfigCheck(false)
             .snapshots(50, 10);
     cluster.forEach(config::initialMember);

@@ -31,13 +31,15 @@ import io.raftwire.examples.etcd.etcdserverpb.StatusResponse;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.rpc.client.GrpcClient;
 import io.raftwire.examples.etcd.rpc.client.RefusedException;
-import io.raftwire.examples.etcd.store.backend.PrivateFiles;
 import io.raftwire.examples.etcd.store.membership.Member;
+import io.raftwire.raft.storage.DurableFiles;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
+import java.nio.channels.Channels;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -161,7 +163,14 @@ public final class EtcdApi {
     execute(
         client ->
             Mono.using(
-                () -> new BufferedOutputStream(PrivateFiles.newOutputStream(file)),
+                () ->
+                    new BufferedOutputStream(
+                        Channels.newOutputStream(
+                            DurableFiles.open(
+                                file,
+                                StandardOpenOption.CREATE,
+                                StandardOpenOption.TRUNCATE_EXISTING,
+                                StandardOpenOption.WRITE))),
                 database ->
                     client
                         .call(

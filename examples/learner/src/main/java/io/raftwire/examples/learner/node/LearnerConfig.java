@@ -3,7 +3,7 @@
 package io.raftwire.examples.learner.node;
 
 import io.raftwire.PeerUrls;
-import io.raftwire.examples.etcd.store.auth.AuthSettings;
+import io.raftwire.examples.etcd.server.AuthTokens;
 import io.raftwire.examples.learner.cluster.Enrolment;
 import io.raftwire.examples.learner.cluster.Identity;
 import io.raftwire.http.tls.PeerTls;
@@ -31,7 +31,7 @@ public record LearnerConfig(
     int maxLearners,
     @Nullable PeerTls tls,
     UnaryOperator<PeerUrls> urlMapper,
-    AuthSettings auth) {
+    AuthTokens auth) {
 
   /** The default number of retained entries. */
   public static final long DEFAULT_KEEP_ENTRIES = 10_000;
@@ -47,7 +47,7 @@ public record LearnerConfig(
         Enrolment.DEFAULT_MAX_LEARNERS,
         null,
         UnaryOperator.identity(),
-        AuthSettings.DEFAULT);
+        AuthTokens.DEFAULT);
   }
 
   /** Returns a copy with the given URL mapper. */
@@ -57,7 +57,7 @@ public record LearnerConfig(
   }
 
   /** Returns a copy with the given auth settings. */
-  public LearnerConfig withAuth(AuthSettings newAuth) {
+  public LearnerConfig withAuth(AuthTokens newAuth) {
     return new LearnerConfig(
         dataDir, identity, listenUrls, name, keepEntries, maxLearners, tls, urlMapper, newAuth);
   }

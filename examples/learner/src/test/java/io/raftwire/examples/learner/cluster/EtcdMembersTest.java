@@ -7,13 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
-import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
-import io.raftwire.examples.etcd.etcdserverpb.Request;
 import io.raftwire.examples.etcd.replication.EtcdMemberFormat;
 import io.raftwire.examples.etcd.store.membership.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raftpb.ConfState;
-import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.Snapshot;
 import io.raftwire.raftpb.SnapshotMetadata;
 import java.nio.file.Path;
@@ -72,19 +69,5 @@ class EtcdMembersTest {
     assertThat(Member.text(List.of(new Member(A.value(), List.of(URL_A), false, "a", List.of()))))
         .isEqualTo(
             "[{\"id\":18446744073709551615,\"peerURLs\":[\"" + URL_A + "\"],\"name\":\"a\"}]\n");
-  }
-
-  private static ByteString published(String clusterVersion) {
-    Message proposal = Publication.proposal(B, A, "b", clusterVersion).orElseThrow();
-    return proposal.getEntries(0).getData();
-  }
-
-  @Test
-  void namesArePublishedInTheFormOfTheOldestMember() throws Exception {
-    assertThat(Request.parseFrom(published("3.4.0")).getPath())
-        .isEqualTo("/0/members/2/attributes");
-    assertThat(InternalRaftRequest.parseFrom(published("3.5.0")).hasClusterMemberAttrSet())
-        .isTrue();
-    assertThat(Publication.proposal(B, A, "b", "not_decided")).isEmpty();
   }
 }

@@ -9,26 +9,27 @@ import com.google.protobuf.ByteString;
 import io.raftwire.PeerUrls;
 import io.raftwire.examples.etcd.Programs;
 import io.raftwire.examples.etcd.Web;
-import io.raftwire.examples.etcd.api.routes.ApiRoutes;
 import io.raftwire.examples.etcd.client.EtcdClient;
+import io.raftwire.examples.etcd.etcdserverpb.WatchResponse;
 import io.raftwire.examples.etcd.mvccpb.Event;
 import io.raftwire.examples.etcd.mvccpb.KeyValue;
 import io.raftwire.examples.etcd.rpc.client.GrpcClient;
-import io.raftwire.examples.etcd.rpc.server.ApiServer;
-import io.raftwire.examples.etcd.store.auth.AuthSettings;
-import io.raftwire.examples.etcd.store.auth.JwtKeys;
+import io.raftwire.examples.etcd.server.AuthTokens;
+import io.raftwire.examples.etcd.server.EtcdReplica;
+import io.raftwire.examples.etcd.server.Internals;
+import io.raftwire.examples.etcd.server.ReplicaException;
 import io.raftwire.examples.etcd.store.backend.Bucket;
 import io.raftwire.examples.etcd.store.backend.SqliteBackend;
 import io.raftwire.examples.etcd.store.membership.Member;
-import io.raftwire.examples.etcd.store.mvcc.Watch;
 import io.raftwire.examples.etcd.testing.Ports;
 import io.raftwire.examples.etcd.testing.Transactions;
 import io.raftwire.examples.learner.cluster.Enrolment;
 import io.raftwire.examples.learner.cluster.EtcdApi;
 import io.raftwire.examples.learner.cluster.Identity;
+import io.raftwire.examples.learner.node.ClusterCheck;
 import io.raftwire.examples.learner.node.LearnerConfig;
-import io.raftwire.examples.learner.replica.EtcdReplica;
-import io.raftwire.examples.learner.replica.ReplicaException;
+import io.raftwire.examples.learner.node.LearnerNode;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +59,9 @@ class ReplicaIT {
   private EtcdCluster cluster;
   private EtcdApi api;
   private LearnerConfig config;
+  private LearnerNode learner;
   private EtcdReplica replica;
+  private ClusterCheck check;
 
   @BeforeEach
   void start() throws Exception {
@@ -72,13 +75,15 @@ class ReplicaIT {
   }
 
   private void open() {
-    replica = EtcdReplica.open(config, api);
-    replica.start().block(SOON);
+    learner = LearnerNode.open(config);
+    replica = learner.replica();
+    learner.start();
+    check = learner.checkAgainst(api);
   }
 
   @AfterEach
   void stop() {
-    replica.stop().block(SOON);
+    learner.stop();
     cluster.close();
   }
 
@@ -95,14 +100,14 @@ class ReplicaIT {
     assertThat(replica.range(ALL, ALL, 0).map(KeyValue::getKey).collectList().block(SOON))
         .hasSize(300)
         .isSortedAccordingTo(ByteString.unsignedLexicographicalComparator());
-    assertThat(replica.lag().block(SOON)).isNotNull();
-    assertThat(replica.check().block(SOON)).isTrue();
+    assertThat(check.lag().block(SOON)).isNotNull();
+    assertThat(check.check().block(SOON)).isTrue();
 
     List<String> watched = new ArrayList<>();
     StepVerifier.create(
             replica
                 .watch(ALL, ALL, 1)
-                .flatMapIterable(Watch.Batch::events)
+                .flatMapIterable(WatchResponse::getEventsList)
                 .map(Event::getKv)
                 .doOnNext(kv -> watched.add(kv.getKey().toStringUtf8())))
         .expectNextCount(300)
@@ -121,7 +126,7 @@ class ReplicaIT {
     replica.upToDate().block(SOON);
 
     assertThat(replica.get(ByteString.copyFromUtf8("deep")).blockOptional(SOON)).isPresent();
-    assertThat(replica.check().block(SOON)).isTrue();
+    assertThat(check.check().block(SOON)).isTrue();
   }
 
   @Test
@@ -132,7 +137,7 @@ class ReplicaIT {
     assertThat(api.raftIndex()).isGreaterThan(before); // It is in the log.
     replica.upToDate().block(SOON);
 
-    assertThat(replica.host().store().members().all())
+    assertThat(Internals.host(replica).store().members().all())
         .extracting(Member::id)
         .containsExactlyInAnyOrderElementsOf(
             api.list().members().stream().map(Member::id).toList());
@@ -154,63 +159,49 @@ class ReplicaIT {
     open();
     assertThat(statuses("", "x", ".1", cluster.token())).containsExactly(400, 401, 401, 401);
 
-    replica.stop().block(SOON);
-    config = config.withAuth(new AuthSettings(JwtKeys.read("HS256", null, secret), SOON, 4));
+    learner.stop();
+    config = config.withAuth(AuthTokens.jwt("HS256", null, secret, SOON));
     open();
     assertThat(statuses("", "x", ".1", cluster.token())).containsExactly(400, 401, 401, 200);
   }
 
   /** Returns the HTTP status of a serializable read from the replica with each token. */
   private List<Integer> statuses(String... tokens) {
-    ApiServer.Running server =
-        ApiServer.start(ApiRoutes.forReplica(replica.host()), "127.0.0.1", 0, null).block(SOON);
-    try {
-      Web web = new Web("http://127.0.0.1:" + server.address().getPort());
-      String range = "{\"key\":\"aw==\",\"serializable\":true}";
-      return Stream.of(tokens)
-          .map(
-              token ->
-                  web.post(
-                          "/v3/kv/range",
-                          range,
-                          token.isEmpty() ? "X-None" : "Authorization",
-                          token)
-                      .statusCode())
-          .toList();
-    } finally {
-      server.close().block(SOON);
-    }
+    InetSocketAddress server = replica.serve("127.0.0.1", 0).block(SOON);
+    Web web = new Web("http://127.0.0.1:" + server.getPort());
+    String range = "{\"key\":\"aw==\",\"serializable\":true}";
+    return Stream.of(tokens)
+        .map(
+            token ->
+                web.post("/v3/kv/range", range, token.isEmpty() ? "X-None" : "Authorization", token)
+                    .statusCode())
+        .toList();
   }
 
   @Test
   void etcdctlReadsFromIt() throws Exception {
     cluster.put("key", 3);
     int port = Ports.free();
-    ApiServer.Running server =
-        ApiServer.start(ApiRoutes.forReplica(replica.host()), "127.0.0.1", port, null).block(SOON);
-    try {
-      String etcdctl = Programs.etcdctl("3.4");
-      String endpoint = "--endpoints=127.0.0.1:" + port;
-      assertThat(Programs.run(etcdctl, endpoint, "get", "key-00002")).contains("v2");
-      assertThat(Programs.run(etcdctl, endpoint, "get", "--consistency=s", "--prefix", "key"))
-          .contains("v0", "v1", "v2");
-    } finally {
-      server.close().block(SOON);
-    }
+    replica.serve("127.0.0.1", port).block(SOON);
+    String etcdctl = Programs.etcdctl("3.4");
+    String endpoint = "--endpoints=127.0.0.1:" + port;
+    assertThat(Programs.run(etcdctl, endpoint, "get", "key-00002")).contains("v2");
+    assertThat(Programs.run(etcdctl, endpoint, "get", "--consistency=s", "--prefix", "key"))
+        .contains("v0", "v1", "v2");
   }
 
   @Test
   void hashMismatchIsDetectedAndRepaired() throws Exception {
     cluster.put("key", 50);
     replica.upToDate().block(SOON);
-    replica.stop().block(SOON);
+    learner.stop();
     damage(config.dataDir().resolve("store"));
     open();
     assertThat(replica.get(ByteString.copyFromUtf8("key-00007")).block(SOON).getValue())
         .isEqualTo(ByteString.copyFromUtf8("wrong"));
 
     StepVerifier.create(replica.watch(ALL, ALL, 0))
-        .then(() -> assertThat(replica.check().block(SOON)).isFalse())
+        .then(() -> assertThat(check.check().block(SOON)).isFalse())
         .expectErrorSatisfies(
             e ->
                 assertThat(e)
@@ -221,7 +212,7 @@ class ReplicaIT {
         .isEqualTo(ByteString.copyFromUtf8("v7"));
     cluster.put("after", 50);
     replica.upToDate().block(SOON);
-    assertThat(replica.check().block(SOON)).isTrue();
+    assertThat(check.check().block(SOON)).isTrue();
   }
 
   private static void damage(Path store) {

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.PeerUrls;
-import io.raftwire.examples.etcd.api.routes.ApiRoutes;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmMember;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmRequest;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmType;
@@ -21,7 +20,8 @@ import io.raftwire.examples.etcd.etcdserverpb.StatusRequest;
 import io.raftwire.examples.etcd.etcdserverpb.StatusResponse;
 import io.raftwire.examples.etcd.etcdserverpb.TxnRequest;
 import io.raftwire.examples.etcd.mvccpb.Event;
-import io.raftwire.examples.etcd.rpc.server.ApiServer;
+import io.raftwire.examples.etcd.server.EtcdReplica;
+import io.raftwire.examples.etcd.server.Internals;
 import io.raftwire.examples.etcd.store.mvcc.KvHash;
 import io.raftwire.examples.etcd.testing.Ports;
 import io.raftwire.examples.etcd.testing.RandomRequests;
@@ -29,7 +29,8 @@ import io.raftwire.examples.learner.cluster.Enrolment;
 import io.raftwire.examples.learner.cluster.EtcdApi;
 import io.raftwire.examples.learner.cluster.Identity;
 import io.raftwire.examples.learner.node.LearnerConfig;
-import io.raftwire.examples.learner.replica.EtcdReplica;
+import io.raftwire.examples.learner.node.LearnerNode;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,8 +75,9 @@ class SameAsClusterIT {
   private EtcdCluster cluster;
   private LearnerConfig config;
   private EtcdApi api;
+  private LearnerNode node;
   private EtcdReplica replica;
-  private ApiServer.Running server;
+  private InetSocketAddress server;
 
   @Test
   void etcd34() throws Exception {
@@ -124,10 +126,10 @@ class SameAsClusterIT {
   }
 
   private void open() {
-    replica = EtcdReplica.open(config, api);
-    replica.start().block(SOON);
-    server =
-        ApiServer.start(ApiRoutes.forReplica(replica.host()), "127.0.0.1", 0, null).block(SOON);
+    node = LearnerNode.open(config);
+    replica = node.replica();
+    node.start();
+    server = replica.serve("127.0.0.1", 0).block(SOON);
   }
 
   @AfterEach
@@ -141,8 +143,7 @@ class SameAsClusterIT {
   }
 
   private void stopReplica() {
-    server.close().block(SOON);
-    replica.stop().block(SOON);
+    node.stop();
   }
 
   private void round(int round) throws Exception {
@@ -151,7 +152,7 @@ class SameAsClusterIT {
     users.forgetTokens();
     String token = users.token(watched, "root").block(SOON);
     long before = replica.upToDate().block(SOON);
-    String ours = "http://127.0.0.1:" + server.address().getPort();
+    String ours = "http://127.0.0.1:" + server.getPort();
     try (Watching theirs = new Watching(users.client(watched, token), before + 1).created(SOON);
         Watching same = new Watching(users.client(ours, token), before + 1).created(SOON)) {
       Flux.range(0, REQUESTS)
@@ -170,7 +171,7 @@ class SameAsClusterIT {
       ask(1, PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("end")).build()).block(SOON);
       long revision = api.revision();
       long applied = status(0).getRaftAppliedIndex();
-      await().atMost(SOON).until(() -> replica.host().store().appliedIndex() >= applied);
+      await().atMost(SOON).until(() -> Internals.host(replica).store().appliedIndex() >= applied);
       compare(same, theirs, before, revision);
       compare(revision);
       System.out.printf(
@@ -343,6 +344,6 @@ class SameAsClusterIT {
   }
 
   private KvHash ours(long revision) {
-    return replica.host().store().hash(revision);
+    return Internals.host(replica).store().hash(revision);
   }
 }

@@ -11,11 +11,13 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
+import io.raftwire.examples.etcd.server.peer.PeerClient;
 import io.raftwire.examples.etcd.testing.Ports;
 import io.raftwire.examples.learner.cluster.Identity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -57,7 +59,8 @@ class LearnerNodeTest {
       learner.start();
       assertThatThrownBy(() -> LearnerNode.requireFree(socket))
           .hasMessageContaining("Address already in use");
-      Mono<String> version = new Versions(null).relay(socket.urls(), "/version");
+      Mono<String> version =
+          new PeerClient(null).get(socket, "/version", Duration.ofSeconds(2)).onErrorComplete();
       await().until(version::block, text -> text != null && text.contains("etcdserver"));
     } finally {
       learner.stop();

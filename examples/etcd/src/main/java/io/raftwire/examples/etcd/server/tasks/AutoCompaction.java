@@ -41,16 +41,6 @@ public final class AutoCompaction {
 
     /** All revisions are kept. */
     public static final Policy NONE = new Policy(Duration.ZERO, 0);
-
-    /** Retains the revisions of the given period. */
-    public static Policy periodic(Duration period) {
-      return new Policy(period, 0);
-    }
-
-    /** Keeps the newest revisions. */
-    public static Policy revision(long revisions) {
-      return new Policy(Duration.ZERO, revisions);
-    }
   }
 
   /** Creates the task. */

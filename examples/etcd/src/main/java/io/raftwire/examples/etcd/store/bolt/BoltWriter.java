@@ -3,7 +3,7 @@
 package io.raftwire.examples.etcd.store.bolt;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.examples.etcd.store.backend.PrivateFiles;
+import io.raftwire.raft.storage.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,7 +37,7 @@ public final class BoltWriter implements Closeable {
 
   /** Creates a new file. */
   public BoltWriter(Path path) throws IOException {
-    file = PrivateFiles.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    file = DurableFiles.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
   }
 
   /** Finishes the current bucket and starts a new one. */

@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.learner.replica;
+package io.raftwire.examples.learner.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,13 +16,16 @@ import io.raftwire.examples.etcd.replication.EtcdStateMachine;
 import io.raftwire.examples.etcd.rpc.Method;
 import io.raftwire.examples.etcd.rpc.Routes;
 import io.raftwire.examples.etcd.rpc.server.ApiServer;
+import io.raftwire.examples.etcd.server.EtcdReplica;
+import io.raftwire.examples.etcd.server.Internals;
+import io.raftwire.examples.etcd.server.ReplicaException;
+import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.etcd.store.apply.Rules;
+import io.raftwire.examples.etcd.store.bolt.SnapshotDigest;
 import io.raftwire.examples.etcd.store.mvcc.KvHash;
 import io.raftwire.examples.etcd.testing.Ports;
 import io.raftwire.examples.learner.cluster.EtcdApi;
 import io.raftwire.examples.learner.cluster.Identity;
-import io.raftwire.examples.learner.node.LearnerConfig;
-import io.raftwire.examples.learner.node.LearnerNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,20 +52,21 @@ class EtcdReplicaTest {
   @TempDir private Path directory;
   private LearnerNode node;
   private EtcdReplica replica;
+  private EtcdStore store;
 
   @BeforeEach
   void start() {
     PeerUrls urls = PeerUrls.of("http://127.0.0.1:" + Ports.free());
     Identity identity = new Identity(Identity.State.MEMBER, MemberId.of(1), ClusterId.of(2), urls);
     node = LearnerNode.open(LearnerConfig.of(directory, identity, urls));
-    EtcdApi api = EtcdApi.of();
-    replica = new EtcdReplica(node, api, directory.resolve("replacement.db"));
-    replica.start().block(SOON);
+    replica = node.replica();
+    node.start();
+    store = Internals.host(replica).store();
   }
 
   @AfterEach
   void stop() {
-    replica.stop().block(SOON);
+    node.stop();
   }
 
   @Test
@@ -92,16 +96,17 @@ class EtcdReplicaTest {
       put.getPutBuilder().setKey(KEY);
       other.store().apply(1, 1, put.build().toByteString());
       other.write(database);
+      SnapshotDigest.append(database);
     }
     CompletableFuture<Thread> subscriberThread =
         replica.reached(2).map(revision -> Thread.currentThread()).toFuture();
-    node.replaceStore(database);
+    replica.restore(database);
     assertThat(subscriberThread).succeedsWithin(SOON).isNotEqualTo(Thread.currentThread());
   }
 
   @Test
   void minorityHashIsIgnored() {
-    KvHash ours = node.store().keys().hash(0);
+    KvHash ours = store.keys().hash(0);
     KvHash other = new KvHash(ours.value() + 1, ours.revision(), ours.compactRevision());
     assertThat(compared(other, ours, ours)).succeedsWithin(SOON).isEqualTo(true);
     // The majority is trusted, but these members serve no snapshot.
@@ -110,21 +115,21 @@ class EtcdReplicaTest {
 
   @Test
   void readsResumeOnceAMismatchIsResolved() {
-    KvHash ours = node.store().keys().hash(0);
+    KvHash ours = store.keys().hash(0);
     AtomicReference<KvHash> theirs =
         new AtomicReference<>(
             new KvHash(ours.value() + 1, ours.revision(), ours.compactRevision()));
     ApiServer.Running member = member(theirs::get);
-    EtcdReplica compared = replicaOf(member);
+    ClusterCheck compared = checkOf(member);
     CompletableFuture<Void> watch = new CompletableFuture<>();
-    compared.watch(KEY, ByteString.EMPTY, 0).subscribe(batch -> {}, watch::completeExceptionally);
+    replica.watch(KEY, ByteString.EMPTY, 0).subscribe(batch -> {}, watch::completeExceptionally);
     assertThat(compared.check().toFuture()).failsWithin(SOON); // The member serves no snapshot.
     assertThat(watch).isCompletedExceptionally();
-    assertThat(node.store().keys().watches().count()).isZero();
-    assertThatThrownBy(compared::revision).isInstanceOf(ReplicaException.class);
+    assertThat(store.keys().watches().count()).isZero();
+    assertThatThrownBy(replica::revision).isInstanceOf(ReplicaException.class);
     theirs.set(ours);
     assertThat(compared.check().block(SOON)).isTrue();
-    assertThat(compared.revision()).isEqualTo(ours.revision());
+    assertThat(replica.revision()).isEqualTo(ours.revision());
     member.close().block(SOON);
   }
 
@@ -132,18 +137,18 @@ class EtcdReplicaTest {
   private CompletableFuture<Boolean> compared(KvHash... hashes) {
     ApiServer.Running[] members =
         Stream.of(hashes).map(hash -> member(() -> hash)).toArray(ApiServer.Running[]::new);
-    return replicaOf(members)
+    return checkOf(members)
         .check()
         .doFinally(end -> Stream.of(members).forEach(member -> member.close().subscribe()))
         .toFuture();
   }
 
-  private EtcdReplica replicaOf(ApiServer.Running... members) {
+  private ClusterCheck checkOf(ApiServer.Running... members) {
     String[] urls =
         Stream.of(members)
             .map(member -> "http://127.0.0.1:" + member.address().getPort())
             .toArray(String[]::new);
-    return new EtcdReplica(node, EtcdApi.of(urls), directory.resolve("other.db"));
+    return node.checkAgainst(EtcdApi.of(urls));
   }
 
   private static ApiServer.Running member(Supplier<KvHash> hash) {

@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.learner.cluster;
+package io.raftwire.examples.etcd.server.replica;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.ByteString;
@@ -22,7 +22,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * before 3.5 support only the v2 form and fail on the v3 form, so the cluster version (that of the
  * oldest member) selects the form. Nothing is proposed while that version is unknown.
  */
-public final class Publication {
+final class Publication {
 
   private static final ProtocolVersion FIRST_V3 = new ProtocolVersion(3, 5, 0);
 
@@ -32,7 +32,7 @@ public final class Publication {
    * Returns the message that proposes the name to the leader; empty if the cluster version is
    * unknown.
    */
-  public static Optional<Message> proposal(
+  static Optional<Message> proposal(
       MemberId self, MemberId leader, String name, String clusterVersion) {
     ProtocolVersion version;
     try {

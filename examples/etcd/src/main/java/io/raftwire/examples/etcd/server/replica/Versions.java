@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.learner.node;
+package io.raftwire.examples.etcd.server.replica;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -30,7 +30,7 @@ import reactor.netty.http.client.HttpClient;
  * the leader warn about a newer member. The learner therefore reports the lowest version of the
  * other members.
  */
-final class Versions {
+public final class Versions {
 
   private static final Logger log = LoggerFactory.getLogger(Versions.class);
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -43,7 +43,8 @@ final class Versions {
   private final Set<Quirk> quirks = ConcurrentHashMap.newKeySet();
   private volatile VersionInfo lowest = new VersionInfo(ProtocolVersion.CURRENT, "not_decided");
 
-  Versions(@Nullable PeerTls tls) {
+  /** Creates an instance; {@code tls} is for https URLs. */
+  public Versions(@Nullable PeerTls tls) {
     this.clients = RaftHttpTransport.peerClients(HttpClient.newConnection(), tls);
   }
 
@@ -53,7 +54,7 @@ final class Versions {
   }
 
   /** Returns a live view of the quirks of the lowest server version. */
-  Set<Quirk> quirks() {
+  public Set<Quirk> quirks() {
     return quirks;
   }
 

@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.learner.replica;
+package io.raftwire.examples.etcd.server.replica;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.examples.etcd.store.mvcc.Watch;
@@ -12,7 +12,7 @@ import reactor.core.publisher.FluxSink;
 import reactor.core.scheduler.Schedulers;
 
 /** Polls a watch according to subscriber demand, on threads that may block. */
-final class WatchFlux {
+public final class WatchFlux {
 
   private final FluxSink<Watch.Batch> sink;
   private final Watch watch;
@@ -30,7 +30,8 @@ final class WatchFlux {
     sink.onRequest(requested -> wake());
   }
 
-  static Flux<Watch.Batch> of(
+  /** Returns a flux that registers a watch for each subscriber. */
+  public static Flux<Watch.Batch> of(
       Supplier<Watches> watches, ByteString key, ByteString end, Watch.Options options) {
     return Flux.create(sink -> new WatchFlux(sink, watches.get(), key, end, options));
   }

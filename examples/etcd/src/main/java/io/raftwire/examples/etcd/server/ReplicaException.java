@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.learner.replica;
+package io.raftwire.examples.etcd.server;
 
 import org.jspecify.annotations.Nullable;
 
