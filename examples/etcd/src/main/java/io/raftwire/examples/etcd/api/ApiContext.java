@@ -12,7 +12,9 @@ import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.etcd.store.apply.RequestCheck;
 import io.raftwire.examples.etcd.store.auth.Auth;
 import io.raftwire.examples.etcd.store.auth.Caller;
+import io.raftwire.examples.etcd.store.membership.Member;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -25,23 +27,37 @@ public final class ApiContext {
   /** The etcd version that this server implements. */
   public static final String VERSION = "3.7.1";
 
-  private final LocalMember host;
+  private final LocalMember member;
   private final ApiSettings settings;
+  private volatile boolean caughtUp;
 
   /** Creates the context for one member. */
-  public ApiContext(LocalMember host, ApiSettings settings) {
-    this.host = host;
+  public ApiContext(LocalMember member, ApiSettings settings) {
+    this.member = member;
     this.settings = settings;
   }
 
   /** Returns the member. */
-  public LocalMember host() {
-    return host;
+  public LocalMember member() {
+    return member;
   }
 
   /** Returns the API settings. */
   public ApiSettings settings() {
     return settings;
+  }
+
+  /** Calls {@code next} now if the member has caught up, and otherwise once it has. */
+  public <T> Mono<T> whenCaughtUp(Supplier<Mono<T>> next) {
+    return caughtUp
+        ? next.get()
+        : member.onCaughtUp().doOnSuccess(done -> caughtUp = true).then(Mono.defer(next));
+  }
+
+  /** Returns whether this member is a learner. */
+  public boolean isLearner() {
+    Member self = member.store().members().get(member.memberId());
+    return self != null && self.learner();
   }
 
   /**
@@ -54,13 +70,13 @@ public final class ApiContext {
   }
 
   /** Reads from the store on the scheduler reserved for hashing. */
-  public <T> Mono<T> hash(boolean linearizable, Function<EtcdStore, T> reader) {
-    return read(linearizable, reader, ApiSchedulers.HASHES);
+  public <T> Mono<T> hash(Function<EtcdStore, T> reader) {
+    return read(false, reader, ApiSchedulers.HASHES);
   }
 
   private <T> Mono<T> read(boolean linearizable, Function<EtcdStore, T> reader, Scheduler threads) {
-    return (linearizable ? host.barrier() : Mono.<Void>empty())
-        .then(Mono.fromCallable(() -> read(reader)).subscribeOn(threads));
+    Mono<T> read = Mono.fromCallable(() -> read(reader)).subscribeOn(threads);
+    return linearizable ? member.barrier().then(read) : read;
   }
 
   /**
@@ -68,7 +84,7 @@ public final class ApiContext {
    */
   private <T> T read(Function<EtcdStore, T> reader) {
     try {
-      return host.read(reader);
+      return member.read(reader);
     } catch (OutOfMemoryError e) {
       throw new EtcdException(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
@@ -80,7 +96,7 @@ public final class ApiContext {
    * @throws EtcdException if the token is invalid
    */
   public Caller caller(Call call) {
-    Auth auth = host.store().auth();
+    Auth auth = member.store().auth();
     if (!auth.enabled()) {
       return Caller.ANONYMOUS;
     }
@@ -116,7 +132,7 @@ public final class ApiContext {
   /** Returns whether the entry that issued the caller's token has not been applied locally yet. */
   public boolean isTokenPending(Call call) {
     String token = token(call);
-    EtcdStore store = host.store();
+    EtcdStore store = member.store();
     return token != null
         && store.auth().enabled()
         && Long.compareUnsigned(store.appliedIndex(), store.auth().index(token)) < 0;
@@ -124,24 +140,24 @@ public final class ApiContext {
 
   /** Rejects unauthenticated callers if auth is enabled. */
   public void checkAuthenticated(Call call) {
-    host.store().auth().access().checkAuthenticated(caller(call));
+    member.store().auth().access().checkAuthenticated(caller(call));
   }
 
   /** Rejects callers without the root role if auth is enabled. */
   public void checkAdmin(Call call) {
-    host.store().auth().access().checkAdmin(caller(call));
+    member.store().auth().access().checkAdmin(caller(call));
   }
 
   public ResponseHeader header() {
-    return header(host.store().keys().revision());
+    return header(member.store().keys().revision());
   }
 
   public ResponseHeader header(long revision) {
     return ResponseHeader.newBuilder()
-        .setClusterId(host.clusterId())
-        .setMemberId(host.memberId())
+        .setClusterId(member.clusterId())
+        .setMemberId(member.memberId())
         .setRevision(revision)
-        .setRaftTerm(host.term())
+        .setRaftTerm(member.term())
         .build();
   }
 }

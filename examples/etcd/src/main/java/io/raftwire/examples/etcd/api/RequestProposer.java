@@ -2,20 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.api;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.raftwire.examples.etcd.api.routes.EtcdMethods;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
+import io.raftwire.examples.etcd.etcdserverpb.PutResponse;
 import io.raftwire.examples.etcd.etcdserverpb.RequestHeader;
 import io.raftwire.examples.etcd.etcdserverpb.ResponseHeader;
+import io.raftwire.examples.etcd.etcdserverpb.TxnRequest;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdException;
 import io.raftwire.examples.etcd.rpc.Call;
-import io.raftwire.examples.etcd.rpc.Method;
 import io.raftwire.examples.etcd.store.apply.Outcome;
 import io.raftwire.examples.etcd.store.apply.RequestCheck;
 import io.raftwire.examples.etcd.store.auth.Caller;
-import java.util.function.BiFunction;
 import reactor.core.publisher.Mono;
 
 /**
@@ -38,39 +38,42 @@ public final class RequestProposer {
     this.operations = operations;
   }
 
-  /**
-   * Creates a method that proposes the client's request unchanged.
-   *
-   * @param entry sets the request in the matching field of the log entry
-   */
-  public <I extends Message> Method<I, Message> method(
-      String name,
-      I request,
-      BiFunction<InternalRaftRequest.Builder, I, InternalRaftRequest.Builder> entry,
-      String... paths) {
-    return EtcdMethods.unary(
-        name,
-        request,
-        (call, received) -> propose(call, entry.apply(InternalRaftRequest.newBuilder(), received)),
-        paths);
+  /** Proposes a client's request in the field of the log entry that has its type. */
+  public Mono<Message> proposeUnchanged(Call call, Message request) {
+    Descriptor type = request.getDescriptorForType();
+    FieldDescriptor field =
+        InternalRaftRequest.getDescriptor().getFields().stream()
+            .filter(one -> one.getType() == FieldDescriptor.Type.MESSAGE)
+            .filter(one -> one.getMessageType().equals(type))
+            .findFirst()
+            .orElseThrow();
+    return propose(call, InternalRaftRequest.newBuilder().setField(field, request));
   }
 
   /** Proposes a request, and emits the response once it is applied. */
   public Mono<Message> propose(Call call, InternalRaftRequest.Builder request) {
-    Mono<InternalRaftRequest> checked =
-        RequestCheck.size(request.getTxn()) <= MAX_INLINE_OPERATIONS
-                && RequestCheck.rangeComparisons(request.getTxn()) <= MAX_INLINE_RANGES
-            ? Mono.fromSupplier(() -> checked(call, request))
-            // Linearizable, since auth may just have been disabled through another member.
-            : context.read(
-                true,
-                store -> {
-                  context.checkAuthenticated(call);
-                  InternalRaftRequest entry = checked(call, request);
-                  store.checkCost(context.caller(call), entry.getTxn());
-                  return entry;
-                });
-    return checked.flatMap(operations::propose).map(this::toResponse);
+    Mono<Outcome> applied =
+        request.hasTxn() && isLarge(request.getTxn())
+            ? checkedLarge(call, request).flatMap(operations::propose)
+            : Mono.defer(() -> operations.propose(checked(call, request)));
+    return applied.map(this::toResponse);
+  }
+
+  private static boolean isLarge(TxnRequest txn) {
+    return RequestCheck.size(txn) > MAX_INLINE_OPERATIONS
+        || RequestCheck.rangeComparisons(txn) > MAX_INLINE_RANGES;
+  }
+
+  /** Reads linearizably, since auth may just have been disabled through another member. */
+  private Mono<InternalRaftRequest> checkedLarge(Call call, InternalRaftRequest.Builder request) {
+    return context.read(
+        true,
+        store -> {
+          context.checkAuthenticated(call);
+          InternalRaftRequest entry = checked(call, request);
+          store.checkCost(context.caller(call), entry.getTxn());
+          return entry;
+        });
   }
 
   private InternalRaftRequest checked(Call call, InternalRaftRequest.Builder request) {
@@ -82,7 +85,7 @@ public final class RequestProposer {
             .setAuthRevision(caller.revision()));
     InternalRaftRequest entry = request.build();
     ApiSettings settings = context.settings();
-    context.host().store().checkProposal(caller, entry, settings.maxTransactionOperations());
+    context.member().store().checkProposal(caller, entry, settings.maxTransactionOperations());
     if (entry.getSerializedSize() > settings.maxRequestBytes()) {
       throw new EtcdException(EtcdError.REQUEST_TOO_LARGE);
     }
@@ -96,6 +99,9 @@ public final class RequestProposer {
     Message response = outcome.response();
     if (response == null) {
       throw new IllegalStateException("A client request was applied without a response");
+    }
+    if (response instanceof PutResponse put) { // The most frequent response avoids reflection.
+      return put.toBuilder().setHeader(context.header(put.getHeader().getRevision())).build();
     }
     FieldDescriptor header = response.getDescriptorForType().findFieldByName("header");
     ResponseHeader revision = (ResponseHeader) response.getField(header);

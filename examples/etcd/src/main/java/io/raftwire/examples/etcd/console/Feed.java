@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.console;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftwire.examples.etcd.rpc.Call;
 import io.raftwire.examples.etcd.rpc.PlainResponse;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +24,7 @@ import reactor.core.scheduler.Schedulers;
 final class Feed implements Disposable {
 
   private static final Logger log = LoggerFactory.getLogger(Feed.class);
-  private static final ObjectMapper JSON = new ObjectMapper();
+
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final int HISTORY_SIZE = 121;
   private static final Map<String, String> HEADERS =
@@ -36,16 +34,19 @@ final class Feed implements Disposable {
           "x-content-type-options", "nosniff");
 
   private final Sinks.Empty<Void> disposed = Sinks.empty();
-  private final Flux<byte[]> events;
-  private final Flux<byte[]> neighbours;
+
+  /** Each event is encoded once, when the first browser reads it. */
+  private final Flux<Mono<byte[]>> events;
+
+  private final Flux<byte[]> links;
 
   /**
    * Starts sampling.
    *
-   * @param neighbours polled while at least one browser is subscribed
+   * @param links polled while at least one browser is subscribed
    */
-  Feed(Callable<Sample> sampler, PeerLinks neighbours) {
-    this.neighbours = neighbours.<byte[]>poll().share();
+  Feed(Callable<Sample> sampler, PeerLinks links) {
+    this.links = links.<byte[]>poll().share();
     this.events =
         Flux.interval(Duration.ZERO, INTERVAL)
             .onBackpressureDrop()
@@ -56,15 +57,16 @@ final class Feed implements Disposable {
   }
 
   /** Skips a failed sample: the store may be closed or being replaced by a snapshot. */
-  private static Mono<byte[]> event(Callable<Sample> sampler) {
-    return Mono.fromCallable(() -> bytes(sampler.call()))
+  private static Mono<Mono<byte[]>> event(Callable<Sample> sampler) {
+    return Mono.fromCallable(sampler)
+        .map(sample -> Mono.fromSupplier(() -> bytes(sample)).cache())
         .subscribeOn(Schedulers.boundedElastic())
         .doOnError(e -> log.debug("no sample for the page: {}", e.toString()))
         .onErrorComplete();
   }
 
-  private static byte[] bytes(Sample sample) throws JsonProcessingException {
-    return ("data: " + JSON.writeValueAsString(sample) + "\n\n").getBytes(StandardCharsets.UTF_8);
+  private static byte[] bytes(Sample sample) {
+    return ("data: " + PageJson.write(sample) + "\n\n").getBytes(StandardCharsets.UTF_8);
   }
 
   /** Returns the event stream for one browser. A slow browser loses the oldest events. */
@@ -75,7 +77,8 @@ final class Feed implements Disposable {
             HEADERS,
             events
                 .onBackpressureBuffer(HISTORY_SIZE, BufferOverflowStrategy.DROP_OLDEST)
-                .mergeWith(neighbours)));
+                .concatMap(event -> event.subscribeOn(Schedulers.boundedElastic()), 0)
+                .mergeWith(links)));
   }
 
   @Override

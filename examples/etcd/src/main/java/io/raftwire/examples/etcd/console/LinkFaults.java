@@ -8,19 +8,13 @@ import io.raftwire.examples.etcd.pagepb.LinkResponse;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdException;
 import io.raftwire.examples.etcd.rpc.Call;
-import io.raftwire.examples.etcd.rpc.Method;
 import io.raftwire.testing.FaultyTransport;
 import reactor.core.publisher.Mono;
 
 /** Injects faults from the status page: cuts and heals the links to other members. */
 record LinkFaults(FaultyTransport network) {
 
-  Method<LinkRequest, LinkResponse> method() {
-    return Method.unary(
-        "raftwire.page.Page/Link", LinkRequest.getDefaultInstance(), this::set, "/page/link");
-  }
-
-  private Mono<LinkResponse> set(Call call, LinkRequest request) {
+  Mono<LinkResponse> set(Call call, LinkRequest request) {
     return Mono.fromSupplier(
         () -> {
           MemberId member =

@@ -5,6 +5,8 @@ package io.raftwire.examples.etcd.console;
 import io.raftwire.RaftTransport;
 import io.raftwire.examples.etcd.api.ApiContext;
 import io.raftwire.examples.etcd.metrics.MemberMeters;
+import io.raftwire.examples.etcd.pagepb.LinkRequest;
+import io.raftwire.examples.etcd.pagepb.PrefixesRequest;
 import io.raftwire.examples.etcd.rpc.Method;
 import io.raftwire.examples.etcd.rpc.PlainResponse;
 import io.raftwire.examples.etcd.rpc.Routes;
@@ -18,7 +20,7 @@ import reactor.core.Disposable;
 /** The live status page of one member. */
 public final class MemberPage implements Disposable {
 
-  private final ApiContext session;
+  private final ApiContext context;
   private final RaftTransport transport;
   private final Feed feed;
 
@@ -28,10 +30,10 @@ public final class MemberPage implements Disposable {
    * @param transport a {@link FaultyTransport} if the page may cut links
    */
   public MemberPage(
-      ApiContext session, RaftTransport transport, MemberMeters meters, PeerLinks neighbours) {
-    this.session = session;
+      ApiContext context, RaftTransport transport, MemberMeters meters, PeerLinks links) {
+    this.context = context;
     this.transport = transport;
-    this.feed = new Feed(new Sampler(session, transport, meters, neighbours)::take, neighbours);
+    this.feed = new Feed(new Sampler(context, transport, meters, links)::take, links);
   }
 
   /** Returns the given routes extended by those of the status page. */
@@ -39,9 +41,19 @@ public final class MemberPage implements Disposable {
     Map<String, PlainResponse.Handler> pages = new HashMap<>(PageFiles.all());
     pages.put("/page/feed", SameOrigin.only(feed::page));
     List<Method<?, ?>> methods = new ArrayList<>();
-    methods.add(SameOrigin.only(new Prefixes(session).method()));
+    methods.add(
+        Method.unary(
+            "raftwire.page.Page/Prefixes",
+            PrefixesRequest.getDefaultInstance(),
+            SameOrigin.only(new Prefixes(context)::read),
+            "/page/prefixes"));
     if (transport instanceof FaultyTransport network) {
-      methods.add(SameOrigin.only(new LinkFaults(network).method()));
+      methods.add(
+          Method.unary(
+              "raftwire.page.Page/Link",
+              LinkRequest.getDefaultInstance(),
+              SameOrigin.only(new LinkFaults(network)::set),
+              "/page/link"));
     }
     return routes.and(methods, pages);
   }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** Serves the status page's static files from this package's resources. */
 final class PageFiles {
@@ -43,13 +44,20 @@ final class PageFiles {
   }
 
   private static PlainResponse.Handler file(String name, String type) {
+    Mono<PlainResponse> page =
+        Mono.fromSupplier(() -> read(name, type))
+            .subscribeOn(Schedulers.boundedElastic())
+            .cacheInvalidateIf(cached -> false);
+    return call -> page;
+  }
+
+  private static PlainResponse read(String name, String type) {
     try (InputStream in = Objects.requireNonNull(PageFiles.class.getResourceAsStream(name), name)) {
       byte[] content = in.readAllBytes();
       Map<String, String> headers = new HashMap<>(HEADERS);
       headers.put("content-type", type + "; charset=utf-8");
       headers.put("content-length", Integer.toString(content.length));
-      Mono<PlainResponse> page = Mono.just(new PlainResponse(200, headers, Flux.just(content)));
-      return call -> page;
+      return new PlainResponse(200, headers, Flux.just(content));
     } catch (IOException e) {
       throw new UncheckedIOException(name, e);
     }

@@ -2,9 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.console;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftwire.MemberId;
 import io.raftwire.Peer;
 import io.raftwire.PeerUrls;
@@ -28,8 +25,6 @@ public final class PeerLinks {
   /** The peer endpoint at which a member serves its link states. */
   public static final String PATH = "/page/links";
 
-  private static final ObjectMapper JSON = new ObjectMapper();
-  private static final TypeReference<Map<String, String>> STATES = new TypeReference<>() {};
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private final RaftTransport transport;
@@ -48,11 +43,7 @@ public final class PeerLinks {
 
   /** Returns this member's link states as the JSON served at {@link #PATH}. */
   public static String text(RaftTransport transport) {
-    try {
-      return JSON.writeValueAsString(own(transport));
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a map of strings is always serializable", e);
-    }
+    return PageJson.write(own(transport));
   }
 
   private static Map<String, String> own(RaftTransport transport) {
@@ -84,7 +75,7 @@ public final class PeerLinks {
   private Mono<Void> poll(Peer peer) {
     return fetcher
         .apply(peer.urls())
-        .flatMap(text -> Mono.fromCallable(() -> JSON.readValue(text, STATES)))
+        .flatMap(text -> Mono.fromCallable(() -> PageJson.readStrings(text)))
         .onErrorReturn(Map.of())
         .doOnNext(states -> reported.put(peer.id(), states))
         .then();

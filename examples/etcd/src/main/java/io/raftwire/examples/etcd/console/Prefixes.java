@@ -8,7 +8,6 @@ import io.raftwire.examples.etcd.pagepb.Prefix;
 import io.raftwire.examples.etcd.pagepb.PrefixesRequest;
 import io.raftwire.examples.etcd.pagepb.PrefixesResponse;
 import io.raftwire.examples.etcd.rpc.Call;
-import io.raftwire.examples.etcd.rpc.Method;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import java.util.Comparator;
 import java.util.Map;
@@ -29,28 +28,20 @@ final class Prefixes {
   private static final Comparator<Prefix.Builder> BY_NAME =
       Comparator.comparing(Prefix.Builder::getName, ByteString.unsignedLexicographicalComparator());
 
-  private final ApiContext session;
+  private final ApiContext context;
 
-  Prefixes(ApiContext session) {
-    this.session = session;
+  Prefixes(ApiContext context) {
+    this.context = context;
   }
 
-  Method<PrefixesRequest, PrefixesResponse> method() {
-    return Method.unary(
-        "raftwire.page.Page/Prefixes",
-        PrefixesRequest.getDefaultInstance(),
-        this::read,
-        "/page/prefixes");
-  }
-
-  private Mono<PrefixesResponse> read(Call call, PrefixesRequest request) {
-    return session.read(
+  Mono<PrefixesResponse> read(Call call, PrefixesRequest request) {
+    return context.read(
         false,
         store -> {
           ByteString prefix = request.getPrefix();
           ByteString first = prefix.isEmpty() ? FIRST_KEY : prefix;
           ByteString end = end(prefix);
-          store.auth().access().checkRead(session.caller(call), first, end);
+          store.auth().access().checkRead(context.caller(call), first, end);
           Count count = new Count(prefix, watches(store, prefix));
           store
               .keys()

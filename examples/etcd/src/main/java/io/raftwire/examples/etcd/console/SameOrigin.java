@@ -2,13 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.console;
 
-import com.google.protobuf.Message;
 import io.raftwire.examples.etcd.protocol.EtcdError.Status;
 import io.raftwire.examples.etcd.rpc.Call;
 import io.raftwire.examples.etcd.rpc.GrpcException;
 import io.raftwire.examples.etcd.rpc.Method;
 import io.raftwire.examples.etcd.rpc.PlainResponse;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Rejects cross-origin browser requests. */
@@ -20,12 +18,9 @@ final class SameOrigin {
     return call -> isCrossOrigin(call) ? Mono.error(refusal(call)) : page.handle(call);
   }
 
-  static <I extends Message, O extends Message> Method<I, O> only(Method<I, O> method) {
-    return method.with(
-        (call, requests) ->
-            isCrossOrigin(call)
-                ? Flux.error(refusal(call))
-                : method.handler().handle(call, requests));
+  static <I, O> Method.UnaryHandler<I, O> only(Method.UnaryHandler<I, O> handler) {
+    return (call, request) ->
+        isCrossOrigin(call) ? Mono.error(refusal(call)) : handler.respond(call, request);
   }
 
   /**

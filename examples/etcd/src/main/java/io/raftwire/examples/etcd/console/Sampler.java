@@ -23,21 +23,21 @@ import org.jspecify.annotations.Nullable;
 final class Sampler {
 
   private final long startedAt = System.currentTimeMillis();
-  private final ApiContext session;
+  private final ApiContext context;
   private final RaftTransport transport;
   private final MemberMeters meters;
-  private final PeerLinks neighbours;
+  private final PeerLinks links;
 
-  Sampler(ApiContext session, RaftTransport transport, MemberMeters meters, PeerLinks neighbours) {
-    this.session = session;
+  Sampler(ApiContext context, RaftTransport transport, MemberMeters meters, PeerLinks links) {
+    this.context = context;
     this.transport = transport;
     this.meters = meters;
-    this.neighbours = neighbours;
+    this.links = links;
   }
 
   /** Takes a sample. May block on the file system. */
   Sample take() {
-    LocalMember host = session.host();
+    LocalMember host = context.member();
     EtcdStore store = host.store();
     Map<MemberId, Peer> peers =
         transport.peers().stream().collect(Collectors.toMap(Peer::id, Function.identity()));
@@ -69,7 +69,7 @@ final class Sampler {
         member.name(),
         member.learner(),
         member.clientUrls(),
-        neighbours.of(MemberId.of(member.id())),
+        links.of(MemberId.of(member.id())),
         peer == null ? null : traffic(peer));
   }
 

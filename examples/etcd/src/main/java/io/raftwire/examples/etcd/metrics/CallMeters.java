@@ -13,13 +13,17 @@ import io.raftwire.examples.etcd.rpc.Call;
 import io.raftwire.examples.etcd.rpc.GrpcException;
 import io.raftwire.examples.etcd.rpc.Method;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Signal;
 
 /** Counts client calls, with the same metrics as Go's gRPC servers. */
 final class CallMeters {
@@ -31,11 +35,20 @@ final class CallMeters {
           .toArray(Duration[]::new);
 
   private final boolean timed;
+  private final boolean eager;
   private final MeterRegistry registry;
   private final Counter receivedBytes;
   private final Counter sentBytes;
+  private final List<Counting> methods = new CopyOnWriteArrayList<>();
 
-  CallMeters(MeterRegistry registry, boolean timed) {
+  /**
+   * Creates the meters.
+   *
+   * @param eager whether to register a method's counters before its first call or {@link
+   *     #registerAll}
+   */
+  CallMeters(MeterRegistry registry, boolean timed, boolean eager) {
+    this.eager = eager;
     this.timed = timed;
     this.registry = registry;
     this.receivedBytes = bytes("received", "from");
@@ -50,8 +63,17 @@ final class CallMeters {
 
   /** Wraps a method so that its calls are counted. */
   <I extends Message, O extends Message> Method<I, O> over(Method<I, O> method) {
-    Counts counts = new Counts(method);
-    return method.with((call, requests) -> counts.reply(method, call, requests));
+    Counting counting = new Counting(method);
+    methods.add(counting);
+    if (eager) {
+      counting.counts();
+    }
+    return method.with(counting);
+  }
+
+  /** Registers the counters of the methods that have not been called, so that they read zero. */
+  void registerAll() {
+    methods.forEach(Counting::counts);
   }
 
   private static Status status(Throwable error) {
@@ -109,39 +131,89 @@ final class CallMeters {
                   "grpc_code",
                   one));
     }
+  }
 
-    <I extends Message, O extends Message> Flux<O> reply(
-        Method<I, O> method, Call call, Flux<I> requests) {
-      AtomicBoolean over = new AtomicBoolean();
-      long start = System.nanoTime();
-      started.increment();
-      return method
-          .handler()
-          .handle(call, requests.doOnNext(request -> count(request, received, receivedBytes)))
-          .doOnNext(
-              reply -> {
-                count(reply, sent, sentBytes);
-                if (!method.streams()) {
-                  end(
-                      over, start,
-                      "OK"); // The caller of a unary method does not wait for onComplete.
-                }
+  /** Counts the calls of one method. Registering all counters up front would delay the start. */
+  private final class Counting implements Method.Interceptor {
+
+    private final Method<?, ?> method;
+    private volatile @Nullable Counts counts;
+
+    Counting(Method<?, ?> method) {
+      this.method = method;
+    }
+
+    /** A race is harmless: the registry returns the same counters. */
+    Counts counts() {
+      Counts known = counts;
+      if (known == null) {
+        known = new Counts(method);
+        counts = known;
+      }
+      return known;
+    }
+
+    @Override
+    public <I extends Message, O extends Message> Mono<O> unary(
+        Call call, I request, Method.UnaryHandler<I, O> next) {
+      CountedCall counted = new CountedCall(counts());
+      counted.received(request);
+      return Mono.defer(() -> next.respond(call, request))
+          .doOnEach(
+              signal -> {
+                counted.signalled(signal);
+                counted.end("OK"); // The caller of a unary method does not wait for onComplete.
               })
-          .doOnComplete(() -> end(over, start, "OK"))
-          .doOnError(error -> end(over, start, status(error).goName()))
-          .doOnCancel(() -> end(over, start, Status.CANCELED.goName()));
+          .doOnCancel(counted::cancelled);
     }
 
-    private void count(Message message, Counter messages, Counter bytes) {
-      messages.increment();
-      bytes.increment(message.getSerializedSize());
+    @Override
+    public <I extends Message, O extends Message> Flux<O> stream(
+        Call call, Flux<I> requests, Method.Handler<I, O> next) {
+      CountedCall counted = new CountedCall(counts());
+      return next.handle(call, requests.doOnNext(counted::received))
+          .doOnEach(counted::signalled)
+          .doOnCancel(counted::cancelled);
+    }
+  }
+
+  /** One call, whose end is counted once. */
+  private final class CountedCall {
+
+    private final Counts counts;
+    private final long start = System.nanoTime();
+    private final AtomicBoolean ended = new AtomicBoolean();
+
+    CountedCall(Counts counts) {
+      this.counts = counts;
+      counts.started.increment();
     }
 
-    private void end(AtomicBoolean over, long start, String code) {
-      if (over.compareAndSet(false, true)) {
-        handled(code).increment();
-        if (handling != null) {
-          handling.record(System.nanoTime() - start, TimeUnit.NANOSECONDS);
+    void received(Message request) {
+      counts.received.increment();
+      receivedBytes.increment(request.getSerializedSize());
+    }
+
+    void signalled(Signal<? extends Message> signal) {
+      Message response = signal.get();
+      Throwable error = signal.getThrowable();
+      if (response != null) {
+        counts.sent.increment();
+        sentBytes.increment(response.getSerializedSize());
+      } else {
+        end(error == null ? "OK" : status(error).goName());
+      }
+    }
+
+    void cancelled() {
+      end(Status.CANCELED.goName());
+    }
+
+    void end(String code) {
+      if (ended.compareAndSet(false, true)) {
+        counts.handled(code).increment();
+        if (counts.handling != null) {
+          counts.handling.record(System.nanoTime() - start, TimeUnit.NANOSECONDS);
         }
       }
     }

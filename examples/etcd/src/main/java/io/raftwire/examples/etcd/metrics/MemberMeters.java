@@ -55,7 +55,7 @@ public final class MemberMeters implements AutoCloseable {
     transport =
         MicrometerRecorder.builder(registry).names(MeterNames.RAFTWIRE, MeterNames.ETCD).build();
     node = new RaftNodeMetrics(registry);
-    calls = new CallMeters(registry, extensive);
+    calls = new CallMeters(registry, extensive, external != null);
     commits = StoreMeters.commits(registry);
   }
 
@@ -128,6 +128,7 @@ public final class MemberMeters implements AutoCloseable {
   }
 
   private String text() {
+    calls.registerAll();
     return EtcdText.of(scraped.scrape());
   }
 

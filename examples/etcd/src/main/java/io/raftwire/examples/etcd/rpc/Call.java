@@ -21,11 +21,12 @@ public final class Call {
   private final LongConsumer reserve;
   private final @Nullable SocketAddress client;
 
+  /** Creates the context of a call from this process. */
   public Call(String uri, HttpHeaders headers, Supplier<@Nullable String> certificateName) {
     this(uri, headers, certificateName, bytes -> {}, null);
   }
 
-  public Call(
+  private Call(
       String uri,
       HttpHeaders headers,
       Supplier<@Nullable String> certificateName,
@@ -40,12 +41,21 @@ public final class Call {
 
   /** Returns the context of a plain HTTP request, which no client certificate authenticates. */
   public static Call of(HttpServerRequest request) {
+    return of(request, request.requestHeaders(), () -> null, bytes -> {});
+  }
+
+  /**
+   * Returns the context of a call over the network.
+   *
+   * @param reserve implements {@link #reserve}
+   */
+  public static Call of(
+      HttpServerRequest request,
+      HttpHeaders metadata,
+      Supplier<@Nullable String> certificateName,
+      LongConsumer reserve) {
     return new Call(
-        request.uri(),
-        request.requestHeaders(),
-        () -> null,
-        bytes -> {},
-        request.connectionRemoteAddress());
+        request.uri(), metadata, certificateName, reserve, request.connectionRemoteAddress());
   }
 
   /** Returns the remote address of the connection, or null for a caller in this process. */

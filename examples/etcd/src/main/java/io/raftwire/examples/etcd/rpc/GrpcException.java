@@ -25,4 +25,16 @@ public final class GrpcException extends RuntimeException {
   public Status status() {
     return status;
   }
+
+  /** Returns the error for a unary call that ends without a request. */
+  public static GrpcException noRequest() {
+    return new GrpcException(Status.INTERNAL, "grpc: a call without a request");
+  }
+
+  /** Returns the error for a request that exceeds the maximum size; both in bytes. */
+  public static GrpcException tooLarge(long length, int maxBytes) {
+    return new GrpcException(
+        Status.RESOURCE_EXHAUSTED,
+        "grpc: received message larger than max (" + length + " vs. " + maxBytes + ")");
+  }
 }

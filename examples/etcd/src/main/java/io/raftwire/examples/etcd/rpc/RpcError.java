@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.rpc;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdError.Status;
@@ -48,5 +49,14 @@ public record RpcError(Status status, String text) {
       case UNAVAILABLE -> 503;
       case DEADLINE_EXCEEDED -> 504;
     };
+  }
+
+  /** Returns the body with which the JSON gateway reports this error. */
+  public String json() {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("code", status.number())
+        .put("message", text)
+        .toString();
   }
 }

@@ -7,24 +7,29 @@ import io.raftwire.examples.etcd.api.ApiContext;
 import io.raftwire.examples.etcd.api.Operations;
 import io.raftwire.examples.etcd.etcdserverpb.MemberAddRequest;
 import io.raftwire.examples.etcd.etcdserverpb.MemberAddResponse;
+import io.raftwire.examples.etcd.etcdserverpb.MemberListRequest;
+import io.raftwire.examples.etcd.etcdserverpb.MemberListResponse;
 import io.raftwire.examples.etcd.etcdserverpb.MemberPromoteRequest;
 import io.raftwire.examples.etcd.etcdserverpb.MemberPromoteResponse;
 import io.raftwire.examples.etcd.etcdserverpb.MemberRemoveRequest;
 import io.raftwire.examples.etcd.etcdserverpb.MemberRemoveResponse;
 import io.raftwire.examples.etcd.etcdserverpb.MemberUpdateRequest;
 import io.raftwire.examples.etcd.etcdserverpb.MemberUpdateResponse;
+import io.raftwire.examples.etcd.etcdserverpb.Rpc;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdException;
 import io.raftwire.examples.etcd.rpc.Call;
+import io.raftwire.examples.etcd.rpc.Method;
+import io.raftwire.examples.etcd.rpc.Service;
+import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.etcd.store.membership.Member;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import reactor.core.publisher.Mono;
 
-/** Serves membership changes (etcd's v3rpc/member.go). */
+/** The Cluster service (etcd's v3rpc/member.go). */
 public final class ClusterService {
 
   private static final Pattern AUTHORITY = Pattern.compile("\\w+://([^/]*)");
@@ -41,67 +46,89 @@ public final class ClusterService {
   private final ApiContext context;
   private final Operations operations;
 
+  /** Creates the service of one member. */
   public ClusterService(ApiContext context, Operations operations) {
     this.context = context;
     this.operations = operations;
   }
 
-  public Mono<MemberAddResponse> add(Call call, MemberAddRequest request) {
-    return Mono.defer(
-        () -> {
-          List<String> urls = checked(request.getPeerURLsList());
-          long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-          Member member = new Member(id, urls, request.getIsLearner(), "", List.of());
-          return change(
-              operations.addMember(member),
-              members ->
-                  MemberAddResponse.newBuilder()
-                      .setHeader(context.header(0))
-                      .setMember(ClusterReads.message(member))
-                      .addAllMembers(members)
-                      .build());
+  /** Returns the methods of the service. */
+  public List<Method<?, ?>> methods() {
+    return new Service(Rpc.getDescriptor(), "Cluster", "/v3/cluster/member/")
+        .unary("MemberList", this::list, "list")
+        .unary("MemberAdd", this::add, "add")
+        .unary("MemberRemove", this::remove, "remove")
+        .unary("MemberUpdate", this::update, "update")
+        .unary("MemberPromote", this::promote, "promote")
+        .methods();
+  }
+
+  private Mono<MemberListResponse> list(Call call, MemberListRequest request) {
+    return context.read(
+        request.getLinearizable(),
+        store -> {
+          context.checkAuthenticated(call); // Auth may have been enabled during the barrier.
+          // Membership has no revision.
+          return MemberListResponse.newBuilder()
+              .setHeader(context.header(0))
+              .addAllMembers(all(store))
+              .build();
         });
   }
 
-  public Mono<MemberRemoveResponse> remove(Call call, MemberRemoveRequest request) {
-    return change(
-        operations.removeMember(request.getID()),
-        members ->
-            MemberRemoveResponse.newBuilder()
-                .setHeader(context.header(0))
-                .addAllMembers(members)
-                .build());
+  private Mono<MemberAddResponse> add(Call call, MemberAddRequest request) {
+    List<String> urls = checked(request.getPeerURLsList());
+    long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    Member member = new Member(id, urls, request.getIsLearner(), "", List.of());
+    MemberAddResponse.Builder response = MemberAddResponse.newBuilder().setMember(message(member));
+    return membersAfter(operations.addMember(member))
+        .map(members -> response.setHeader(context.header(0)).addAllMembers(members).build());
   }
 
-  public Mono<MemberUpdateResponse> update(Call call, MemberUpdateRequest request) {
-    return Mono.defer(
-        () ->
-            change(
-                operations.updateMember(request.getID(), checked(request.getPeerURLsList())),
-                members ->
-                    MemberUpdateResponse.newBuilder()
-                        .setHeader(context.header(0))
-                        .addAllMembers(members)
-                        .build()));
+  private Mono<MemberRemoveResponse> remove(Call call, MemberRemoveRequest request) {
+    MemberRemoveResponse.Builder response = MemberRemoveResponse.newBuilder();
+    return membersAfter(operations.removeMember(request.getID()))
+        .map(members -> response.setHeader(context.header(0)).addAllMembers(members).build());
   }
 
-  public Mono<MemberPromoteResponse> promote(Call call, MemberPromoteRequest request) {
-    return change(
-        operations.promoteMember(request.getID(), ApiContext.token(call)),
-        members ->
-            MemberPromoteResponse.newBuilder()
-                .setHeader(context.header(0))
-                .addAllMembers(members)
-                .build());
+  private Mono<MemberUpdateResponse> update(Call call, MemberUpdateRequest request) {
+    MemberUpdateResponse.Builder response = MemberUpdateResponse.newBuilder();
+    return membersAfter(
+            operations.updateMember(request.getID(), checked(request.getPeerURLsList())))
+        .map(members -> response.setHeader(context.header(0)).addAllMembers(members).build());
   }
 
-  private <T> Mono<T> change(
-      Mono<Void> change,
-      Function<List<io.raftwire.examples.etcd.etcdserverpb.Member>, T> toResponse) {
-    return change.then(
-        Mono.fromSupplier(() -> toResponse.apply(ClusterReads.all(context.host().store()))));
+  private Mono<MemberPromoteResponse> promote(Call call, MemberPromoteRequest request) {
+    MemberPromoteResponse.Builder response = MemberPromoteResponse.newBuilder();
+    return membersAfter(operations.promoteMember(request.getID(), ApiContext.token(call)))
+        .map(members -> response.setHeader(context.header(0)).addAllMembers(members).build());
   }
 
+  private Mono<List<io.raftwire.examples.etcd.etcdserverpb.Member>> membersAfter(
+      Mono<Void> change) {
+    return change.then(Mono.fromSupplier(() -> all(context.member().store())));
+  }
+
+  /** Returns all members as messages of the client API. */
+  private static List<io.raftwire.examples.etcd.etcdserverpb.Member> all(EtcdStore store) {
+    return store.members().all().stream().map(ClusterService::message).toList();
+  }
+
+  private static io.raftwire.examples.etcd.etcdserverpb.Member message(Member member) {
+    return io.raftwire.examples.etcd.etcdserverpb.Member.newBuilder()
+        .setID(member.id())
+        .setName(member.name())
+        .addAllPeerURLs(member.peerUrls())
+        .addAllClientURLs(member.clientUrls())
+        .setIsLearner(member.learner())
+        .build();
+  }
+
+  /**
+   * Returns peer URLs stripped and sorted.
+   *
+   * @throws EtcdException if there are none, or one is invalid
+   */
   public static List<String> checked(List<String> texts) {
     List<String> urls = texts.stream().map(String::strip).sorted().toList();
     if (urls.isEmpty() || !urls.stream().allMatch(ClusterService::isAddress)) {

@@ -15,6 +15,7 @@ import io.raftwire.examples.etcd.protocol.EtcdError.Status;
 import io.raftwire.examples.etcd.rpc.Call;
 import io.raftwire.examples.etcd.rpc.GrpcException;
 import io.raftwire.examples.etcd.rpc.Method;
+import io.raftwire.examples.etcd.rpc.Service;
 import io.raftwire.examples.etcd.v3electionpb.CampaignRequest;
 import io.raftwire.examples.etcd.v3electionpb.CampaignResponse;
 import io.raftwire.examples.etcd.v3electionpb.LeaderKey;
@@ -24,6 +25,7 @@ import io.raftwire.examples.etcd.v3electionpb.ProclaimRequest;
 import io.raftwire.examples.etcd.v3electionpb.ProclaimResponse;
 import io.raftwire.examples.etcd.v3electionpb.ResignRequest;
 import io.raftwire.examples.etcd.v3electionpb.ResignResponse;
+import io.raftwire.examples.etcd.v3electionpb.V3Election;
 import java.util.List;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -42,36 +44,15 @@ public final class ElectionService {
     this.queues = queues;
   }
 
+  /** Returns the methods of the service. */
   public List<Method<?, ?>> methods() {
-    return List.of(
-        Method.unary(
-            "v3electionpb.Election/Campaign",
-            CampaignRequest.getDefaultInstance(),
-            this::campaign,
-            "/v3/election/campaign"),
-        Method.unary(
-            "v3electionpb.Election/Proclaim",
-            ProclaimRequest.getDefaultInstance(),
-            this::proclaim,
-            "/v3/election/proclaim"),
-        Method.unary(
-            "v3electionpb.Election/Leader",
-            LeaderRequest.getDefaultInstance(),
-            this::leader,
-            "/v3/election/leader"),
-        Method.streaming(
-            "v3electionpb.Election/Observe",
-            LeaderRequest.getDefaultInstance(),
-            (call, requests) ->
-                requests
-                    .next()
-                    .flatMapMany(request -> observeLeader(call, request.getName()).repeat()),
-            "/v3/election/observe"),
-        Method.unary(
-            "v3electionpb.Election/Resign",
-            ResignRequest.getDefaultInstance(),
-            this::resign,
-            "/v3/election/resign"));
+    return new Service(V3Election.getDescriptor(), "Election", "/v3/election/")
+        .unary("Campaign", this::campaign, "campaign")
+        .unary("Proclaim", this::proclaim, "proclaim")
+        .unary("Leader", this::leader, "leader")
+        .serverStreaming("Observe", this::observe, "observe")
+        .unary("Resign", this::resign, "resign")
+        .methods();
   }
 
   private Mono<CampaignResponse> campaign(Call call, CampaignRequest request) {
@@ -166,6 +147,10 @@ public final class ElectionService {
               }
               return response(found.getHeader(), found.getKvs(0));
             });
+  }
+
+  private Flux<LeaderResponse> observe(Call call, LeaderRequest request) {
+    return observeLeader(call, request.getName()).repeat();
   }
 
   /**

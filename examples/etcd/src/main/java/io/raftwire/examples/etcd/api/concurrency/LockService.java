@@ -9,10 +9,12 @@ import io.raftwire.examples.etcd.protocol.EtcdError.Status;
 import io.raftwire.examples.etcd.rpc.Call;
 import io.raftwire.examples.etcd.rpc.GrpcException;
 import io.raftwire.examples.etcd.rpc.Method;
+import io.raftwire.examples.etcd.rpc.Service;
 import io.raftwire.examples.etcd.v3lockpb.LockRequest;
 import io.raftwire.examples.etcd.v3lockpb.LockResponse;
 import io.raftwire.examples.etcd.v3lockpb.UnlockRequest;
 import io.raftwire.examples.etcd.v3lockpb.UnlockResponse;
+import io.raftwire.examples.etcd.v3lockpb.V3Lock;
 import java.util.List;
 import reactor.core.publisher.Mono;
 
@@ -27,15 +29,12 @@ public final class LockService {
     this.reads = reads;
   }
 
+  /** Returns the methods of the service. */
   public List<Method<?, ?>> methods() {
-    return List.of(
-        Method.unary(
-            "v3lockpb.Lock/Lock", LockRequest.getDefaultInstance(), this::lock, "/v3/lock/lock"),
-        Method.unary(
-            "v3lockpb.Lock/Unlock",
-            UnlockRequest.getDefaultInstance(),
-            this::unlock,
-            "/v3/lock/unlock"));
+    return new Service(V3Lock.getDescriptor(), "Lock", "/v3/lock/")
+        .unary("Lock", this::lock, "lock")
+        .unary("Unlock", this::unlock, "unlock")
+        .methods();
   }
 
   private Mono<LockResponse> lock(Call call, LockRequest request) {

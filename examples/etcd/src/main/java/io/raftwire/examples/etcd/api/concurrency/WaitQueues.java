@@ -3,15 +3,12 @@
 package io.raftwire.examples.etcd.api.concurrency;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.examples.etcd.api.ApiContext;
-import io.raftwire.examples.etcd.api.RequestProposer;
 import io.raftwire.examples.etcd.api.kv.KvService;
-import io.raftwire.examples.etcd.api.lease.LeaseCalls;
-import io.raftwire.examples.etcd.api.watch.WatchStream;
+import io.raftwire.examples.etcd.api.lease.LeaseService;
+import io.raftwire.examples.etcd.api.watch.WatchService;
 import io.raftwire.examples.etcd.etcdserverpb.Compare;
 import io.raftwire.examples.etcd.etcdserverpb.DeleteRangeRequest;
 import io.raftwire.examples.etcd.etcdserverpb.DeleteRangeResponse;
-import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseGrantRequest;
 import io.raftwire.examples.etcd.etcdserverpb.PutRequest;
 import io.raftwire.examples.etcd.etcdserverpb.RangeRequest;
@@ -44,20 +41,18 @@ public final class WaitQueues {
   /** The TTL in seconds of the lease granted to a client that supplies none. */
   private static final long TTL = 60;
 
-  private final ApiContext context;
-  private final KvService reads;
-  private final LeaseCalls leases;
-  private final RequestProposer proposer;
+  private final KvService keys;
+  private final LeaseService leases;
+  private final WatchService watches;
 
   /** The keys that calls on this member are waiting with. Guarded by itself. */
   private final Map<ByteString, Claim> claims = new HashMap<>();
 
-  public WaitQueues(
-      ApiContext context, KvService reads, LeaseCalls leases, RequestProposer proposer) {
-    this.context = context;
-    this.reads = reads;
+  /** Creates the queues of one member, which use its other services on behalf of their callers. */
+  public WaitQueues(KvService keys, LeaseService leases, WatchService watches) {
+    this.keys = keys;
     this.leases = leases;
-    this.proposer = proposer;
+    this.watches = watches;
   }
 
   /**
@@ -184,9 +179,7 @@ public final class WaitQueues {
   }
 
   Mono<TxnResponse> transact(Call call, TxnRequest.Builder request) {
-    return proposer
-        .propose(call, InternalRaftRequest.newBuilder().setTxn(request))
-        .cast(TxnResponse.class);
+    return keys.txn(call, request.build());
   }
 
   /** Completes when all earlier waiters have left. */
@@ -210,7 +203,7 @@ public final class WaitQueues {
   }
 
   private Mono<RangeResponse> before(Call call, ByteString name, long revision) {
-    return reads.range(
+    return keys.range(
         call,
         RangeRequest.newBuilder()
             .setKey(prefix(name))
@@ -223,17 +216,12 @@ public final class WaitQueues {
   }
 
   Mono<DeleteRangeResponse> leave(Call call, ByteString key) {
-    return proposer
-        .propose(
-            call,
-            InternalRaftRequest.newBuilder()
-                .setDeleteRange(DeleteRangeRequest.newBuilder().setKey(key)))
-        .cast(DeleteRangeResponse.class);
+    return keys.deleteRange(call, DeleteRangeRequest.newBuilder().setKey(key).build());
   }
 
   /** Reads the head of the queue. The response has no key if the queue is empty. */
   Mono<RangeResponse> first(Call call, ByteString name) {
-    return reads.range(
+    return keys.range(
         call,
         RangeRequest.newBuilder()
             .setKey(prefix(name))
@@ -255,8 +243,7 @@ public final class WaitQueues {
 
   Flux<Event> events(Call call, WatchCreateRequest.Builder watch) {
     WatchRequest create = WatchRequest.newBuilder().setCreateRequest(watch).build();
-    return WatchStream.serve(context, call, Flux.just(create))
-        .concatMapIterable(WaitQueues::events, 1);
+    return watches.watch(call, Flux.just(create)).concatMapIterable(WaitQueues::events, 1);
   }
 
   private static Iterable<Event> events(WatchResponse response) {

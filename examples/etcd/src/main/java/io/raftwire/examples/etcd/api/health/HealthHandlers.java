@@ -4,8 +4,8 @@ package io.raftwire.examples.etcd.api.health;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
 import io.raftwire.examples.etcd.api.ApiContext;
-import io.raftwire.examples.etcd.api.watch.WatchStream;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmMember;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmType;
 import io.raftwire.examples.etcd.protocol.EtcdError;
@@ -13,7 +13,6 @@ import io.raftwire.examples.etcd.protocol.EtcdException;
 import io.raftwire.examples.etcd.rpc.Call;
 import io.raftwire.examples.etcd.rpc.PlainResponse;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
-import io.raftwire.examples.etcd.store.membership.Member;
 import io.raftwire.examples.etcd.store.mvcc.KvRead;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,6 +24,8 @@ import reactor.core.publisher.Mono;
 
 /** The HTTP handlers for health checks and {@code /version} (etcd's api/etcdhttp). */
 public final class HealthHandlers {
+
+  private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
 
   private final ApiContext context;
   private final boolean learnersServe;
@@ -72,7 +73,7 @@ public final class HealthHandlers {
         .filter(reason -> !reason.isEmpty())
         .switchIfEmpty(
             Mono.fromSupplier(
-                () -> serializable || context.host().leader() != 0 ? "" : "RAFT NO LEADER"))
+                () -> serializable || context.member().leader() != 0 ? "" : "RAFT NO LEADER"))
         .filter(reason -> !reason.isEmpty())
         .switchIfEmpty(read(!serializable).map(e -> e.isEmpty() ? "" : "RANGE ERROR:" + e))
         .map(HealthHandlers::health);
@@ -88,7 +89,7 @@ public final class HealthHandlers {
   }
 
   private List<AlarmMember> alarms() {
-    return context.host().store().alarms().get(AlarmType.NONE);
+    return context.member().store().alarms().get(AlarmType.NONE);
   }
 
   private static PlainResponse health(String reason) {
@@ -144,22 +145,23 @@ public final class HealthHandlers {
         .read(
             linearizable,
             store -> {
-              store.keys().range(WatchStream.FIRST_KEY, WatchStream.FIRST_KEY, any);
+              store.keys().range(FIRST_KEY, FIRST_KEY, any);
               return "";
             })
         .timeout(
-            context.host().requestTimeout(), Mono.error(() -> new EtcdException(EtcdError.TIMEOUT)))
+            context.member().requestTimeout(),
+            Mono.error(() -> new EtcdException(EtcdError.TIMEOUT)))
         .onErrorResume(error -> Mono.just(String.valueOf(error.getMessage())));
   }
 
   private String corruption() {
-    return context.host().store().alarms().get(AlarmType.CORRUPT).isEmpty()
+    return context.member().store().alarms().get(AlarmType.CORRUPT).isEmpty()
         ? ""
         : "alarm activated: CORRUPT";
   }
 
   private String learner() {
-    Member self = context.host().store().members().get(context.host().memberId());
-    return learnersServe || self == null || !self.learner() ? "" : "not supported for learner";
+
+    return learnersServe || !context.isLearner() ? "" : "not supported for learner";
   }
 }

@@ -10,6 +10,7 @@ import io.raftwire.examples.etcd.etcdserverpb.ResponseHeader;
 import io.raftwire.examples.etcd.protocol.EtcdError.Status;
 import io.raftwire.examples.etcd.rpc.Call;
 import io.raftwire.examples.etcd.rpc.GrpcException;
+import io.raftwire.examples.etcd.rpc.Method;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -18,12 +19,12 @@ import reactor.core.publisher.Mono;
  * regardless of concurrent writes; the last one carries the header and the count (etcd's
  * v3_server.go).
  */
-public final class RangeStream {
+final class RangeStream {
 
   private static final int FIRST_KEYS = 10;
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-  private final KvService keys;
+  private final Method.UnaryHandler<RangeRequest, RangeResponse> range;
   private final int partBytes;
 
   /**
@@ -31,8 +32,8 @@ public final class RangeStream {
    *
    * @param partBytes the approximate target size of a chunk
    */
-  public RangeStream(KvService keys, int partBytes) {
-    this.keys = keys;
+  RangeStream(Method.UnaryHandler<RangeRequest, RangeResponse> range, int partBytes) {
+    this.range = range;
     this.partBytes = partBytes;
   }
 
@@ -62,15 +63,12 @@ public final class RangeStream {
     }
   }
 
-  public Flux<RangeStreamResponse> respond(Call call, Flux<RangeRequest> requests) {
-    return requests.next().flatMapMany(request -> respond(call, request));
-  }
-
-  private Flux<RangeStreamResponse> respond(Call call, RangeRequest request) {
+  Flux<RangeStreamResponse> respond(Call call, RangeRequest request) {
     check(request);
     long limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
     RangeRequest first = request.toBuilder().setLimit(Math.min(limit, FIRST_KEYS)).build();
-    return keys.range(call, first)
+    return range
+        .respond(call, first)
         .map(found -> new Part(first, found, found.getHeader(), 0))
         .expand(part -> part.isLast(limit) ? Mono.empty() : next(call, part, limit))
         .map(part -> part.respond(limit));
@@ -101,7 +99,8 @@ public final class RangeStream {
       next.setRevision(last.header().getRevision());
     }
     next.setLimit(Math.min(limit - last.sent(), keysNext(last)));
-    return keys.range(call, next.build())
+    return range
+        .respond(call, next.build())
         .map(found -> new Part(next.build(), found, last.header(), last.sent()));
   }
 

@@ -22,7 +22,7 @@ import reactor.core.publisher.Mono;
  * Validates, enables or cancels a downgrade of the cluster to the previous minor version (etcd's
  * version/version.go).
  */
-public final class Downgrades {
+final class Downgrades {
 
   /** A semantic version. As in etcd, the patch is optional and leading zeros are allowed. */
   private static final Pattern VERSION =
@@ -31,12 +31,12 @@ public final class Downgrades {
   private final ApiContext context;
   private final Operations operations;
 
-  public Downgrades(ApiContext context, Operations operations) {
+  Downgrades(ApiContext context, Operations operations) {
     this.context = context;
     this.operations = operations;
   }
 
-  public Mono<DowngradeResponse> handle(Call call, DowngradeRequest request) {
+  Mono<DowngradeResponse> handle(Call call, DowngradeRequest request) {
     return context
         .read(true, store -> checked(store, request))
         .filter(change -> request.getAction() != DowngradeRequest.DowngradeAction.VALIDATE)
@@ -75,7 +75,7 @@ public final class Downgrades {
   }
 
   private boolean isEnabled() {
-    return context.host().store().members().downgrade().getEnabled();
+    return context.member().store().members().downgrade().getEnabled();
   }
 
   private static Matcher parse(String version, EtcdError ifNone) {
@@ -89,7 +89,7 @@ public final class Downgrades {
   private DowngradeResponse response() {
     Matcher cluster =
         parse(
-            String.valueOf(context.host().store().members().version()),
+            String.valueOf(context.member().store().members().version()),
             EtcdError.CLUSTER_VERSION_UNAVAILABLE);
     return DowngradeResponse.newBuilder()
         .setHeader(context.header())

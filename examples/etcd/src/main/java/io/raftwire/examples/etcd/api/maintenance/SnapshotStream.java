@@ -23,29 +23,24 @@ import reactor.core.publisher.Mono;
  * Streams a snapshot of the store in chunks, with backpressure: the database pages, followed by
  * their SHA-256.
  */
-public final class SnapshotStream {
+final class SnapshotStream {
 
   private static final int PART_BYTES = 64 << 10;
 
   private final ApiContext context;
   private final Operations operations;
 
-  public SnapshotStream(ApiContext context, Operations operations) {
+  SnapshotStream(ApiContext context, Operations operations) {
     this.context = context;
     this.operations = operations;
   }
 
-  public Flux<SnapshotResponse> send(Call call, Flux<SnapshotRequest> requests) {
-    return requests
-        .next()
-        .flatMapMany(
-            request ->
-                Flux.usingWhen(
-                    operations.snapshot(),
-                    file -> read(file).subscribeOn(ApiSchedulers.CALLS),
-                    file ->
-                        Mono.fromCallable(() -> Files.deleteIfExists(file))
-                            .subscribeOn(ApiSchedulers.CALLS)));
+  Flux<SnapshotResponse> send(Call call, SnapshotRequest request) {
+    return Flux.usingWhen(
+        operations.snapshot(),
+        file -> read(file).subscribeOn(ApiSchedulers.CALLS),
+        file ->
+            Mono.fromCallable(() -> Files.deleteIfExists(file)).subscribeOn(ApiSchedulers.CALLS));
   }
 
   private Flux<SnapshotResponse> read(Path file) {
@@ -61,7 +56,7 @@ public final class SnapshotStream {
 
   private Flux<SnapshotResponse> parts(InputStream in, long pages) {
     String version =
-        Objects.requireNonNullElse(context.host().store().members().storageVersion(), "");
+        Objects.requireNonNullElse(context.member().store().members().storageVersion(), "");
     return Flux.generate(
         () -> pages,
         (left, client) -> {

@@ -5,7 +5,6 @@ package io.raftwire.examples.etcd.api.routes;
 import com.google.protobuf.Message;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.raftwire.examples.etcd.api.ApiContext;
-import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.api.auth.AuthService;
 import io.raftwire.examples.etcd.api.cluster.ClusterService;
 import io.raftwire.examples.etcd.api.routes.AccessTable.Rule;
@@ -44,15 +43,7 @@ public final class AccessControl implements Routes.Guard {
 
   @Override
   public <I extends Message, O extends Message> Method<I, O> guard(Method<I, O> method) {
-    Rule rule = AccessTable.of(method.name());
-    // A streaming handler may respond without having received a request.
-    Rule toOpen =
-        method.streams() && rule != Rule.USER && rule != Rule.RESOURCE ? rule : Rule.ANYONE;
-    return method.with(
-        (call, requests) ->
-            admit(toOpen, call)
-                .thenMany(
-                    Flux.defer(() -> method.handler().handle(call, permit(rule, call, requests)))));
+    return method.with(new MethodGuard(AccessTable.of(method.name())));
   }
 
   @Override
@@ -86,7 +77,7 @@ public final class AccessControl implements Routes.Guard {
 
   @Override
   public boolean authenticatesCertificates() {
-    return context.settings().clientCertAuth() && context.host().store().auth().enabled();
+    return context.settings().clientCertAuth() && context.member().store().auth().enabled();
   }
 
   /**
@@ -120,48 +111,31 @@ public final class AccessControl implements Routes.Guard {
       return handler.get();
     }
     Call call = Call.of(request);
-    return ready(call).then(Mono.defer(() -> (isPermitted(rule, call) ? handler : refusal).get()));
+    return Mono.defer(
+        () -> whenReady(call, () -> (isPermitted(rule, call) ? handler : refusal).get()));
   }
 
   private Mono<Void> admit(Rule rule, Call call) {
-    return ready(call).then(Mono.fromRunnable(() -> check(rule, call, null)));
+    return Mono.defer(
+        () -> whenReady(call, () -> Mono.fromRunnable(() -> check(rule, call, null))));
   }
 
   /**
-   * Waits until the store can identify the caller. Another member may have issued its token with an
-   * entry that this member has not applied yet (etcd's auth/simple_token.go).
+   * Calls {@code next} once the store can identify the caller. Another member may have issued its
+   * token with an entry that this member has not applied yet (etcd's auth/simple_token.go).
    */
-  private Mono<Void> ready(Call call) {
-    LocalMember host = context.host();
-    return host.onCaughtUp()
-        .then(
-            Mono.defer(
-                () ->
-                    context.isTokenPending(call)
-                        ? host.barrier().onErrorComplete()
-                        : Mono.empty()));
-  }
-
-  /** Checks each request of a call, since a token may expire while a stream is open. */
-  private <I extends Message> Flux<I> permit(Rule rule, Call call, Flux<I> requests) {
-    return switch (rule) {
-      case ALWAYS, ANYONE, RESOURCE -> requests;
-      case USER, ROOT, ALARM -> requests.doOnNext(request -> checkRequest(rule, call, request));
-      // etcd decides at the request's position in the log, so a stale store must not refuse it.
-      case ROOT_IN_LOG ->
-          requests.concatMap(
-              request ->
-                  isPermitted(rule, call)
-                      ? Mono.just(request)
-                      : context
-                          .host()
-                          .barrier()
-                          .then(Mono.fromRunnable(() -> checkRequest(rule, call, request)))
-                          .thenReturn(request));
-    };
+  private <T> Mono<T> whenReady(Call call, Supplier<Mono<T>> next) {
+    return context.whenCaughtUp(
+        () ->
+            context.isTokenPending(call)
+                ? context.member().barrier().onErrorComplete().then(Mono.defer(next))
+                : next.get());
   }
 
   private void checkRequest(Rule rule, Call call, Message request) {
+    if (rule == Rule.RESOURCE) {
+      return; // The store checks it.
+    }
     try {
       check(rule, call, request);
     } catch (EtcdException refusal) {
@@ -205,6 +179,45 @@ public final class AccessControl implements Routes.Guard {
       context.checkAuthenticated(call);
     } else if (rule != Rule.ALWAYS && rule != Rule.ANYONE) {
       context.checkAdmin(call);
+    }
+  }
+
+  /** Enforces the rule of one gRPC method. */
+  private final class MethodGuard implements Method.Interceptor {
+
+    private final Rule rule;
+
+    MethodGuard(Rule rule) {
+      this.rule = rule;
+    }
+
+    @Override
+    public <I extends Message, O extends Message> Mono<O> unary(
+        Call call, I request, Method.UnaryHandler<I, O> next) {
+      return whenReady(
+          call,
+          () ->
+              // etcd decides at the request's position in the log, so a stale store must not refuse
+              // it.
+              rule == Rule.ROOT_IN_LOG && !isPermitted(rule, call)
+                  ? context.member().barrier().then(Mono.defer(() -> respond(call, request, next)))
+                  : respond(call, request, next));
+    }
+
+    private <I extends Message, O> Mono<O> respond(
+        Call call, I request, Method.UnaryHandler<I, O> next) {
+      checkRequest(rule, call, request);
+      return next.respond(call, request);
+    }
+
+    @Override
+    public <I extends Message, O extends Message> Flux<O> stream(
+        Call call, Flux<I> requests, Method.Handler<I, O> next) {
+      // A handler may respond without having received a request.
+      Rule toOpen = rule == Rule.USER || rule == Rule.RESOURCE ? Rule.ANYONE : rule;
+      // A token may expire while the stream is open.
+      Flux<I> checked = requests.doOnNext(request -> checkRequest(rule, call, request));
+      return admit(toOpen, call).thenMany(Flux.defer(() -> next.handle(call, checked)));
     }
   }
 }

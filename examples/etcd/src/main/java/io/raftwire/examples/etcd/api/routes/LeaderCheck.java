@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdException;
+import io.raftwire.examples.etcd.rpc.Call;
 import io.raftwire.examples.etcd.rpc.Interruption;
 import io.raftwire.examples.etcd.rpc.Method;
 import reactor.core.publisher.Flux;
@@ -16,7 +17,7 @@ import reactor.core.publisher.Mono;
  * leader has been lost for a while, so that clients fail over to another member (etcd's
  * v3rpc/interceptor.go).
  */
-final class LeaderCheck {
+final class LeaderCheck implements Method.Interceptor {
 
   /**
    * The number of election timeouts without a leader after which streams fail; an election may take
@@ -40,23 +41,38 @@ final class LeaderCheck {
   }
 
   <I extends Message, O extends Message> Method<I, O> intercept(Method<I, O> method) {
-    return method.with(
-        (call, requests) -> {
-          if (!"true".equals(call.get("hasleader"))) {
-            return method.handler().handle(call, requests);
-          }
-          if (host.leader() == 0) {
-            return Flux.error(new EtcdException(EtcdError.NO_LEADER));
-          }
-          Flux<O> responses = method.handler().handle(call, requests);
-          return method.streams() ? Interruption.on(leaderLost(), responses) : responses;
-        });
+    return method.with(this);
+  }
+
+  @Override
+  public <I extends Message, O extends Message> Mono<O> unary(
+      Call call, I request, Method.UnaryHandler<I, O> next) {
+    return requiresLeader(call) && host.leader() == 0 ? noLeader() : next.respond(call, request);
+  }
+
+  @Override
+  public <I extends Message, O extends Message> Flux<O> stream(
+      Call call, Flux<I> requests, Method.Handler<I, O> next) {
+    if (!requiresLeader(call)) {
+      return next.handle(call, requests);
+    }
+    return host.leader() == 0
+        ? Flux.from(noLeader())
+        : Interruption.on(leaderLost(), next.handle(call, requests));
+  }
+
+  private static boolean requiresLeader(Call call) {
+    return "true".equals(call.get("hasleader"));
+  }
+
+  private static <T> Mono<T> noLeader() {
+    return Mono.error(new EtcdException(EtcdError.NO_LEADER));
   }
 
   private Mono<Void> leaderLost() {
     return noLeaderCount
         .filter(noLeaderCount -> noLeaderCount >= MAX_NO_LEADER_COUNT)
         .next()
-        .flatMap(noLeaderCount -> Mono.error(new EtcdException(EtcdError.NO_LEADER)));
+        .flatMap(noLeaderCount -> noLeader());
   }
 }

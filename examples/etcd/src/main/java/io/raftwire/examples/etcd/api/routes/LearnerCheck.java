@@ -3,59 +3,47 @@
 package io.raftwire.examples.etcd.api.routes;
 
 import com.google.protobuf.Message;
-import io.raftwire.examples.etcd.api.LocalMember;
+import io.raftwire.examples.etcd.api.ApiContext;
 import io.raftwire.examples.etcd.etcdserverpb.RangeRequest;
 import io.raftwire.examples.etcd.etcdserverpb.StatusRequest;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdException;
 import io.raftwire.examples.etcd.rpc.Call;
 import io.raftwire.examples.etcd.rpc.Method;
-import io.raftwire.examples.etcd.store.membership.Member;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /**
  * Rejects the calls that etcd's learners do not serve: everything except snapshots, serializable
- * reads and status (v3rpc/interceptor.go).
+ * reads and status (v3rpc/interceptor.go). Calls wait until the member has caught up, because one
+ * that is still joining does not know whether it is a learner.
  */
-final class LearnerCheck {
-
-  private final LocalMember host;
-
-  LearnerCheck(LocalMember host) {
-    this.host = host;
-  }
+record LearnerCheck(ApiContext context) implements Method.Interceptor {
 
   <I extends Message, O extends Message> Method<I, O> intercept(Method<I, O> method) {
-    if (method.name().endsWith("/Snapshot")) {
-      return method;
-    }
-    // A member that is still joining does not know yet whether it is a learner.
-    return method.with(
-        (call, requests) ->
-            host.onCaughtUp().thenMany(Flux.defer(() -> handle(method, call, requests))));
+    return method.name().endsWith("/Snapshot") ? method : method.with(this);
   }
 
-  private <I extends Message, O extends Message> Flux<O> handle(
-      Method<I, O> method, Call call, Flux<I> requests) {
-    if (!isLearner()) {
-      return method.handler().handle(call, requests);
-    }
-    return method.streams()
-        ? Flux.error(new EtcdException(EtcdError.NOT_SUPPORTED_FOR_LEARNER))
-        : method.handler().handle(call, requests.doOnNext(LearnerCheck::check));
-  }
-
-  private boolean isLearner() {
-    Member self = host.store().members().get(host.memberId());
-    return self != null && self.learner();
-  }
-
-  private static void check(Message request) {
+  @Override
+  public <I extends Message, O extends Message> Mono<O> unary(
+      Call call, I request, Method.UnaryHandler<I, O> next) {
     boolean served =
         request instanceof StatusRequest
             || (request instanceof RangeRequest range && range.getSerializable());
-    if (!served) {
-      throw new EtcdException(EtcdError.NOT_SUPPORTED_FOR_LEARNER);
-    }
+    return context.whenCaughtUp(
+        () -> served || !context.isLearner() ? next.respond(call, request) : refusal());
+  }
+
+  @Override
+  public <I extends Message, O extends Message> Flux<O> stream(
+      Call call, Flux<I> requests, Method.Handler<I, O> next) {
+    return context
+        .member()
+        .onCaughtUp()
+        .thenMany(Flux.defer(() -> context.isLearner() ? refusal() : next.handle(call, requests)));
+  }
+
+  private static <T> Mono<T> refusal() {
+    return Mono.error(new EtcdException(EtcdError.NOT_SUPPORTED_FOR_LEARNER));
   }
 }

@@ -40,12 +40,12 @@ import reactor.core.scheduler.Scheduler;
  * slow client costs no memory, and the next request is read only after the response to the previous
  * one. The state is confined to one worker.
  */
-public final class WatchStream extends BaseSubscriber<WatchRequest> {
+final class WatchStream extends BaseSubscriber<WatchRequest> {
 
   /** The watch ID of a response that concerns all watches, or one that could not be created. */
   private static final long NO_ID = -1;
 
-  public static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
+  private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
 
   /** The same fragment size as in etcd. */
   private static final int FRAGMENT_BYTES = 2 << 20;
@@ -83,8 +83,7 @@ public final class WatchStream extends BaseSubscriber<WatchRequest> {
   }
 
   /** Serves a call. */
-  public static Flux<WatchResponse> serve(
-      ApiContext context, Call call, Flux<WatchRequest> requests) {
+  static Flux<WatchResponse> serve(ApiContext context, Call call, Flux<WatchRequest> requests) {
     return Flux.create(
         client -> {
           WatchStream stream = new WatchStream(context, call, client);
@@ -161,13 +160,13 @@ public final class WatchStream extends BaseSubscriber<WatchRequest> {
       return rejection(EtcdError.COMPACTED.text());
     }
     try {
-      var access = context.host().store().auth().access();
+      var access = context.member().store().auth().access();
       ByteString key = request.getKey().isEmpty() ? FIRST_KEY : request.getKey();
       Caller caller = context.caller(call);
       access.checkRead(caller, key, request.getRangeEnd());
       // The rest is reserved, so that a user cannot lock out root.
       if (!access.isAdmin(caller)
-          && context.host().store().keys().watches().isNearLimit(key, request.getRangeEnd())) {
+          && context.member().store().keys().watches().isNearLimit(key, request.getRangeEnd())) {
         return rejection(EtcdError.REQUEST_TOO_MANY_REQUESTS.text());
       }
     } catch (EtcdException e) {
@@ -195,7 +194,11 @@ public final class WatchStream extends BaseSubscriber<WatchRequest> {
     try {
       ServedWatch watch =
           new ServedWatch(
-              id, request, FRAGMENT_BYTES, context.host().store().keys().watches(), () -> wake(id));
+              id,
+              request,
+              FRAGMENT_BYTES,
+              context.member().store().keys().watches(),
+              () -> wake(id));
       watches.put(id, watch);
       ready.add(watch);
     } catch (CompactedException e) {
@@ -278,7 +281,7 @@ public final class WatchStream extends BaseSubscriber<WatchRequest> {
     ready.remove(watch);
     memory = MEMORY.begin();
     try {
-      Watch.Batch batch = context.host().read(store -> watch.watch().poll(memory, call::reserve));
+      Watch.Batch batch = context.member().read(store -> watch.watch().poll(memory, call::reserve));
       if (batch != null) {
         responses.addAll(watch.responses(context.header(batch.revision()), batch.events()));
         ready.add(watch);

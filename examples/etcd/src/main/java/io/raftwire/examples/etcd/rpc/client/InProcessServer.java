@@ -117,7 +117,7 @@ public final class InProcessServer {
         requests.map(
             request -> {
               if (request.getSerializedSize() > maxBytes) {
-                throw MessageReader.tooLarge(request.getSerializedSize(), maxBytes);
+                throw GrpcException.tooLarge(request.getSerializedSize(), maxBytes);
               }
               return MessageReader.parse(method.request(), request.toByteString());
             });

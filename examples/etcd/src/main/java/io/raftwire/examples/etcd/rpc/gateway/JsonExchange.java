@@ -2,17 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.rpc.gateway;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.raftwire.examples.etcd.protocol.EtcdError.Status;
-import io.raftwire.examples.etcd.rpc.Call;
 import io.raftwire.examples.etcd.rpc.Certificates;
 import io.raftwire.examples.etcd.rpc.ClientMemory;
 import io.raftwire.examples.etcd.rpc.GrpcException;
@@ -21,10 +16,10 @@ import io.raftwire.examples.etcd.rpc.Method;
 import io.raftwire.examples.etcd.rpc.PlainResponse;
 import io.raftwire.examples.etcd.rpc.Routes;
 import io.raftwire.examples.etcd.rpc.RpcError;
-import io.raftwire.examples.etcd.rpc.grpc.GrpcExchange;
-import io.raftwire.examples.etcd.rpc.grpc.MessageReader;
-import java.io.ByteArrayOutputStream;
+import io.raftwire.examples.etcd.rpc.http.HttpExchange;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -50,6 +45,7 @@ public final class JsonExchange {
 
   private final HttpServerRequest request;
   private final HttpServerResponse response;
+  private final HttpExchange http;
   private final int maxMessageBytes;
   private final ClientMemory.Account received;
 
@@ -69,19 +65,8 @@ public final class JsonExchange {
     this.received = received;
     this.request = request;
     this.response = response;
+    this.http = new HttpExchange(request, response, received);
     this.maxMessageBytes = maxMessageBytes;
-  }
-
-  /** Serves a plain GET request. */
-  public Mono<Void> reply(PlainResponse.Handler plain) {
-    if (!request.method().equals(HttpMethod.GET)) {
-      response.header(HttpHeaderNames.ALLOW, "GET");
-      return send(PlainResponse.text(405, "Method Not Allowed\n"));
-    }
-    return plain
-        .handle(call(request.requestHeaders()))
-        .onErrorResume(error -> Mono.just(refusal(RpcError.of(error))))
-        .flatMap(this::send);
   }
 
   /**
@@ -97,7 +82,7 @@ public final class JsonExchange {
     HttpHeaders headers = request.requestHeaders();
     if (gateway && routes.authenticatesCertificates() && hasCommonName()) {
       // The client would expect the name to authenticate it (etcd's embed/serve.go).
-      return send(
+      return http.send(
           PlainResponse.text(
               400,
               "CommonName of client sending a request against gateway will be ignored and not used"
@@ -107,16 +92,18 @@ public final class JsonExchange {
       return upgrade(method, origins, stopped);
     }
     if (method == null) {
-      return gateway ? refuse(NOT_FOUND) : send(PlainResponse.text(404, "404 page not found\n"));
+      return gateway
+          ? http.refuse(NOT_FOUND)
+          : http.send(PlainResponse.text(404, "404 page not found\n"));
     }
     if (!request.method().equals(HttpMethod.POST)) {
-      return refuse(new RpcError(Status.UNIMPLEMENTED, "Method Not Allowed"));
+      return http.refuse(new RpcError(Status.UNIMPLEMENTED, "Method Not Allowed"));
     }
     Mono<Void> deadline;
     try {
       deadline = GatewayHeaders.deadline(headers);
     } catch (GrpcException e) {
-      return refuse(RpcError.of(e));
+      return http.refuse(RpcError.of(e));
     }
     // The status page's methods see all headers, because they check the origin.
     HttpHeaders metadata = gateway ? GatewayHeaders.metadata(headers) : headers;
@@ -136,13 +123,13 @@ public final class JsonExchange {
     WebSocketExchange socket = new WebSocketExchange(request, response, origins, received);
     RpcError refusal = socket.refusal();
     if (refusal != null) {
-      return refuse(refusal);
+      return http.refuse(refusal);
     }
     return socket.reply(
         JsonReader.maxJsonBytes(maxMessageBytes),
         (metadata, body) ->
             method == null
-                ? Flux.just(error(NOT_FOUND).toString())
+                ? Flux.just(NOT_FOUND.json())
                 : lines(method, replies(method, metadata, body, stopped)));
   }
 
@@ -154,34 +141,8 @@ public final class JsonExchange {
             .doOnError(error -> unreadable = !method.streamsRequests());
     return Interruption.on(
         stopped,
-        Flux.defer(() -> method.handler().handle(call(metadata), requests))
+        Flux.defer(() -> method.handler().handle(http.call(metadata), requests))
             .map(JsonExchange::print));
-  }
-
-  /** As in etcd's gateway, a client certificate does not authenticate the caller. */
-  private Call call(HttpHeaders metadata) {
-    return new Call(
-        request.uri(), metadata, () -> null, received::reserve, request.connectionRemoteAddress());
-  }
-
-  /** Reads the entire request body as a string. */
-  public Mono<String> body() {
-    return request
-        .receive()
-        .asByteArray()
-        .reduceWith(ByteArrayOutputStream::new, this::add)
-        .map(all -> all.toString(StandardCharsets.UTF_8));
-  }
-
-  private ByteArrayOutputStream add(ByteArrayOutputStream all, byte[] part) {
-    // Base64 encodes three bytes as four.
-    long bytes = (all.size() + part.length) / 4L * 3;
-    if (bytes > maxMessageBytes) {
-      throw MessageReader.tooLarge(bytes, maxMessageBytes);
-    }
-    all.writeBytes(part);
-    received.hold(2L * all.size()); // Allows for buffer growth and the copy into a string.
-    return all;
   }
 
   private static String print(Message message) {
@@ -200,64 +161,23 @@ public final class JsonExchange {
   }
 
   private String errorLine(Method<?, ?> method, RpcError failure) {
-    return method.streams() && !unreadable
-        ? "{\"error\":" + error(failure) + "}"
-        : error(failure).toString();
+    return method.streams() && !unreadable ? "{\"error\":" + failure.json() + "}" : failure.json();
   }
 
-  private Flux<Void> send(
+  private Mono<Void> send(
       Method<?, ?> method, Signal<? extends String> first, Flux<String> replies) {
     Throwable error = first.getThrowable();
-    String reply = first.get();
     if (error != null) {
       RpcError failure = RpcError.of(error);
-      return (method.streams()
-              ? send(failure.http(), errorLine(method, failure) + "\n")
-              : refuse(failure))
-          .flux();
+      return method.streams()
+          ? http.send(PlainResponse.json(failure.http(), errorLine(method, failure) + "\n"))
+          : http.refuse(failure);
     }
     if (!method.streams()) {
-      String all = reply == null ? "{}" : reply;
-      return send(200, all).flux();
+      return http.send(PlainResponse.json(200, Objects.requireNonNullElse(first.get(), "{}")));
     }
-    response.header(HttpHeaderNames.CONTENT_TYPE, "application/json");
-    return lines(method, replies)
-        .concatMap(
-            line -> {
-              byte[] bytes = (line + "\n").getBytes(StandardCharsets.UTF_8);
-              return GrpcExchange.send(true, response, Unpooled.wrappedBuffer(bytes));
-            },
-            1);
-  }
-
-  public Mono<Void> refuse(RpcError failure) {
-    if (failure.status() == Status.UNAUTHENTICATED) {
-      response.header(HttpHeaderNames.WWW_AUTHENTICATE, failure.text());
-    }
-    return send(refusal(failure));
-  }
-
-  private static PlainResponse refusal(RpcError failure) {
-    return PlainResponse.json(failure.http(), error(failure).toString());
-  }
-
-  private static ObjectNode error(RpcError failure) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("code", failure.status().number())
-        .put("message", failure.text());
-  }
-
-  private Mono<Void> send(int status, String json) {
-    return send(PlainResponse.json(status, json));
-  }
-
-  private Mono<Void> send(PlainResponse plain) {
-    response.status(plain.status());
-    plain.headers().forEach(response::header);
-    return plain
-        .parts()
-        .concatMap(part -> GrpcExchange.send(true, response, Unpooled.wrappedBuffer(part)), 1)
-        .then();
+    Flux<byte[]> lines =
+        lines(method, replies).map(line -> (line + "\n").getBytes(StandardCharsets.UTF_8));
+    return http.send(new PlainResponse(200, Map.of("content-type", "application/json"), lines));
   }
 }

@@ -90,7 +90,7 @@ final class JsonReader<T extends Message> {
       byte next = chunk[i];
       // White space counts too, so that it cannot be endless.
       if (++scanned > limit) {
-        throw MessageReader.tooLarge(scanned / 4 * 3, maxBytes);
+        throw GrpcException.tooLarge(scanned / 4 * 3, maxBytes);
       }
       if (depth == 0 && (next == ' ' || next == '\n' || next == '\r' || next == '\t')) {
         start = i + 1;
@@ -132,7 +132,7 @@ final class JsonReader<T extends Message> {
     T request =
         MessageReader.parse(prototype, binary, decoded -> memory.hold(pending.size() + decoded));
     if (request.getSerializedSize() > maxBytes) {
-      throw MessageReader.tooLarge(request.getSerializedSize(), maxBytes);
+      throw GrpcException.tooLarge(request.getSerializedSize(), maxBytes);
     }
     decodedAny = true;
     return request;

@@ -25,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -44,6 +45,8 @@ public final class GrpcExchange {
 
   /** The maximum delay that a timer supports. */
   private static final Duration MAX_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
+
+  private static final Pattern TIMEOUT = Pattern.compile("[0-9]{1,8}[HMSmun]");
 
   private final HttpServerRequest request;
   private final HttpServerResponse response;
@@ -84,45 +87,51 @@ public final class GrpcExchange {
               Status.UNIMPLEMENTED,
               "grpc: Decompressor is not installed for grpc-encoding \"" + encoding + "\""));
     }
-    Flux<? extends Message> produced = Flux.defer(() -> replies(method));
-    return Interruption.on(deadline(request.requestHeaders()), Interruption.on(stopped, produced))
-        .switchOnFirst((first, replies) -> send(method.streams(), first, replies))
-        .then();
+    return serve(method, stopped);
   }
 
   public static boolean isGzip(HttpHeaders headers) {
     return "gzip".equals(headers.get(ENCODING));
   }
 
-  private <I extends Message, O extends Message> Flux<O> replies(Method<I, O> method) {
-    return method
-        .handler()
-        .handle(
-            new Call(
-                request.uri(),
-                request.requestHeaders(),
-                () -> Certificates.commonName(request),
-                received::reserve,
-                request.connectionRemoteAddress()),
-            MessageReader.read(
-                method.request(),
-                maxMessageBytes,
-                gzip,
-                received::hold,
-                request.receive().asByteArray()));
+  private <I extends Message, O extends Message> Mono<Void> serve(
+      Method<I, O> method, Mono<Void> stopped) {
+    Call call =
+        Call.of(
+            request,
+            request.requestHeaders(),
+            () -> Certificates.commonName(request),
+            received::reserve);
+    Mono<Void> deadline = deadline(request.requestHeaders());
+    Flux<byte[]> body = request.receive().asByteArray();
+    MessageReader<I> reader =
+        new MessageReader<>(method.request(), maxMessageBytes, gzip, received::hold);
+    if (method.handler() instanceof Method.UnaryHandler<I, O> unary) {
+      Mono<O> reply = reader.first(body).flatMap(one -> unary.respond(call, one));
+      return Mono.<Object>firstWithSignal(stopped, deadline, reply)
+          .materialize()
+          .flatMap(this::sendOne);
+    }
+    Flux<O> replies = Flux.defer(() -> method.handler().handle(call, reader.all(body)));
+    return Interruption.on(deadline, Interruption.on(stopped, replies))
+        .switchOnFirst((first, all) -> first.hasValue() ? sendAll(all) : end(first))
+        .then();
   }
 
-  private <O extends Message> Flux<Void> send(
-      boolean streams, Signal<? extends O> first, Flux<O> replies) {
-    if (first.hasValue()) {
-      return stream(streams, replies);
+  private Mono<Void> sendOne(Signal<?> result) {
+    if (!(result.get() instanceof Message reply)) {
+      return end(result);
     }
-    Throwable error = first.getThrowable();
-    return end(error == null ? null : RpcError.of(error)).flux();
+    response
+        .header(HttpHeaderNames.TRAILER, STATUS)
+        .trailerHeaders(trailers -> write(null, trailers));
+    ByteBuf frame = encode(reply);
+    // As the entire body it needs no publisher, but the call ends before the client has read it.
+    return frame.readableBytes() < LARGE ? response.sendObject(frame).then() : send(frame);
   }
 
   /** Requests a response only after the previous one is written, so a slow client holds one. */
-  private Flux<Void> stream(boolean streams, Flux<? extends Message> replies) {
+  private Flux<Void> sendAll(Flux<? extends Message> replies) {
     AtomicReference<@Nullable RpcError> failure = new AtomicReference<>();
     response
         .header(HttpHeaderNames.TRAILER, STATUS + "," + MESSAGE)
@@ -133,28 +142,25 @@ public final class GrpcExchange {
               failure.set(RpcError.of(error));
               return Flux.empty();
             })
-        .concatMap(
-            reply ->
-                send(
-                    streams,
-                    response,
-                    gzip && reply.getSerializedSize() > 0 ? Gzip.frame(reply) : frame(reply)),
-            1);
+        .concatMap(reply -> send(encode(reply)), 1);
   }
 
-  /**
-   * Writes a chunk and completes when it has been written. A small unary response is instead sent
-   * as the entire body, without a publisher, which is faster and completes immediately.
-   */
-  public static Mono<Void> send(boolean streams, HttpServerResponse response, ByteBuf part) {
-    return (streams || part.readableBytes() >= LARGE
-            ? response.sendObject(Mono.just(part))
-            : response.sendObject(part))
-        .then();
+  private ByteBuf encode(Message reply) {
+    return gzip && reply.getSerializedSize() > 0 ? Gzip.frame(reply) : frame(reply);
+  }
+
+  /** Writes a frame and completes when it has been written. */
+  private Mono<Void> send(ByteBuf frame) {
+    return response.sendObject(Mono.just(frame)).then();
+  }
+
+  private Mono<Void> end(Signal<?> terminal) {
+    Throwable error = terminal.getThrowable();
+    return end(error == null ? null : RpcError.of(error));
   }
 
   /** Sends a trailers-only response: the status is in the headers. */
-  Mono<Void> end(@Nullable RpcError failure) {
+  private Mono<Void> end(@Nullable RpcError failure) {
     write(failure, response.responseHeaders());
     return response.send();
   }
@@ -206,7 +212,7 @@ public final class GrpcExchange {
 
   /** Parses a {@code grpc-timeout} header: at most eight digits and a unit. */
   static Duration parse(String timeout) {
-    if (!timeout.matches("[0-9]{1,8}[HMSmun]")) {
+    if (!TIMEOUT.matcher(timeout).matches()) {
       throw new GrpcException(Status.INTERNAL, "malformed grpc-timeout: " + timeout);
     }
     int end = timeout.length() - 1;

@@ -11,8 +11,9 @@ import io.raftwire.examples.etcd.protocol.EtcdException;
 import io.raftwire.examples.etcd.protocol.Messages;
 import io.raftwire.examples.etcd.rpc.GrpcException;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.SynchronousSink;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -34,7 +35,15 @@ public final class MessageReader<T extends Message> {
   private final LongConsumer memory;
   private ByteString pending = ByteString.EMPTY;
 
-  private MessageReader(T prototype, int maxBytes, boolean gzip, LongConsumer memory) {
+  /**
+   * Creates the reader of one call.
+   *
+   * @param maxBytes the maximum message size, before and after decompression
+   * @param gzip whether the call's {@code grpc-encoding} is gzip
+   * @param memory is given the number of bytes held, and may throw to fail the call; a decoded
+   *     message counts until the next one is requested
+   */
+  MessageReader(T prototype, int maxBytes, boolean gzip, LongConsumer memory) {
     this.memory = memory;
     this.prototype = prototype;
     this.maxBytes = maxBytes;
@@ -43,40 +52,58 @@ public final class MessageReader<T extends Message> {
 
   /** Decodes a server's responses, without a size limit. */
   public static <T extends Message> Flux<T> read(T prototype, boolean gzip, Flux<byte[]> body) {
-    return read(prototype, Integer.MAX_VALUE, gzip, bytes -> {}, body);
+    return Flux.defer(
+        () -> new MessageReader<>(prototype, Integer.MAX_VALUE, gzip, bytes -> {}).all(body));
   }
 
-  /**
-   * Decodes messages on demand, buffering at most one incomplete message.
-   *
-   * @param maxBytes the maximum message size, before and after decompression
-   * @param gzip whether the call's {@code grpc-encoding} is gzip
-   * @param memory is given the number of bytes held, and may throw to fail the call; a decoded
-   *     message counts until the next one is requested
-   */
-  public static <T extends Message> Flux<T> read(
-      T prototype, int maxBytes, boolean gzip, LongConsumer memory, Flux<byte[]> body) {
-    return Flux.defer(
-        () -> {
-          MessageReader<T> reader = new MessageReader<>(prototype, maxBytes, gzip, memory);
-          return body.concatMap(reader::add, 1).concatWith(Flux.defer(reader::end));
-        });
+  /** Decodes the only message of a unary call, and ignores the rest of the body. */
+  Mono<T> first(Flux<byte[]> body) {
+    return (gzip ? body.publishOn(DECOMPRESSION, 1) : body)
+        .<T>handle(
+            (part, sink) -> {
+              append(part);
+              T message = poll();
+              if (message != null) {
+                sink.next(message);
+              }
+            })
+        .next()
+        .switchIfEmpty(
+            Mono.error(() -> pending.isEmpty() ? GrpcException.noRequest() : truncated()));
+  }
+
+  /** Decodes messages on demand, buffering at most one incomplete message. */
+  Flux<T> all(Flux<byte[]> body) {
+    return body.concatMap(this::add, 1)
+        .concatWith(Mono.defer(() -> pending.isEmpty() ? Mono.empty() : Mono.error(truncated())));
+  }
+
+  private void append(byte[] part) {
+    pending = pending.concat(UnsafeByteOperations.unsafeWrap(part));
   }
 
   private Flux<T> add(byte[] part) {
-    pending = pending.concat(UnsafeByteOperations.unsafeWrap(part));
-    Flux<T> messages = Flux.generate(this::next);
+    append(part);
+    Flux<T> messages =
+        Flux.generate(
+            sink -> {
+              T message = poll();
+              if (message == null) {
+                sink.complete();
+              } else {
+                sink.next(message);
+              }
+            });
     return gzip ? messages.subscribeOn(DECOMPRESSION) : messages;
   }
 
   /** Decodes one message at a time, since a chunk of compressed ones can expand a thousandfold. */
-  private void next(SynchronousSink<T> sink) {
+  private @Nullable T poll() {
     try {
       memory.accept(pending.size());
       int length = pending.size() < HEAD ? 0 : length();
       if (pending.size() - HEAD < length) {
-        sink.complete();
-        return;
+        return null;
       }
       boolean compressed = pending.byteAt(0) != 0;
       ByteString message = pending.substring(HEAD, HEAD + length);
@@ -86,10 +113,10 @@ public final class MessageReader<T extends Message> {
             Gzip.decompress(
                 message, maxBytes, size -> memory.accept((long) pending.size() + length + size));
       }
-      sink.next(parse(prototype, message, decoded -> memory.accept(pending.size() + decoded)));
+      return parse(prototype, message, decoded -> memory.accept(pending.size() + decoded));
     } catch (GrpcException | EtcdException e) {
       pending = ByteString.EMPTY;
-      sink.error(e);
+      throw e;
     }
   }
 
@@ -104,15 +131,9 @@ public final class MessageReader<T extends Message> {
     }
     int length = pending.substring(1, HEAD).asReadOnlyByteBuffer().getInt();
     if (length < 0 || length > maxBytes) {
-      throw tooLarge(Integer.toUnsignedLong(length), maxBytes);
+      throw GrpcException.tooLarge(Integer.toUnsignedLong(length), maxBytes);
     }
     return length;
-  }
-
-  public static GrpcException tooLarge(long length, int maxBytes) {
-    return new GrpcException(
-        Status.RESOURCE_EXHAUSTED,
-        "grpc: received message larger than max (" + length + " vs. " + maxBytes + ")");
   }
 
   public static <T extends Message> T parse(T prototype, ByteString message) {
@@ -128,9 +149,7 @@ public final class MessageReader<T extends Message> {
     }
   }
 
-  private Flux<T> end() {
-    return pending.isEmpty()
-        ? Flux.empty()
-        : Flux.error(new GrpcException(Status.INTERNAL, "grpc: a message ends too early"));
+  private static GrpcException truncated() {
+    return new GrpcException(Status.INTERNAL, "grpc: a message ends too early");
   }
 }

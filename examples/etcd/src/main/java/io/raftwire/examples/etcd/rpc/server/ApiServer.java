@@ -28,6 +28,7 @@ import io.raftwire.examples.etcd.rpc.fault.PausedConnection;
 import io.raftwire.examples.etcd.rpc.gateway.JsonExchange;
 import io.raftwire.examples.etcd.rpc.grpc.GrpcExchange;
 import io.raftwire.examples.etcd.rpc.grpc.Http2Streams;
+import io.raftwire.examples.etcd.rpc.http.HttpExchange;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -230,7 +231,7 @@ public final class ApiServer {
           new GrpcExchange(request, response, routes.maxMessageBytes(), received);
       return exchange.reply(routes.byName(request.uri()), open.onStop());
     }
-    JsonExchange exchange = new JsonExchange(request, response, routes.maxMessageBytes(), received);
+    HttpExchange exchange = new HttpExchange(request, response, received);
     try {
       Mono<Void> filtered = settings.filter(request, response, secure);
       if (filtered != null) {
@@ -239,13 +240,15 @@ public final class ApiServer {
       String path = "/" + request.path();
       Routes.Handler handler = routes.handler(path);
       if (handler != null) {
-        return handler.handle(request, response, Mono.defer(exchange::body));
+        return handler.handle(
+            request, response, Mono.defer(() -> exchange.body(routes.maxMessageBytes())));
       }
       PlainResponse.Handler endpoint = routes.endpoint(path);
       if (endpoint != null) {
         return exchange.reply(endpoint);
       }
-      return exchange.reply(routes, path, settings.origins(), open.onStop());
+      return new JsonExchange(request, response, routes.maxMessageBytes(), received)
+          .reply(routes, path, settings.origins(), open.onStop());
     } catch (IllegalArgumentException e) {
       // The path or the query has an invalid percent-encoding.
       return exchange.refuse(
