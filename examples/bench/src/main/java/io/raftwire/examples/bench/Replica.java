@@ -105,7 +105,7 @@ final class Replica implements Callable<Integer> {
         replica.host().store().size().total() >> 20);
     System.out.printf("%-28s%12s%12s%12s%n", "", "reads/s", "median, µs", "p99, µs");
     read("replica, in this process", 1, () -> replica.get(randomKey()));
-    ApiServer.Running server =
+    ApiServer server =
         Objects.requireNonNull(
             ApiServer.start(ApiRoutes.forReplica(replica.host()), "127.0.0.1", 0, null).block());
     GrpcClient client = new GrpcClient(server.address());

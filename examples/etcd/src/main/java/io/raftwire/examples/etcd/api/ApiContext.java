@@ -12,7 +12,6 @@ import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.etcd.store.apply.RequestCheck;
 import io.raftwire.examples.etcd.store.auth.Auth;
 import io.raftwire.examples.etcd.store.auth.Caller;
-import io.raftwire.examples.etcd.store.membership.Member;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +25,9 @@ public final class ApiContext {
 
   /** The etcd version that this server implements. */
   public static final String VERSION = "3.7.1";
+
+  /** The smallest valid key: one zero byte. */
+  public static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
 
   private final LocalMember member;
   private final ApiSettings settings;
@@ -52,12 +54,6 @@ public final class ApiContext {
     return caughtUp
         ? next.get()
         : member.onCaughtUp().doOnSuccess(done -> caughtUp = true).then(Mono.defer(next));
-  }
-
-  /** Returns whether this member is a learner. */
-  public boolean isLearner() {
-    Member self = member.store().members().get(member.memberId());
-    return self != null && self.learner();
   }
 
   /**

@@ -3,6 +3,7 @@
 package io.raftwire.examples.etcd.api;
 
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
+import io.raftwire.examples.etcd.store.membership.Member;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
@@ -46,6 +47,12 @@ public interface LocalMember {
 
   /** Returns this member's ID, unsigned. */
   long memberId();
+
+  /** Returns whether the store lists this member as a learner. */
+  default boolean isLearner() {
+    Member self = store().members().get(memberId());
+    return self != null && self.learner();
+  }
 
   /** Returns the current term, unsigned. */
   long term();

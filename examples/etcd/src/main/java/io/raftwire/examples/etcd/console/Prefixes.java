@@ -22,7 +22,7 @@ import reactor.core.publisher.Mono;
 final class Prefixes {
 
   private static final int MAX_PREFIXES = 200;
-  private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
+
   private static final Comparator<Prefix.Builder> BY_ACTIVITY =
       Comparator.comparingInt(Prefix.Builder::getChanged).thenComparingInt(Prefix.Builder::getKeys);
   private static final Comparator<Prefix.Builder> BY_NAME =
@@ -39,7 +39,7 @@ final class Prefixes {
         false,
         store -> {
           ByteString prefix = request.getPrefix();
-          ByteString first = prefix.isEmpty() ? FIRST_KEY : prefix;
+          ByteString first = prefix.isEmpty() ? ApiContext.FIRST_KEY : prefix;
           ByteString end = end(prefix);
           store.auth().access().checkRead(context.caller(call), first, end);
           Count count = new Count(prefix, watches(store, prefix));
@@ -57,7 +57,7 @@ final class Prefixes {
       last--;
     }
     return last < 0
-        ? FIRST_KEY
+        ? ApiContext.FIRST_KEY
         : prefix
             .substring(0, last)
             .concat(ByteString.copyFrom(new byte[] {(byte) (prefix.byteAt(last) + 1)}));

@@ -37,18 +37,18 @@ final class Sampler {
 
   /** Takes a sample. May block on the file system. */
   Sample take() {
-    LocalMember host = context.member();
-    EtcdStore store = host.store();
+    LocalMember local = context.member();
+    EtcdStore store = local.store();
     Map<MemberId, Peer> peers =
         transport.peers().stream().collect(Collectors.toMap(Peer::id, Function.identity()));
     return new Sample(
         System.currentTimeMillis(),
         startedAt,
         ApiContext.VERSION,
-        Long.toHexString(host.clusterId()),
-        Long.toHexString(host.memberId()),
-        host.leader() == 0 ? null : Long.toHexString(host.leader()),
-        host.term(),
+        Long.toHexString(local.clusterId()),
+        Long.toHexString(local.memberId()),
+        local.leader() == 0 ? null : Long.toHexString(local.leader()),
+        local.term(),
         store.auth().enabled(),
         transport instanceof FaultyTransport,
         store.keys().revision(),
@@ -56,7 +56,7 @@ final class Sampler {
         store.leases().count(),
         store.keys().watches().count(),
         store.size().total(),
-        host.quotaBytes(),
+        local.quotaBytes(),
         (long) meters.total("grpc.server.started"),
         store.members().all().stream()
             .map(member -> member(member, peers.get(MemberId.of(member.id()))))

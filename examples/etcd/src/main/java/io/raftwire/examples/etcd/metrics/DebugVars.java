@@ -14,19 +14,19 @@ final class DebugVars {
 
   private DebugVars() {}
 
-  static String of(LocalMember host) {
+  static String of(LocalMember member) {
     Runtime runtime = Runtime.getRuntime();
     ObjectNode vars = JsonNodeFactory.instance.objectNode();
     vars.putObject("memstats")
         .put("HeapAlloc", runtime.totalMemory() - runtime.freeMemory())
         .put("HeapSys", runtime.totalMemory());
     vars.putObject("raft.status")
-        .put("id", Long.toHexString(host.memberId()))
-        .put("term", host.term())
-        .put("commit", host.committedIndex())
-        .put("lead", Long.toHexString(host.leader()))
-        .put("raftState", host.leader() == host.memberId() ? "StateLeader" : "StateFollower")
-        .put("applied", host.store().appliedIndex());
+        .put("id", Long.toHexString(member.memberId()))
+        .put("term", member.term())
+        .put("commit", member.committedIndex())
+        .put("lead", Long.toHexString(member.leader()))
+        .put("raftState", member.leader() == member.memberId() ? "StateLeader" : "StateFollower")
+        .put("applied", member.store().appliedIndex());
     return vars + "\n";
   }
 }

@@ -79,9 +79,9 @@ public final class MemberMeters implements AutoCloseable {
    *
    * @param slowApplyThreshold the time above which applying an entry counts as slow
    */
-  public void measure(LocalMember host, Duration slowApplyThreshold) {
-    StoreMeters.bind(registry, host);
-    host.store().recordTo(new OperationMeters(registry, slowApplyThreshold));
+  public void measure(LocalMember local, Duration slowApplyThreshold) {
+    StoreMeters.bind(registry, local);
+    local.store().recordTo(new OperationMeters(registry, slowApplyThreshold));
   }
 
   /**
@@ -115,12 +115,12 @@ public final class MemberMeters implements AutoCloseable {
   }
 
   /** Returns the monitoring handlers, by path. */
-  public Map<String, PlainResponse.Handler> pages(LocalMember host) {
+  public Map<String, PlainResponse.Handler> pages(LocalMember local) {
     return Map.of(
         "/metrics",
         call -> inBackground(() -> PlainResponse.text(200, EtcdText.CONTENT_TYPE, text())),
         "/debug/vars",
-        call -> inBackground(() -> PlainResponse.json(200, DebugVars.of(host))));
+        call -> inBackground(() -> PlainResponse.json(200, DebugVars.of(local))));
   }
 
   private static Mono<PlainResponse> inBackground(Callable<PlainResponse> page) {
@@ -129,6 +129,7 @@ public final class MemberMeters implements AutoCloseable {
 
   private String text() {
     calls.registerAll();
+    process.registerAll();
     return EtcdText.of(scraped.scrape());
   }
 

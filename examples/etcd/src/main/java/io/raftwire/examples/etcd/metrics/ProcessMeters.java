@@ -25,11 +25,24 @@ final class ProcessMeters implements AutoCloseable {
 
   private final JvmGcMetrics collections = new JvmGcMetrics();
 
+  private final MeterRegistry registry;
+  private boolean registered;
+
+  /** Starts recording garbage collections, which cannot be read later. */
   ProcessMeters(MeterRegistry registry) {
+    this.registry = registry;
+    collections.bindTo(registry);
+  }
+
+  /** Registers the other meters, unless that has been done. They only read the current state. */
+  synchronized void registerAll() {
+    if (registered) {
+      return;
+    }
+    registered = true;
     new UptimeMetrics().bindTo(registry); // process_start_time_seconds among them
     new JvmMemoryMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
-    collections.bindTo(registry);
     PooledBufferMetrics.ofDefaultAllocator().bindTo(registry);
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
       FunctionCounter.builder(
@@ -37,13 +50,11 @@ final class ProcessMeters implements AutoCloseable {
           .description("Total user and system CPU time spent in seconds.")
           .register(registry);
       gauge(
-          registry,
           system,
           "process.open.fds",
           "Number of open file descriptors.",
           UnixOperatingSystemMXBean::getOpenFileDescriptorCount);
       gauge(
-          registry,
           system,
           "process.max.fds",
           "Maximum number of open file descriptors.",
@@ -51,7 +62,6 @@ final class ProcessMeters implements AutoCloseable {
     }
     if (Files.isReadable(MEMORY)) {
       gauge(
-          registry,
           MEMORY,
           "process.resident.memory.bytes",
           "Resident memory size in bytes.",
@@ -59,8 +69,7 @@ final class ProcessMeters implements AutoCloseable {
     }
   }
 
-  private static <T> void gauge(
-      MeterRegistry registry, T source, String name, String help, ToDoubleFunction<T> value) {
+  private <T> void gauge(T source, String name, String help, ToDoubleFunction<T> value) {
     Gauge.builder(name, source, value).description(help).register(registry);
   }
 

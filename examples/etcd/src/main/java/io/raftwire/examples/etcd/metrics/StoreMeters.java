@@ -9,7 +9,6 @@ import io.micrometer.core.instrument.Timer;
 import io.raftwire.examples.etcd.api.ApiContext;
 import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
-import io.raftwire.examples.etcd.store.membership.Member;
 import java.time.Duration;
 import java.util.function.ToDoubleFunction;
 
@@ -17,11 +16,11 @@ import java.util.function.ToDoubleFunction;
 final class StoreMeters {
 
   private final MeterRegistry registry;
-  private final LocalMember host;
+  private final LocalMember member;
 
-  private StoreMeters(MeterRegistry registry, LocalMember host) {
+  private StoreMeters(MeterRegistry registry, LocalMember member) {
     this.registry = registry;
-    this.host = host;
+    this.member = member;
   }
 
   static Timer commits(MeterRegistry registry) {
@@ -31,8 +30,8 @@ final class StoreMeters {
         .register(registry);
   }
 
-  static void bind(MeterRegistry registry, LocalMember host) {
-    StoreMeters all = new StoreMeters(registry, host);
+  static void bind(MeterRegistry registry, LocalMember member) {
+    StoreMeters all = new StoreMeters(registry, member);
     all.gauge(
         "etcd.mvcc.db.total.size.in.bytes",
         "Total size of the underlying database physically allocated in bytes.",
@@ -44,11 +43,11 @@ final class StoreMeters {
     all.gauge(
         "etcd.server.quota.backend.bytes",
         "Current backend storage quota size in bytes.",
-        store -> host.quotaBytes());
+        store -> member.quotaBytes());
     all.gauge(
         "etcd.server.is.learner",
         "Whether or not this member is a learner. 1 if is, 0 otherwise.",
-        store -> all.isLearner(store) ? 1 : 0);
+        store -> member.isLearner() ? 1 : 0);
     all.gauge(
         "etcd.debugging.mvcc.current.revision",
         "The current revision of store.",
@@ -68,16 +67,11 @@ final class StoreMeters {
         "etcd.server.id",
         "Server or member ID in hexadecimal format.",
         "server_id",
-        Long.toHexString(host.memberId()));
-  }
-
-  private boolean isLearner(EtcdStore store) {
-    Member self = store.members().get(host.memberId());
-    return self != null && self.learner();
+        Long.toHexString(member.memberId()));
   }
 
   private void gauge(String name, String help, ToDoubleFunction<EtcdStore> value) {
-    Gauge.builder(name, host, source -> value.applyAsDouble(source.store()))
+    Gauge.builder(name, member, source -> value.applyAsDouble(source.store()))
         .description(help)
         .strongReference(true)
         .register(registry);
@@ -88,7 +82,7 @@ final class StoreMeters {
    * that suffix.
    */
   private void total(String name, String help, ToDoubleFunction<EtcdStore> value) {
-    FunctionCounter.builder(name, host, source -> value.applyAsDouble(source.store()))
+    FunctionCounter.builder(name, member, source -> value.applyAsDouble(source.store()))
         .description(help)
         .register(registry);
   }

@@ -28,7 +28,7 @@ final class ClientPort {
 
   private final ServerConfig config;
   private final @Nullable CertificateWatch certificates;
-  private final List<ApiServer.Running> servers = new CopyOnWriteArrayList<>();
+  private final List<ApiServer> servers = new CopyOnWriteArrayList<>();
   private final InProcessServer inProcess = new InProcessServer(ApiSchedulers.SUBSCRIBERS);
 
   ClientPort(ServerConfig config, MemberId id) {
@@ -86,7 +86,7 @@ final class ClientPort {
   /** Returns the bound client addresses, in the order of the listen URLs. */
   List<InetSocketAddress> addresses() {
     int count = config.listenClientUrls == null ? 0 : config.listenClientUrls.urls().size();
-    return servers.stream().limit(count).map(ApiServer.Running::address).toList();
+    return servers.stream().limit(count).map(ApiServer::address).toList();
   }
 
   /** Returns the client URLs to advertise in the member list. */
@@ -103,13 +103,13 @@ final class ClientPort {
   /** Stalls all connections. */
   void pause() {
     inProcess.pause();
-    servers.forEach(ApiServer.Running::pause);
+    servers.forEach(ApiServer::pause);
   }
 
   /** Resumes after {@link #pause}. */
   void resume() {
     inProcess.resume();
-    servers.forEach(ApiServer.Running::resume);
+    servers.forEach(ApiServer::resume);
   }
 
   /** Stops accepting calls, and waits at most for the timeout until those in flight finish. */
@@ -125,6 +125,6 @@ final class ClientPort {
       certificates.stop();
     }
     inProcess.close();
-    return Flux.fromIterable(servers).flatMap(ApiServer.Running::close).then();
+    return Flux.fromIterable(servers).flatMap(ApiServer::close).then();
   }
 }

@@ -29,15 +29,16 @@ public final class V2Api implements Routes.Handler {
   private static final List<String> METHODS = List.of("HEAD", "GET", "PUT", "POST", "DELETE");
   private static final String FORM = "application/x-www-form-urlencoded";
 
-  private final LocalMember host;
+  private final LocalMember member;
   private final V2Keys keys;
   private final V2ClusterHandlers cluster;
 
   /** Creates the v2 API of a member. */
-  public V2Api(LocalMember host, Operations operations) {
-    this.host = host;
-    this.keys = new V2Keys(host, operations, new ReadMemory(Runtime.getRuntime().maxMemory() / 8));
-    this.cluster = new V2ClusterHandlers(host);
+  public V2Api(LocalMember member, Operations operations) {
+    this.member = member;
+    this.keys =
+        new V2Keys(member, operations, new ReadMemory(Runtime.getRuntime().maxMemory() / 8));
+    this.cluster = new V2ClusterHandlers(member);
   }
 
   /** Handles a request, reading its body only if it is a form. */
@@ -46,7 +47,7 @@ public final class V2Api implements Routes.Handler {
       HttpServerRequest request, HttpServerResponse response, Mono<String> body) {
     QueryStringDecoder uri = new QueryStringDecoder(request.uri());
     String path = uri.path();
-    response.header("X-Etcd-Cluster-Id", ClusterId.of(host.clusterId()).toString());
+    response.header("X-Etcd-Cluster-Id", ClusterId.of(member.clusterId()).toString());
     if (!path.equals(KEYS) && !path.startsWith(KEYS + "/")) {
       return cluster.handle(path, request, response);
     }
@@ -87,7 +88,7 @@ public final class V2Api implements Routes.Handler {
     if (keyRequest.waits()) {
       // Enabling auth also ends the waits that are already open.
       return stream(
-          keys.wait(keyRequest).takeWhile(event -> !host.store().auth().enabled()), response);
+          keys.wait(keyRequest).takeWhile(event -> !member.store().auth().enabled()), response);
     }
     boolean head = keyRequest.method().equals("HEAD");
     return (head || keyRequest.method().equals("GET")
@@ -98,14 +99,14 @@ public final class V2Api implements Routes.Handler {
 
   private Mono<Void> refuse(V2Exception refusal, HttpServerResponse response) {
     // Request validation errors (2xx codes) have no index.
-    long index = refusal.code().number() / 100 == 2 ? 0 : host.store().keys().revision();
+    long index = refusal.code().number() / 100 == 2 ? 0 : member.store().keys().revision();
     return send(V2Response.of(refusal, index), false, response);
   }
 
   private HttpServerResponse raft(HttpServerResponse response) {
     return response
-        .header("X-Raft-Index", Long.toUnsignedString(host.committedIndex()))
-        .header("X-Raft-Term", Long.toUnsignedString(host.term()));
+        .header("X-Raft-Index", Long.toUnsignedString(member.committedIndex()))
+        .header("X-Raft-Term", Long.toUnsignedString(member.term()));
   }
 
   private static Mono<Void> send(V2Response reply, boolean head, HttpServerResponse response) {
@@ -121,7 +122,7 @@ public final class V2Api implements Routes.Handler {
   /** Flushes the headers immediately, so that the client knows the index its watch starts from. */
   private Mono<Void> stream(Flux<Event> events, HttpServerResponse response) {
     raft(response)
-        .header("X-Etcd-Index", Long.toString(host.store().keys().revision()))
+        .header("X-Etcd-Index", Long.toString(member.store().keys().revision()))
         .header(HttpHeaderNames.CONTENT_TYPE, "application/json");
     Flux<ByteBuf> lines = events.map(event -> line(event.json()));
     return response.send(lines.startWith(Unpooled.EMPTY_BUFFER), line -> true).then();

@@ -21,17 +21,17 @@ final class V2ClusterHandlers {
 
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
-  private final LocalMember host;
+  private final LocalMember local;
 
-  V2ClusterHandlers(LocalMember host) {
-    this.host = host;
+  V2ClusterHandlers(LocalMember local) {
+    this.local = local;
   }
 
   Mono<Void> handle(String path, HttpServerRequest request, HttpServerResponse response) {
     if (!request.method().equals(HttpMethod.GET)) {
       return notAllowed(response, "GET");
     }
-    List<Member> members = host.store().members().all();
+    List<Member> members = local.store().members().all();
     return switch (path) {
       case "/v2/members" -> {
         ObjectNode all = JSON.objectNode();
@@ -40,7 +40,7 @@ final class V2ClusterHandlers {
         yield json(response, all);
       }
       case "/v2/members/leader" -> {
-        Member leader = host.store().members().get(host.leader());
+        Member leader = local.store().members().get(local.leader());
         yield leader == null
             ? json(response.status(503), JSON.objectNode().put("message", "During election"))
             : json(response, json(leader));
@@ -58,13 +58,13 @@ final class V2ClusterHandlers {
   }
 
   private ObjectNode self() {
-    Member self = host.store().members().get(host.memberId());
-    boolean leads = host.leader() == host.memberId();
+    Member self = local.store().members().get(local.memberId());
+    boolean leads = local.leader() == local.memberId();
     ObjectNode json = JSON.objectNode();
     json.put("name", self == null ? "" : self.name());
-    json.put("id", MemberId.of(host.memberId()).toString());
+    json.put("id", MemberId.of(local.memberId()).toString());
     json.put("state", leads ? "StateLeader" : "StateFollower");
-    json.putObject("leaderInfo").put("leader", MemberId.of(host.leader()).toString());
+    json.putObject("leaderInfo").put("leader", MemberId.of(local.leader()).toString());
     return json;
   }
 

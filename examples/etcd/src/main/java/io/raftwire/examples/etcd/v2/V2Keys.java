@@ -33,19 +33,19 @@ final class V2Keys {
   /** The number of copies of the text in memory while a response is built. */
   private static final int COPIES = 4;
 
-  private final LocalMember host;
+  private final LocalMember member;
   private final Operations operations;
   private final ReadMemory memory;
 
-  V2Keys(LocalMember host, Operations operations, ReadMemory memory) {
-    this.host = host;
+  V2Keys(LocalMember member, Operations operations, ReadMemory memory) {
+    this.member = member;
     this.operations = operations;
     this.memory = memory;
   }
 
   /** Throws if auth is enabled: v2 users are unsupported, and v3 permissions lack directories. */
   void requireAuthDisabled() {
-    if (host.store().auth().enabled()) {
+    if (member.store().auth().enabled()) {
       throw unauthorized();
     }
   }
@@ -56,7 +56,7 @@ final class V2Keys {
 
   /** Reads the node at the request's path. */
   Mono<V2Response> get(KeyRequest request) {
-    return (request.quorum() ? host.barrier() : Mono.<Void>empty())
+    return (request.quorum() ? member.barrier() : Mono.<Void>empty())
         .then(
             read(
                 tree -> {
@@ -79,13 +79,13 @@ final class V2Keys {
     LongConsumer json = bytes -> taken.accept(KEY_BYTES + COPIES * bytes);
     Function<EtcdStore, T> whole =
         store -> store.keys().read(json, keys -> reader.apply(new Tree(keys, 0, store.leases())));
-    return Mono.fromCallable(() -> host.read(whole)).subscribeOn(ApiSchedulers.CALLS);
+    return Mono.fromCallable(() -> member.read(whole)).subscribeOn(ApiSchedulers.CALLS);
   }
 
   /** Watches the request's path. */
   Flux<Event> wait(KeyRequest request) {
-    Wait.requireKept(request.waitIndex(), host.store().keys().compactRevision());
-    Flux<Event> events = Wait.events(request, host);
+    Wait.requireKept(request.waitIndex(), member.store().keys().compactRevision());
+    Flux<Event> events = Wait.events(request, member);
     return request.stream() ? events : events.take(1);
   }
 
@@ -122,7 +122,7 @@ final class V2Keys {
   }
 
   private Mono<Change> find(KeyRequest request, long lease) {
-    return host.barrier().then(read(tree -> new Change(request, tree, lease)));
+    return member.barrier().then(read(tree -> new Change(request, tree, lease)));
   }
 
   private Mono<Event> attempt(KeyRequest request, long lease) {

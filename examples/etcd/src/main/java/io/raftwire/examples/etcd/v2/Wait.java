@@ -23,20 +23,21 @@ import reactor.core.publisher.FluxSink;
 final class Wait {
 
   private final KeyRequest request;
-  private final LocalMember host;
+  private final LocalMember member;
   private final FluxSink<Event> client;
   private final Watch watch;
 
   /** The work-in-progress counter; the thread that increments it from 0 schedules the drain. */
   private final AtomicInteger wip = new AtomicInteger();
 
-  private Wait(KeyRequest request, LocalMember host, FluxSink<Event> client) {
+  private Wait(KeyRequest request, LocalMember member, FluxSink<Event> client) {
     this.request = request;
-    this.host = host;
+    this.member = member;
     this.client = client;
     String path = request.path();
     this.watch =
-        host.store()
+        member
+            .store()
             .keys()
             .watches()
             .watch(
@@ -47,11 +48,11 @@ final class Wait {
   }
 
   /** Emits all events from the request's index on, with backpressure; never completes. */
-  static Flux<Event> events(KeyRequest request, LocalMember host) {
+  static Flux<Event> events(KeyRequest request, LocalMember member) {
     return Flux.create(
         client -> {
           try {
-            Wait wait = new Wait(request, host, client);
+            Wait wait = new Wait(request, member, client);
             client.onDispose(wait.watch::close);
             client.onRequest(more -> wait.wake());
           } catch (CompactedException e) {
@@ -85,7 +86,7 @@ final class Wait {
       done = wip.get();
       try {
         while (client.requestedFromDownstream() > 0 && !client.isCancelled()) {
-          Watch.Batch next = host.read(store -> watch.poll());
+          Watch.Batch next = member.read(store -> watch.poll());
           if (next == null) {
             break;
           }
@@ -111,7 +112,7 @@ final class Wait {
   }
 
   private void emit(long index, String key) {
-    Event event = host.read(store -> event(store, index, key));
+    Event event = member.read(store -> event(store, index, key));
     if (event != null) {
       client.next(event);
     }

@@ -39,7 +39,7 @@ class EtcdDifferencesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final TestMember member = new TestMember("http://localhost:2379");
-  private final ApiServer.Running server =
+  private final ApiServer server =
       ApiServer.start(
               ApiRoutes.forMember(member, member, ApiSettings.DEFAULT), "127.0.0.1", 0, null)
           .block(TIMEOUT);

@@ -42,7 +42,7 @@ class SelfSignedTest {
   private static int status(SelfSigned made) throws SSLException {
     PeerTls tls =
         PeerTls.fromPem(made.certificate(), made.key()).configure(ApiServer::forHttp2).build();
-    ApiServer.Running server =
+    ApiServer server =
         ApiServer.start(
                 new Routes(
                     100,

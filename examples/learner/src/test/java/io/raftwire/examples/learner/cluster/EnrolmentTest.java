@@ -55,8 +55,7 @@ class EnrolmentTest {
                   (call, request) -> Mono.just(add(request)))),
           Map.of());
 
-  private final ApiServer.Running server =
-      ApiServer.start(routes, "127.0.0.1", 0, null).block(SOON);
+  private final ApiServer server = ApiServer.start(routes, "127.0.0.1", 0, null).block(SOON);
 
   @TempDir private Path directory;
 

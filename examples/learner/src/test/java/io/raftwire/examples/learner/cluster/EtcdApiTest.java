@@ -63,7 +63,7 @@ class EtcdApiTest {
           Map.of());
 
   @TempDir private Path directory;
-  private ApiServer.Running server;
+  private ApiServer server;
   private EtcdApi api;
 
   /** As if users had changed after the first login. */

@@ -162,7 +162,7 @@ class ReplicaIT {
 
   /** Returns the HTTP status of a serializable read from the replica with each token. */
   private List<Integer> statuses(String... tokens) {
-    ApiServer.Running server =
+    ApiServer server =
         ApiServer.start(ApiRoutes.forReplica(replica.host()), "127.0.0.1", 0, null).block(SOON);
     try {
       Web web = new Web("http://127.0.0.1:" + server.address().getPort());
@@ -186,7 +186,7 @@ class ReplicaIT {
   void etcdctlReadsFromIt() throws Exception {
     cluster.put("key", 3);
     int port = Ports.free();
-    ApiServer.Running server =
+    ApiServer server =
         ApiServer.start(ApiRoutes.forReplica(replica.host()), "127.0.0.1", port, null).block(SOON);
     try {
       String etcdctl = Programs.etcdctl("3.4");

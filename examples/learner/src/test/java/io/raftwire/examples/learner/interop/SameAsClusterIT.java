@@ -75,7 +75,7 @@ class SameAsClusterIT {
   private LearnerConfig config;
   private EtcdApi api;
   private EtcdReplica replica;
-  private ApiServer.Running server;
+  private ApiServer server;
 
   @Test
   void etcd34() throws Exception {

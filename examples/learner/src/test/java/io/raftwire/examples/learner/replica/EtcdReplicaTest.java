@@ -114,7 +114,7 @@ class EtcdReplicaTest {
     AtomicReference<KvHash> theirs =
         new AtomicReference<>(
             new KvHash(ours.value() + 1, ours.revision(), ours.compactRevision()));
-    ApiServer.Running member = member(theirs::get);
+    ApiServer member = member(theirs::get);
     EtcdReplica compared = replicaOf(member);
     CompletableFuture<Void> watch = new CompletableFuture<>();
     compared.watch(KEY, ByteString.EMPTY, 0).subscribe(batch -> {}, watch::completeExceptionally);
@@ -130,15 +130,15 @@ class EtcdReplicaTest {
 
   /** Returns the result of a hash check against members with these hashes. */
   private CompletableFuture<Boolean> compared(KvHash... hashes) {
-    ApiServer.Running[] members =
-        Stream.of(hashes).map(hash -> member(() -> hash)).toArray(ApiServer.Running[]::new);
+    ApiServer[] members =
+        Stream.of(hashes).map(hash -> member(() -> hash)).toArray(ApiServer[]::new);
     return replicaOf(members)
         .check()
         .doFinally(end -> Stream.of(members).forEach(member -> member.close().subscribe()))
         .toFuture();
   }
 
-  private EtcdReplica replicaOf(ApiServer.Running... members) {
+  private EtcdReplica replicaOf(ApiServer... members) {
     String[] urls =
         Stream.of(members)
             .map(member -> "http://127.0.0.1:" + member.address().getPort())
@@ -146,7 +146,7 @@ class EtcdReplicaTest {
     return new EtcdReplica(node, EtcdApi.of(urls), directory.resolve("other.db"));
   }
 
-  private static ApiServer.Running member(Supplier<KvHash> hash) {
+  private static ApiServer member(Supplier<KvHash> hash) {
     Method<?, ?> method =
         Method.unary(
             "etcdserverpb.Maintenance/HashKV",

@@ -4,7 +4,6 @@ package io.raftwire.examples.etcd.api.health;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.protobuf.ByteString;
 import io.raftwire.examples.etcd.api.ApiContext;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmMember;
 import io.raftwire.examples.etcd.etcdserverpb.AlarmType;
@@ -24,8 +23,6 @@ import reactor.core.publisher.Mono;
 
 /** The HTTP handlers for health checks and {@code /version} (etcd's api/etcdhttp). */
 public final class HealthHandlers {
-
-  private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
 
   private final ApiContext context;
   private final boolean learnersServe;
@@ -145,7 +142,7 @@ public final class HealthHandlers {
         .read(
             linearizable,
             store -> {
-              store.keys().range(FIRST_KEY, FIRST_KEY, any);
+              store.keys().range(ApiContext.FIRST_KEY, ApiContext.FIRST_KEY, any);
               return "";
             })
         .timeout(
@@ -162,6 +159,6 @@ public final class HealthHandlers {
 
   private String learner() {
 
-    return learnersServe || !context.isLearner() ? "" : "not supported for learner";
+    return learnersServe || !context.member().isLearner() ? "" : "not supported for learner";
   }
 }

@@ -58,7 +58,7 @@ public final class MaintenanceService {
   }
 
   private StatusResponse status(EtcdStore store) {
-    LocalMember host = context.member();
+    LocalMember member = context.member();
     Backend.Size size = store.size();
 
     StatusResponse.Builder response =
@@ -66,16 +66,16 @@ public final class MaintenanceService {
             .setHeader(context.header())
             .setVersion(ApiContext.VERSION)
             .setStorageVersion(Objects.requireNonNullElse(store.members().storageVersion(), ""))
-            .setDbSizeQuota(host.quotaBytes())
+            .setDbSizeQuota(member.quotaBytes())
             .setDowngradeInfo(store.members().downgrade())
             .setDbSize(size.total())
             .setDbSizeInUse(size.inUse())
-            .setLeader(host.leader())
-            .setRaftIndex(host.committedIndex())
+            .setLeader(member.leader())
+            .setRaftIndex(member.committedIndex())
             .setRaftAppliedIndex(store.appliedIndex())
-            .setRaftTerm(host.term())
-            .setIsLearner(context.isLearner());
-    if (host.leader() == 0) {
+            .setRaftTerm(member.term())
+            .setIsLearner(member.isLearner());
+    if (member.leader() == 0) {
       response.addErrors(EtcdError.NO_LEADER.text());
     }
     for (AlarmMember alarm : store.alarms().get(AlarmType.NONE)) {
@@ -117,11 +117,11 @@ public final class MaintenanceService {
   }
 
   private void checkMove(long to) {
-    LocalMember host = context.member();
-    if (host.leader() != host.memberId()) {
+    LocalMember member = context.member();
+    if (member.leader() != member.memberId()) {
       throw new EtcdException(EtcdError.NOT_LEADER);
     }
-    Member target = host.store().members().get(to);
+    Member target = member.store().members().get(to);
     if (target == null || target.learner()) {
       throw new EtcdException(EtcdError.BAD_LEADER_TRANSFEREE);
     }

@@ -25,17 +25,17 @@ final class LeaderCheck implements Method.Interceptor {
    */
   private static final int MAX_NO_LEADER_COUNT = 3;
 
-  private final LocalMember host;
+  private final LocalMember member;
 
   /** Counts consecutive ticks without a leader. All streams share this timer. */
   private final Flux<Integer> noLeaderCount;
 
-  LeaderCheck(LocalMember host) {
-    this.host = host;
+  LeaderCheck(LocalMember member) {
+    this.member = member;
     this.noLeaderCount =
-        Flux.interval(host.electionTimeout())
+        Flux.interval(member.electionTimeout())
             .onBackpressureDrop()
-            .scan(0, (noLeaderCount, tick) -> host.leader() == 0 ? noLeaderCount + 1 : 0)
+            .scan(0, (noLeaderCount, tick) -> member.leader() == 0 ? noLeaderCount + 1 : 0)
             .publish()
             .refCount();
   }
@@ -47,7 +47,7 @@ final class LeaderCheck implements Method.Interceptor {
   @Override
   public <I extends Message, O extends Message> Mono<O> unary(
       Call call, I request, Method.UnaryHandler<I, O> next) {
-    return requiresLeader(call) && host.leader() == 0 ? noLeader() : next.respond(call, request);
+    return requiresLeader(call) && member.leader() == 0 ? noLeader() : next.respond(call, request);
   }
 
   @Override
@@ -56,7 +56,7 @@ final class LeaderCheck implements Method.Interceptor {
     if (!requiresLeader(call)) {
       return next.handle(call, requests);
     }
-    return host.leader() == 0
+    return member.leader() == 0
         ? Flux.from(noLeader())
         : Interruption.on(leaderLost(), next.handle(call, requests));
   }

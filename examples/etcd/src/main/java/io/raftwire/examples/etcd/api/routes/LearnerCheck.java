@@ -31,7 +31,7 @@ record LearnerCheck(ApiContext context) implements Method.Interceptor {
         request instanceof StatusRequest
             || (request instanceof RangeRequest range && range.getSerializable());
     return context.whenCaughtUp(
-        () -> served || !context.isLearner() ? next.respond(call, request) : refusal());
+        () -> served || !context.member().isLearner() ? next.respond(call, request) : refusal());
   }
 
   @Override
@@ -40,7 +40,9 @@ record LearnerCheck(ApiContext context) implements Method.Interceptor {
     return context
         .member()
         .onCaughtUp()
-        .thenMany(Flux.defer(() -> context.isLearner() ? refusal() : next.handle(call, requests)));
+        .thenMany(
+            Flux.defer(
+                () -> context.member().isLearner() ? refusal() : next.handle(call, requests)));
   }
 
   private static <T> Mono<T> refusal() {

@@ -24,7 +24,7 @@ import reactor.core.publisher.Mono;
 /**
  * Rejects the operations that only full members support, and names their endpoints in the error.
  */
-record ReadOnlyOperations(LocalMember host) implements Operations {
+record ReadOnlyOperations(LocalMember local) implements Operations {
 
   /** etcd sends even alarm queries through the log. A replica can serve them locally. */
   @Override
@@ -35,7 +35,7 @@ record ReadOnlyOperations(LocalMember host) implements Operations {
   }
 
   private Outcome alarms(AlarmRequest request) {
-    EtcdStore store = host.store();
+    EtcdStore store = local.store();
     AlarmResponse response =
         AlarmResponse.newBuilder()
             .setHeader(ResponseHeader.newBuilder().setRevision(store.keys().revision()))
@@ -47,7 +47,7 @@ record ReadOnlyOperations(LocalMember host) implements Operations {
   /** Only the leader tracks renewals, so the TTL returned here is an upper bound. */
   @Override
   public Mono<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request) {
-    return Mono.fromSupplier(() -> LeaseService.known(host.store(), request));
+    return Mono.fromSupplier(() -> LeaseService.known(local.store(), request));
   }
 
   @Override
@@ -98,6 +98,6 @@ record ReadOnlyOperations(LocalMember host) implements Operations {
                 EtcdError.NOT_SUPPORTED_FOR_LEARNER.status(),
                 EtcdError.NOT_SUPPORTED_FOR_LEARNER.text()
                     + ": this replica only reads, ask "
-                    + String.join(",", host.endpoints())));
+                    + String.join(",", local.endpoints())));
   }
 }

@@ -45,8 +45,6 @@ final class WatchStream extends BaseSubscriber<WatchRequest> {
   /** The watch ID of a response that concerns all watches, or one that could not be created. */
   private static final long NO_ID = -1;
 
-  private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
-
   /** The same fragment size as in etcd. */
   private static final int FRAGMENT_BYTES = 2 << 20;
 
@@ -161,7 +159,7 @@ final class WatchStream extends BaseSubscriber<WatchRequest> {
     }
     try {
       var access = context.member().store().auth().access();
-      ByteString key = request.getKey().isEmpty() ? FIRST_KEY : request.getKey();
+      ByteString key = request.getKey().isEmpty() ? ApiContext.FIRST_KEY : request.getKey();
       Caller caller = context.caller(call);
       access.checkRead(caller, key, request.getRangeEnd());
       // The rest is reserved, so that a user cannot lock out root.

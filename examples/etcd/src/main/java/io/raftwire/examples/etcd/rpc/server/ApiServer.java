@@ -32,6 +32,7 @@ import io.raftwire.examples.etcd.rpc.http.HttpExchange;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -58,6 +59,7 @@ public final class ApiServer {
   private final ChannelGroup connections =
       new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
   private final OpenCalls open = new OpenCalls();
+  private volatile @Nullable DisposableServer listener;
   private volatile boolean paused;
   private volatile boolean draining;
 
@@ -67,50 +69,25 @@ public final class ApiServer {
     this.settings = settings;
   }
 
-  /** A bound server. */
-  public interface Running {
-
-    /** Returns the bound address. */
-    InetSocketAddress address();
-
-    /**
-     * Begins a graceful stop on subscription: stops listening, sends GOAWAY, and completes when the
-     * calls in flight have finished, or after the timeout. Does not wait for endless streams such
-     * as watches, which continue until {@link #close}. A paused server completes at once.
-     */
-    Mono<Void> drain(Duration timeout);
-
-    /**
-     * Stops listening, fails all calls with etcd's "server stopped", and closes the connections.
-     * Starts eagerly, without a subscriber. A paused server sends nothing, like a crashed one.
-     */
-    Mono<Void> close();
-
-    /** Simulates a hung server: connections stay open, but no data is read or written. */
-    void pause();
-
-    /** Resumes after {@link #pause}. */
-    void resume();
-  }
-
   /**
    * Binds the server on subscription, or signals an error if binding fails.
    *
    * @param port 0 for an ephemeral port
    * @param tls a context configured with {@link #forHttp2}; null for plaintext
    */
-  public static Mono<Running> start(
+  public static Mono<ApiServer> start(
       Routes routes, String host, int port, @Nullable SslContext tls) {
     return start(routes, host, port, tls, PortSettings.DEFAULT);
   }
 
   /** Binds the server on subscription, with the given limits and access rules. */
-  public static Mono<Running> start(
+  public static Mono<ApiServer> start(
       Routes routes, String host, int port, @Nullable SslContext tls, PortSettings settings) {
     return Mono.defer(() -> start(routes, host, port, tls, settings, ClientMemory.ofThisProcess()));
   }
 
-  public static Mono<Running> start(
+  /** Binds the server on subscription, with the given memory budgets. */
+  public static Mono<ApiServer> start(
       Routes routes,
       String host,
       int port,
@@ -120,7 +97,11 @@ public final class ApiServer {
     return Mono.defer(
         () -> {
           ApiServer server = new ApiServer(routes, settings, memory);
-          return server.http(host, port, tls).bind().map(server::running);
+          return server
+              .http(host, port, tls)
+              .bind()
+              .doOnNext(bound -> server.listener = bound)
+              .thenReturn(server);
         });
   }
 
@@ -138,6 +119,59 @@ public final class ApiServer {
                 ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
                 ApplicationProtocolNames.HTTP_2,
                 ApplicationProtocolNames.HTTP_1_1));
+  }
+
+  /** Returns the bound address. */
+  public InetSocketAddress address() {
+    return (InetSocketAddress) listener().address();
+  }
+
+  /**
+   * Begins a graceful stop on subscription: stops listening, sends GOAWAY, and completes when the
+   * calls in flight have finished, or after the timeout. Does not wait for endless streams such as
+   * watches, which continue until {@link #close}. A paused server completes at once.
+   */
+  public Mono<Void> drain(Duration timeout) {
+    return Mono.defer(
+        () -> {
+          listener().dispose();
+          draining = true;
+          return paused
+              ? Mono.empty()
+              : Flux.fromIterable(connections).flatMap(ApiServer::goAway).then(open.drain(timeout));
+        });
+  }
+
+  /**
+   * Stops listening, fails all calls with etcd's "server stopped", and closes the connections.
+   * Starts eagerly, without a subscriber. A paused server sends nothing, like a crashed one.
+   */
+  public Mono<Void> close() {
+    listener().dispose();
+    if (paused) {
+      connections.forEach(PausedConnection::drop);
+    }
+    open.stop();
+    List<Channel> closing = List.copyOf(connections);
+    return FutureMono.from(connections.close())
+        .timeout(CLOSE_TIMEOUT, Mono.fromRunnable(() -> closing.forEach(ApiServer::drop)))
+        .onErrorComplete();
+  }
+
+  /** Simulates a hung server: connections stay open, but no data is read or written. */
+  public void pause() {
+    paused = true;
+    connections.forEach(PausedConnection::pause);
+  }
+
+  /** Resumes after {@link #pause}. */
+  public void resume() {
+    paused = false;
+    connections.forEach(PausedConnection::resume);
+  }
+
+  private DisposableServer listener() {
+    return Objects.requireNonNull(listener);
   }
 
   private HttpServer http(String host, int port, @Nullable SslContext tls) {
@@ -269,53 +303,5 @@ public final class ApiServer {
                       }
                       sent.success();
                     }));
-  }
-
-  private Running running(DisposableServer server) {
-    return new Running() {
-      @Override
-      public InetSocketAddress address() {
-        return (InetSocketAddress) server.address();
-      }
-
-      @Override
-      public Mono<Void> drain(Duration timeout) {
-        return Mono.defer(
-            () -> {
-              server.dispose();
-              draining = true;
-              return paused
-                  ? Mono.empty()
-                  : Flux.fromIterable(connections)
-                      .flatMap(ApiServer::goAway)
-                      .then(open.drain(timeout));
-            });
-      }
-
-      @Override
-      public Mono<Void> close() {
-        server.dispose();
-        if (paused) {
-          connections.forEach(PausedConnection::drop);
-        }
-        open.stop();
-        List<Channel> closing = List.copyOf(connections);
-        return FutureMono.from(connections.close())
-            .timeout(CLOSE_TIMEOUT, Mono.fromRunnable(() -> closing.forEach(ApiServer::drop)))
-            .onErrorComplete();
-      }
-
-      @Override
-      public void pause() {
-        paused = true;
-        connections.forEach(PausedConnection::pause);
-      }
-
-      @Override
-      public void resume() {
-        paused = false;
-        connections.forEach(PausedConnection::resume);
-      }
-    };
   }
 }

@@ -84,7 +84,7 @@ class MemberApiTest {
   private static final ByteString QUEUE = utf8("queue");
 
   private final TestMember member = new TestMember("http://localhost:2379");
-  private final ApiServer.Running server =
+  private final ApiServer server =
       ApiServer.start(
               ApiRoutes.forMember(member, member, ApiSettings.DEFAULT), "127.0.0.1", 0, null)
           .block(TIMEOUT);

@@ -44,7 +44,7 @@ class ReplicaApiTest {
 
   private final EtcdStore store = new EtcdStore(new MemoryBackend(), Rules.DEFAULT, () -> 0);
   private final Sinks.Empty<Void> caughtUp = Sinks.empty();
-  private final ApiServer.Running server =
+  private final ApiServer server =
       ApiServer.start(ApiRoutes.forReplica(new TestHost()), "127.0.0.1", 0, null).block(TIMEOUT);
   private final GrpcClient client = new GrpcClient(server.address());
   private final Sinks.Many<WatchRequest> requests = Sinks.many().unicast().onBackpressureBuffer();

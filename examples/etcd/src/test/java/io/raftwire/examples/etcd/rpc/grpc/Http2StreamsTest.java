@@ -55,7 +55,7 @@ class Http2StreamsTest {
   private static final Duration NEVER = Duration.ofHours(1);
   private static final Int64Value NUMBER = Int64Value.getDefaultInstance();
 
-  private final ApiServer.Running server =
+  private final ApiServer server =
       ApiServer.start(
               new Routes(
                   1_000_000,

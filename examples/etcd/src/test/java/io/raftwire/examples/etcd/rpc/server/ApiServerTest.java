@@ -39,7 +39,7 @@ class ApiServerTest {
   private final CountDownLatch begun = new CountDownLatch(1);
   private final CountDownLatch cancelled = new CountDownLatch(1);
   private final AtomicLong produced = new AtomicLong();
-  private final ApiServer.Running server =
+  private final ApiServer server =
       ApiServer.start(routes(), "127.0.0.1", 0, null).block(Duration.ofSeconds(30));
   private final GrpcClient client = new GrpcClient(server.address());
 

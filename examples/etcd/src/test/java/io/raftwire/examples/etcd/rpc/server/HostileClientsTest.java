@@ -39,7 +39,7 @@ class HostileClientsTest {
   private static final Int64Value NUMBER = Int64Value.getDefaultInstance();
   private static final int LARGE = 20_000_000;
 
-  private final ApiServer.Running server =
+  private final ApiServer server =
       ApiServer.start(
               new Routes(
                   1_000_000,

@@ -22,7 +22,7 @@ class PortSettingsTest {
 
   private static final Duration SOON = Duration.ofSeconds(30);
 
-  private final ApiServer.Running server =
+  private final ApiServer server =
       ApiServer.start(
               new Routes(
                   100,
