@@ -3,6 +3,7 @@
 package io.raftwire.examples.etcd.api.watch;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.examples.etcd.api.ApiContext;
 import io.raftwire.examples.etcd.etcdserverpb.ResponseHeader;
 import io.raftwire.examples.etcd.etcdserverpb.WatchCreateRequest;
 import io.raftwire.examples.etcd.etcdserverpb.WatchCreateRequest.FilterType;
@@ -42,7 +43,7 @@ final class ServedWatch {
     this.progressNotify = request.getProgressNotify();
     this.fragmentBytes = fragmentBytes;
     // An empty key stands for the smallest key.
-    ByteString key = request.getKey().isEmpty() ? WatchStream.FIRST_KEY : request.getKey();
+    ByteString key = request.getKey().isEmpty() ? ApiContext.FIRST_KEY : request.getKey();
     Watch.Options options =
         new Watch.Options(request.getStartRevision(), request.getPrevKv(), this::wants);
     this.watch = watches.watch(key, request.getRangeEnd(), options, ready);
