@@ -84,7 +84,7 @@ public final class EtcdReplica {
   private final Replica replica;
   private final Duties duties;
   private final PeerUrls urls;
-  private final List<ApiServer.Running> servers = new CopyOnWriteArrayList<>();
+  private final List<ApiServer> servers = new CopyOnWriteArrayList<>();
   private final Disposable.Composite tasks = Disposables.composite();
   private final Sinks.Many<ReplicaException> mismatches =
       Sinks.many().multicast().directBestEffort();
@@ -207,7 +207,7 @@ public final class EtcdReplica {
     }
     stopped = true;
     Flux.fromIterable(servers)
-        .flatMap(ApiServer.Running::close)
+        .flatMap(ApiServer::close)
         .then()
         .timeout(STEP_TIMEOUT)
         .onErrorComplete()
@@ -268,7 +268,7 @@ public final class EtcdReplica {
   public Mono<InetSocketAddress> serve(String host, int port) {
     return ApiServer.start(ApiRoutes.forReplica(host()), host, port, null)
         .doOnNext(servers::add)
-        .map(ApiServer.Running::address);
+        .map(ApiServer::address);
   }
 
   LocalMember host() {

@@ -119,7 +119,7 @@ class EtcdReplicaTest {
     AtomicReference<KvHash> theirs =
         new AtomicReference<>(
             new KvHash(ours.value() + 1, ours.revision(), ours.compactRevision()));
-    ApiServer.Running member = member(theirs::get);
+    ApiServer member = member(theirs::get);
     ClusterCheck compared = checkOf(member);
     CompletableFuture<Void> watch = new CompletableFuture<>();
     replica.watch(KEY, ByteString.EMPTY, 0).subscribe(batch -> {}, watch::completeExceptionally);
@@ -135,15 +135,15 @@ class EtcdReplicaTest {
 
   /** Returns the result of a hash check against members with these hashes. */
   private CompletableFuture<Boolean> compared(KvHash... hashes) {
-    ApiServer.Running[] members =
-        Stream.of(hashes).map(hash -> member(() -> hash)).toArray(ApiServer.Running[]::new);
+    ApiServer[] members =
+        Stream.of(hashes).map(hash -> member(() -> hash)).toArray(ApiServer[]::new);
     return checkOf(members)
         .check()
         .doFinally(end -> Stream.of(members).forEach(member -> member.close().subscribe()))
         .toFuture();
   }
 
-  private ClusterCheck checkOf(ApiServer.Running... members) {
+  private ClusterCheck checkOf(ApiServer... members) {
     String[] urls =
         Stream.of(members)
             .map(member -> "http://127.0.0.1:" + member.address().getPort())
@@ -151,7 +151,7 @@ class EtcdReplicaTest {
     return node.checkAgainst(EtcdApi.of(urls));
   }
 
-  private static ApiServer.Running member(Supplier<KvHash> hash) {
+  private static ApiServer member(Supplier<KvHash> hash) {
     Method<?, ?> method =
         Method.unary(
             "etcdserverpb.Maintenance/HashKV",
