@@ -4,7 +4,7 @@ package io.raftwire.examples.learner.cluster;
 
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
-import io.raftwire.examples.etcd.store.membership.Member;
+import io.raftwire.examples.etcd.etcdserverpb.Member;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -67,7 +67,7 @@ public final class Enrolment {
     Identity.joining(urls).write(dataDir);
     EtcdApi.Added added =
         self.isPresent()
-            ? new EtcdApi.Added(MemberId.of(self.get().id()), api.list())
+            ? new EtcdApi.Added(MemberId.of(self.get().getID()), api.list())
             : add(urls, maxLearners);
     KnownMembers.of(added.cluster().members(), index).write(dataDir);
     log.info("joined cluster {} as learner {}", added.cluster().id(), added.id());
@@ -87,7 +87,7 @@ public final class Enrolment {
 
   private Optional<Member> find(PeerUrls urls) {
     return api.list().members().stream()
-        .filter(member -> member.learner() && member.name().isEmpty())
+        .filter(member -> member.getIsLearner() && member.getName().isEmpty())
         .filter(member -> KnownMembers.dialableUrls(member).map(urls::equals).orElse(false))
         .findFirst();
   }
@@ -98,7 +98,7 @@ public final class Enrolment {
    * learner's, which then could not determine which additions they reject.
    */
   private void requireLearnerCapacity(int maxLearners) {
-    long learners = api.list().members().stream().filter(Member::learner).count();
+    long learners = api.list().members().stream().filter(Member::getIsLearner).count();
     if (learners >= maxLearners) {
       throw new ClusterException(
           "learners in the cluster: %d (expected: less than %d; remove one with etcdctl member remove,"

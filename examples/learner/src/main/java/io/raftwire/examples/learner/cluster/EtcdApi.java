@@ -13,6 +13,7 @@ import io.raftwire.examples.etcd.etcdserverpb.AuthenticateRequest;
 import io.raftwire.examples.etcd.etcdserverpb.AuthenticateResponse;
 import io.raftwire.examples.etcd.etcdserverpb.HashKVRequest;
 import io.raftwire.examples.etcd.etcdserverpb.HashKVResponse;
+import io.raftwire.examples.etcd.etcdserverpb.Member;
 import io.raftwire.examples.etcd.etcdserverpb.MemberAddRequest;
 import io.raftwire.examples.etcd.etcdserverpb.MemberAddResponse;
 import io.raftwire.examples.etcd.etcdserverpb.MemberListRequest;
@@ -31,7 +32,6 @@ import io.raftwire.examples.etcd.etcdserverpb.StatusResponse;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.rpc.client.GrpcClient;
 import io.raftwire.examples.etcd.rpc.client.RefusedException;
-import io.raftwire.examples.etcd.store.membership.Member;
 import io.raftwire.raft.storage.DurableFiles;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -220,20 +220,8 @@ public final class EtcdApi {
     return urls.urls().stream().map(PeerUrl::toString).toList();
   }
 
-  private static Cluster cluster(
-      ResponseHeader header, List<io.raftwire.examples.etcd.etcdserverpb.Member> members) {
-    return new Cluster(
-        ClusterId.of(header.getClusterId()),
-        members.stream()
-            .map(
-                member ->
-                    new Member(
-                        member.getID(),
-                        member.getPeerURLsList(),
-                        member.getIsLearner(),
-                        member.getName(),
-                        member.getClientURLsList()))
-            .toList());
+  private static Cluster cluster(ResponseHeader header, List<Member> members) {
+    return new Cluster(ClusterId.of(header.getClusterId()), members);
   }
 
   // ---- requests ---------------------------------------------------------------------------------

@@ -4,7 +4,7 @@ package io.raftwire.examples.learner.cluster;
 
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
-import io.raftwire.examples.etcd.store.membership.Member;
+import io.raftwire.examples.etcd.etcdserverpb.Member;
 import io.raftwire.raft.storage.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,16 +34,16 @@ public record KnownMembers(Map<MemberId, PeerUrls> urls, long index) {
     Map<MemberId, PeerUrls> urls = new TreeMap<>();
     members.forEach(
         member ->
-            dialableUrls(member).ifPresent(found -> urls.put(MemberId.of(member.id()), found)));
+            dialableUrls(member).ifPresent(found -> urls.put(MemberId.of(member.getID()), found)));
     return new KnownMembers(urls, index);
   }
 
   /** Returns the member's peer URLs, or empty if Raftwire cannot dial them. */
   static Optional<PeerUrls> dialableUrls(Member member) {
     try {
-      return Optional.of(PeerUrls.of(member.peerUrls()));
+      return Optional.of(PeerUrls.of(member.getPeerURLsList()));
     } catch (IllegalArgumentException e) {
-      log.warn("member {} cannot be dialled: {}", MemberId.of(member.id()), e.getMessage());
+      log.warn("member {} cannot be dialled: {}", MemberId.of(member.getID()), e.getMessage());
       return Optional.empty();
     }
   }

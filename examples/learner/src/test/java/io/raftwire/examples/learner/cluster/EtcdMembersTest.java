@@ -56,7 +56,11 @@ class EtcdMembersTest {
 
   @Test
   void knownMembersArePersisted(@TempDir Path directory) {
-    Member member = new Member(A.value(), List.of(URL_A), false, "a", List.of());
+    var member =
+        io.raftwire.examples.etcd.etcdserverpb.Member.newBuilder()
+            .setID(A.value())
+            .addPeerURLs(URL_A)
+            .build();
     KnownMembers known = KnownMembers.of(List.of(member), 17);
     known.write(directory);
 

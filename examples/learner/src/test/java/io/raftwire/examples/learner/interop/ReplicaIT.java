@@ -140,7 +140,7 @@ class ReplicaIT {
     assertThat(Internals.host(replica).store().members().all())
         .extracting(Member::id)
         .containsExactlyInAnyOrderElementsOf(
-            api.list().members().stream().map(Member::id).toList());
+            api.list().members().stream().map(member -> member.getID()).toList());
   }
 
   @Test
