@@ -7,7 +7,7 @@ import io.raftwire.MemberId;
 import io.raftwire.Peer;
 import io.raftwire.RaftTransport;
 import io.raftwire.examples.etcd.api.ApiContext;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.metrics.MemberMeters;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.etcd.store.membership.Member;
@@ -23,32 +23,32 @@ import org.jspecify.annotations.Nullable;
 final class Sampler {
 
   private final long startedAt = System.currentTimeMillis();
-  private final ApiContext session;
+  private final ApiContext context;
   private final RaftTransport transport;
   private final MemberMeters meters;
-  private final Neighbours neighbours;
+  private final PeerLinks links;
 
-  Sampler(ApiContext session, RaftTransport transport, MemberMeters meters, Neighbours neighbours) {
-    this.session = session;
+  Sampler(ApiContext context, RaftTransport transport, MemberMeters meters, PeerLinks links) {
+    this.context = context;
     this.transport = transport;
     this.meters = meters;
-    this.neighbours = neighbours;
+    this.links = links;
   }
 
   /** Takes a sample. May block on the file system. */
   Sample take() {
-    Host host = session.host();
-    EtcdStore store = host.store();
+    LocalMember local = context.member();
+    EtcdStore store = local.store();
     Map<MemberId, Peer> peers =
         transport.peers().stream().collect(Collectors.toMap(Peer::id, Function.identity()));
     return new Sample(
         System.currentTimeMillis(),
         startedAt,
         ApiContext.VERSION,
-        Long.toHexString(host.clusterId()),
-        Long.toHexString(host.memberId()),
-        host.leader() == 0 ? null : Long.toHexString(host.leader()),
-        host.term(),
+        Long.toHexString(local.clusterId()),
+        Long.toHexString(local.memberId()),
+        local.leader() == 0 ? null : Long.toHexString(local.leader()),
+        local.term(),
         store.auth().enabled(),
         transport instanceof FaultyTransport,
         store.keys().revision(),
@@ -56,7 +56,7 @@ final class Sampler {
         store.leases().count(),
         store.keys().watches().count(),
         store.size().total(),
-        host.quotaBytes(),
+        local.quotaBytes(),
         (long) meters.total("grpc.server.started"),
         store.members().all().stream()
             .map(member -> member(member, peers.get(MemberId.of(member.id()))))
@@ -69,7 +69,7 @@ final class Sampler {
         member.name(),
         member.learner(),
         member.clientUrls(),
-        neighbours.of(MemberId.of(member.id())),
+        links.of(MemberId.of(member.id())),
         peer == null ? null : traffic(peer));
   }
 

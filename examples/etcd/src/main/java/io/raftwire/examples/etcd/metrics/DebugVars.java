@@ -4,7 +4,7 @@ package io.raftwire.examples.etcd.metrics;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 
 /**
  * The body of {@code /debug/vars}: Raft status and memory usage. Unlike etcd, it omits the command
@@ -14,19 +14,19 @@ final class DebugVars {
 
   private DebugVars() {}
 
-  static String of(Host host) {
+  static String of(LocalMember member) {
     Runtime runtime = Runtime.getRuntime();
     ObjectNode vars = JsonNodeFactory.instance.objectNode();
     vars.putObject("memstats")
         .put("HeapAlloc", runtime.totalMemory() - runtime.freeMemory())
         .put("HeapSys", runtime.totalMemory());
     vars.putObject("raft.status")
-        .put("id", Long.toHexString(host.memberId()))
-        .put("term", host.term())
-        .put("commit", host.committedIndex())
-        .put("lead", Long.toHexString(host.leader()))
-        .put("raftState", host.leader() == host.memberId() ? "StateLeader" : "StateFollower")
-        .put("applied", host.store().appliedIndex());
+        .put("id", Long.toHexString(member.memberId()))
+        .put("term", member.term())
+        .put("commit", member.committedIndex())
+        .put("lead", Long.toHexString(member.leader()))
+        .put("raftState", member.leader() == member.memberId() ? "StateLeader" : "StateFollower")
+        .put("applied", member.store().appliedIndex());
     return vars + "\n";
   }
 }

@@ -10,7 +10,7 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftwire.TransportRecorder;
-import io.raftwire.examples.etcd.api.Host;
+import io.raftwire.examples.etcd.api.LocalMember;
 import io.raftwire.examples.etcd.rpc.Method;
 import io.raftwire.examples.etcd.rpc.PlainResponse;
 import io.raftwire.http.tls.PeerTls;
@@ -55,7 +55,7 @@ public final class MemberMeters implements AutoCloseable {
     transport =
         MicrometerRecorder.builder(registry).names(MeterNames.RAFTWIRE, MeterNames.ETCD).build();
     node = new RaftNodeMetrics(registry);
-    calls = new CallMeters(registry, extensive);
+    calls = new CallMeters(registry, extensive, external != null);
     commits = StoreMeters.commits(registry);
   }
 
@@ -79,9 +79,9 @@ public final class MemberMeters implements AutoCloseable {
    *
    * @param slowApplyThreshold the time above which applying an entry counts as slow
    */
-  public void measure(Host host, Duration slowApplyThreshold) {
-    StoreMeters.bind(registry, host);
-    host.store().recordTo(new OperationMeters(registry, slowApplyThreshold));
+  public void measure(LocalMember local, Duration slowApplyThreshold) {
+    StoreMeters.bind(registry, local);
+    local.store().recordTo(new OperationMeters(registry, slowApplyThreshold));
   }
 
   /**
@@ -115,12 +115,12 @@ public final class MemberMeters implements AutoCloseable {
   }
 
   /** Returns the monitoring handlers, by path. */
-  public Map<String, PlainResponse.Handler> pages(Host host) {
+  public Map<String, PlainResponse.Handler> pages(LocalMember local) {
     return Map.of(
         "/metrics",
         call -> inBackground(() -> PlainResponse.text(200, EtcdText.CONTENT_TYPE, text())),
         "/debug/vars",
-        call -> inBackground(() -> PlainResponse.json(200, DebugVars.of(host))));
+        call -> inBackground(() -> PlainResponse.json(200, DebugVars.of(local))));
   }
 
   private static Mono<PlainResponse> inBackground(Callable<PlainResponse> page) {
@@ -128,6 +128,8 @@ public final class MemberMeters implements AutoCloseable {
   }
 
   private String text() {
+    calls.registerAll();
+    process.registerAll();
     return EtcdText.of(scraped.scrape());
   }
 

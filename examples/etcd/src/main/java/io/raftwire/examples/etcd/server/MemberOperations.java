@@ -3,19 +3,25 @@
 package io.raftwire.examples.etcd.server;
 
 import io.raftwire.MemberId;
+import io.raftwire.examples.etcd.api.ApiSchedulers;
 import io.raftwire.examples.etcd.api.Operations;
-import io.raftwire.examples.etcd.api.Threads;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseTimeToLiveResponse;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdError.Status;
 import io.raftwire.examples.etcd.protocol.EtcdException;
+import io.raftwire.examples.etcd.replication.EtcdStateMachine;
 import io.raftwire.examples.etcd.replication.Failures;
 import io.raftwire.examples.etcd.replication.InsufficientSpaceException;
+import io.raftwire.examples.etcd.replication.Replica;
+import io.raftwire.examples.etcd.replication.Requests;
 import io.raftwire.examples.etcd.rpc.GrpcException;
+import io.raftwire.examples.etcd.server.peer.LeaseRequests;
+import io.raftwire.examples.etcd.server.peer.Reconfiguration;
 import io.raftwire.examples.etcd.store.apply.Outcome;
 import io.raftwire.examples.etcd.store.membership.Member;
+import io.raftwire.raft.node.Membership;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -28,6 +34,8 @@ import reactor.core.publisher.Mono;
 /** Delegates each client operation to the component that implements it. */
 record MemberOperations(
     Replica replica,
+    EtcdStateMachine stateMachine,
+    Membership membership,
     Requests requests,
     LeaseRequests leases,
     Reconfiguration members,
@@ -81,7 +89,7 @@ record MemberOperations(
               if (member == null || member.learner()) {
                 throw new EtcdException(EtcdError.BAD_LEADER_TRANSFEREE);
               }
-              return replica.node().membership().transferLeadership(MemberId.of(to));
+              return membership.transferLeadership(MemberId.of(to));
             })
         .onErrorMap(Failures::translated);
   }
@@ -90,17 +98,17 @@ record MemberOperations(
   public Mono<Void> defragment() {
     return Mono.<Void>fromCallable(
             () -> {
-              replica.stateMachine().defragment();
+              stateMachine.defragment();
               return null;
             })
-        .subscribeOn(Threads.COPIES)
+        .subscribeOn(ApiSchedulers.COPIES)
         .onErrorMap(InsufficientSpaceException.class, MemberOperations::resourceExhausted);
   }
 
   @Override
   public Mono<Path> snapshot() {
     return Mono.<Path>create(client -> client.success(writeSnapshot()))
-        .subscribeOn(Threads.COPIES)
+        .subscribeOn(ApiSchedulers.COPIES)
         .doOnDiscard(Path.class, MemberOperations::delete); // If the client is gone by then.
   }
 
@@ -121,7 +129,7 @@ record MemberOperations(
     try {
       Path file = Files.createTempFile(directory, SENT, SUFFIX);
       Files.delete(file);
-      replica.stateMachine().write(file);
+      stateMachine.write(file);
       return file;
     } catch (InsufficientSpaceException e) {
       throw resourceExhausted(e);

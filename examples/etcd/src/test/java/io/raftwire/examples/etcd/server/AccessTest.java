@@ -17,7 +17,7 @@ import io.raftwire.examples.etcd.RealMember;
 import io.raftwire.examples.etcd.TestClient;
 import io.raftwire.examples.etcd.api.ApiSettings;
 import io.raftwire.examples.etcd.api.routes.AccessTable;
-import io.raftwire.examples.etcd.api.routes.MemberApi;
+import io.raftwire.examples.etcd.api.routes.ApiRoutes;
 import io.raftwire.examples.etcd.api.routes.PeerRoute;
 import io.raftwire.examples.etcd.etcdserverpb.AuthUserAddRequest;
 import io.raftwire.examples.etcd.etcdserverpb.AuthUserGrantRoleRequest;
@@ -32,7 +32,6 @@ import io.raftwire.examples.etcd.rpc.Routes;
 import io.raftwire.examples.etcd.rpc.client.GrpcChannel;
 import io.raftwire.examples.etcd.rpc.client.GrpcClient;
 import io.raftwire.examples.etcd.rpc.client.RefusedException;
-import io.raftwire.examples.etcd.store.auth.AuthSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -167,7 +166,7 @@ class AccessTest {
   void aRouteWithoutAnEntryIsRejected() {
     try (Members members = new Members(directory, "a")) {
       EtcdServer server = members.create(members.config("a"));
-      Routes routes = MemberApi.routes(server.host(), server.operations(), ApiSettings.DEFAULT);
+      Routes routes = ApiRoutes.forMember(server.host(), server.operations(), ApiSettings.DEFAULT);
       Method<?, ?> method = Method.unary("new/Method", EMPTY, (call, request) -> Mono.just(EMPTY));
 
       assertThatIllegalArgumentException()
@@ -207,7 +206,7 @@ class AccessTest {
             .pendingAcquireMaxCount(attempts)
             .build();
     try (Members members = new Members(directory, "a")) {
-      members.start(members.config("a").auth(AuthSettings.DEFAULT)).block(SOON);
+      members.start(members.config("a").auth(AuthTokens.DEFAULT, 10)).block(SOON);
       String url = url(members.get("a"));
       enableAuth(url);
       Mono<Integer> guess = login(HttpClient.create(one).protocol(HttpProtocol.H2C), url, "guess");
@@ -352,7 +351,7 @@ class AccessTest {
   }
 
   private static List<Method<?, ?>> methods(EtcdServer server) {
-    return MemberApi.routes(server.host(), server.operations(), ApiSettings.DEFAULT)
+    return ApiRoutes.forMember(server.host(), server.operations(), ApiSettings.DEFAULT)
         .methods()
         .stream()
         .sorted(Comparator.comparing(method -> method.name().endsWith("AuthDisable")))

@@ -15,7 +15,7 @@ import io.raftwire.examples.etcd.etcdserverpb.CompactionRequest;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.mvccpb.KeyValue;
 import io.raftwire.examples.etcd.protocol.EtcdError;
-import io.raftwire.examples.etcd.server.CorruptionCheck.Settings;
+import io.raftwire.examples.etcd.server.tasks.CorruptionCheck.Settings;
 import io.raftwire.examples.etcd.store.backend.Bucket;
 import io.raftwire.examples.etcd.store.backend.SqliteBackend;
 import java.nio.file.Path;
@@ -71,7 +71,15 @@ class CorruptionCheckTest {
     Members members = new Members(directory, "a", "b", "c");
     Flux.merge(
             List.of("a", "b", "c").stream()
-                .map(name -> members.start(members.config(name).corruptionCheck(settings)))
+                .map(
+                    name ->
+                        members.start(
+                            members
+                                .config(name)
+                                .corruptionCheck(
+                                    settings.initially(),
+                                    settings.interval(),
+                                    settings.compactionInterval())))
                 .toList())
         .blockLast(SOON);
     for (int i = 0; i < 5; i++) {
@@ -82,7 +90,13 @@ class CorruptionCheckTest {
   }
 
   private static void start(Members members, String name, Settings settings) {
-    members.start(members.config(name).corruptionCheck(settings)).block(SOON);
+    members
+        .start(
+            members
+                .config(name)
+                .corruptionCheck(
+                    settings.initially(), settings.interval(), settings.compactionInterval()))
+        .block(SOON);
   }
 
   /** Stops a member and modifies a value directly in its backend. */

@@ -13,6 +13,7 @@ import io.raftwire.examples.etcd.etcdserverpb.AuthenticateRequest;
 import io.raftwire.examples.etcd.etcdserverpb.AuthenticateResponse;
 import io.raftwire.examples.etcd.etcdserverpb.HashKVRequest;
 import io.raftwire.examples.etcd.etcdserverpb.HashKVResponse;
+import io.raftwire.examples.etcd.etcdserverpb.Member;
 import io.raftwire.examples.etcd.etcdserverpb.MemberAddRequest;
 import io.raftwire.examples.etcd.etcdserverpb.MemberAddResponse;
 import io.raftwire.examples.etcd.etcdserverpb.MemberListRequest;
@@ -31,13 +32,14 @@ import io.raftwire.examples.etcd.etcdserverpb.StatusResponse;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.rpc.client.GrpcClient;
 import io.raftwire.examples.etcd.rpc.client.RefusedException;
-import io.raftwire.examples.etcd.store.backend.PrivateFiles;
-import io.raftwire.examples.etcd.store.membership.Member;
+import io.raftwire.raft.storage.DurableFiles;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
+import java.nio.channels.Channels;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -161,7 +163,14 @@ public final class EtcdApi {
     execute(
         client ->
             Mono.using(
-                () -> new BufferedOutputStream(PrivateFiles.newOutputStream(file)),
+                () ->
+                    new BufferedOutputStream(
+                        Channels.newOutputStream(
+                            DurableFiles.open(
+                                file,
+                                StandardOpenOption.CREATE,
+                                StandardOpenOption.TRUNCATE_EXISTING,
+                                StandardOpenOption.WRITE))),
                 database ->
                     client
                         .call(
@@ -211,20 +220,8 @@ public final class EtcdApi {
     return urls.urls().stream().map(PeerUrl::toString).toList();
   }
 
-  private static Cluster cluster(
-      ResponseHeader header, List<io.raftwire.examples.etcd.etcdserverpb.Member> members) {
-    return new Cluster(
-        ClusterId.of(header.getClusterId()),
-        members.stream()
-            .map(
-                member ->
-                    new Member(
-                        member.getID(),
-                        member.getPeerURLsList(),
-                        member.getIsLearner(),
-                        member.getName(),
-                        member.getClientURLsList()))
-            .toList());
+  private static Cluster cluster(ResponseHeader header, List<Member> members) {
+    return new Cluster(ClusterId.of(header.getClusterId()), members);
   }
 
   // ---- requests ---------------------------------------------------------------------------------

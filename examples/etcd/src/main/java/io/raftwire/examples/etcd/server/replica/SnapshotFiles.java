@@ -1,0 +1,52 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.etcd.server.replica;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.raftwire.SnapshotStore;
+import io.raftwire.raftpb.Message;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * Stores received snapshots in the format of {@code etcdctl snapshot save}. Members send the bare
+ * database, whereas a saved snapshot has its SHA-256 appended, which {@code snapshot restore}
+ * verifies.
+ *
+ * @param files the underlying snapshot store
+ */
+public record SnapshotFiles(SnapshotStore files) implements SnapshotStore {
+
+  @Override
+  public Mono<Long> save(Message snapshot, Flux<ByteBuf> body) {
+    return Mono.defer(
+        () -> {
+          MessageDigest digest = sha256();
+          return files.save(
+              snapshot,
+              body.publishOn(Schedulers.boundedElastic(), 16)
+                  .doOnNext(bytes -> update(digest, bytes))
+                  .doOnDiscard(ByteBuf.class, ByteBuf::release)
+                  .concatWith(Mono.fromSupplier(() -> Unpooled.wrappedBuffer(digest.digest()))));
+        });
+  }
+
+  private static void update(MessageDigest digest, ByteBuf bytes) {
+    for (ByteBuffer part : bytes.nioBuffers()) {
+      digest.update(part);
+    }
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JVM supports SHA-256", e);
+    }
+  }
+}
