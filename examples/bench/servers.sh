@@ -165,12 +165,12 @@ row "three processes, until the first put" '%.1f s (CPU %.1f s)'
 alternate 1 start_and_put
 row "the first $((80 * percent)) puts, 16 clients" "$requests"
 # The JIT compiler needs many requests, and many clients are the quickest way to them.
-alternate 1 warm_up 60000 --clients 256 --conns 16 "${put[@]}"
-warm "warm puts, 256 clients" 12000 --clients 256 --conns 16 "${put[@]}"
-warm "warm puts, 16 clients" 5000 --clients 16 --conns 16 "${put[@]}"
-warm "warm puts, 1 client" 1000 "${put[@]}"
+alternate 1 warm_up 50000 --clients 256 --conns 16 "${put[@]}"
+warm "warm puts, 256 clients" 10000 --clients 256 --conns 16 "${put[@]}"
+warm "warm puts, 16 clients" 4000 --clients 16 --conns 16 "${put[@]}"
+warm "warm puts, 1 client" 800 "${put[@]}"
 alternate 1 warm_up 40000 --clients 256 --conns 16 range 0
-warm "warm linearizable reads, 16 clients" 10000 --clients 16 --conns 16 range 0
-warm "warm serializable reads, 16 clients" 15000 --clients 16 --conns 16 range 0 --consistency s
+warm "warm linearizable reads, 16 clients" 8000 --clients 16 --conns 16 range 0
+warm "warm serializable reads, 16 clients" 12000 --clients 16 --conns 16 range 0 --consistency s
 alternate 1 memory
 row "resident memory of three members after that" '%.0f MiB'
