@@ -79,6 +79,9 @@ record PemFiles(
       SslContextBuilder server = SslContextBuilder.forServer(privateKey, chain);
       SslContextBuilder client = SslContextBuilder.forClient();
       for (SslContextBuilder context : List.of(server, client)) {
+        // The key store is only in memory, and PKCS12 would derive a key from its empty password
+        // with 10,000 hashes, to store the key and again to read it.
+        context.keyStoreType("JKS");
         settings.accept(context);
         context.sslProvider(provider).trustManager(peers);
       }
