@@ -51,18 +51,7 @@ class JudgesIT {
     Path programs = Files.createDirectory(directory.resolve("bin"));
     Files.createSymbolicLink(programs.resolve("etcdctl"), Path.of(Programs.etcdctl("3.7")));
     Files.createSymbolicLink(programs.resolve("etcdutl"), Path.of(Programs.etcdutl("3.7")));
-    Path etcd = Files.createSymbolicLink(programs.resolve("etcd"), LAUNCHER);
-    Map<String, String> environment =
-        Map.of(
-            "E2E_TEST_MINIMAL",
-            "true",
-            "JAVA_HOME",
-            System.getProperty("java.home"),
-            "JAVA_OPTS",
-            "-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC",
-            "RAFTWIRE_ETCD_CACHE",
-            directory.resolve("cache").toString());
-    run(1, "archive", environment, etcd.toString(), "archive");
+    member(programs.resolve("etcd"));
     String module =
         Programs.run(
                 "go",
@@ -80,7 +69,7 @@ class JudgesIT {
     run(
         attempts,
         "common",
-        environment,
+        Map.of("E2E_TEST_MINIMAL", "true"),
         Programs.judge("common", "go.etcd.io/etcd/tests/v3/common"),
         "-test.v",
         "-test.timeout=60m",
@@ -88,6 +77,21 @@ class JudgesIT {
         "-test.skip=" + SKIPPED,
         "--bin-dir=" + programs,
         "--cert-dir=" + fixtures);
+  }
+
+  /** Wraps the launcher, since the suite starts members with an environment of its own. */
+  private void member(Path program) throws Exception {
+    Files.writeString(
+        program,
+        """
+        #!/bin/sh
+        export JAVA_HOME='%s' RAFTWIRE_ETCD_CACHE='%s'
+        export JAVA_OPTS='-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
+        exec '%s' "$@"
+        """
+            .formatted(System.getProperty("java.home"), directory.resolve("cache"), LAUNCHER));
+    assertThat(program.toFile().setExecutable(true)).isTrue();
+    Programs.run(program.toString(), "archive");
   }
 
   @Tag("interop")

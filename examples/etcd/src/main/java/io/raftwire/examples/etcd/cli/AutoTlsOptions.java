@@ -71,8 +71,9 @@ final class AutoTlsOptions {
         SslContextBuilder.forClient()
             .trustManager(InsecureTrustManagerFactory.INSTANCE)
             .keyManager(key, chain);
-    settings.accept(server);
-    settings.accept(client);
+    // As in PeerTls.fromPem: PKCS12 would spend time on protecting a key that stays in memory.
+    settings.accept(server.keyStoreType("JKS"));
+    settings.accept(client.keyStoreType("JKS"));
     try {
       return PeerTls.of(server.build(), client.build()).verifyHostName(false);
     } catch (SSLException e) {

@@ -37,6 +37,7 @@ final class TrainingRun {
   }
 
   private static void train(Path directory) {
+    SelfSigned tls = SelfSigned.in(directory, List.of("127.0.0.1"), 1);
     List<Integer> clients = List.of(Ports.free(), Ports.free());
     List<String> peers =
         List.of("https://127.0.0.1:" + Ports.free(), "https://127.0.0.1:" + Ports.free());
@@ -48,7 +49,9 @@ final class TrainingRun {
               "--listen-client-urls=http://127.0.0.1:" + clients.get(i),
               "--listen-peer-urls=" + peers.get(i),
               "--initial-cluster=m0=%s,m1=%s".formatted(peers.get(0), peers.get(1)),
-              "--peer-auto-tls");
+              "--peer-cert-file=" + tls.certificate(),
+              "--peer-key-file=" + tls.key(),
+              "--peer-trusted-ca-file=" + tls.certificate());
       new Thread(() -> Main.run(Map.of(), new StopSignal(), flags)).start();
     }
     for (int port : clients) {
