@@ -40,7 +40,7 @@ record Sample(
    * A member of the cluster.
    *
    * @param name empty until the member has started
-   * @param links the states of its links, see {@link Neighbours}; empty if unknown
+   * @param links the states of its links, see {@link PeerLinks}; empty if unknown
    * @param traffic its traffic with the local member; null for the local member itself
    */
   record Member(

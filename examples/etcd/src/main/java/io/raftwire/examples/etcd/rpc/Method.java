@@ -87,7 +87,6 @@ public record Method<I extends Message, O extends Message>(
   }
 
   /** Handles calls with one request and one response, on threads that must not be blocked. */
-  @FunctionalInterface
   public interface UnaryHandler<I, O> extends Handler<I, O> {
 
     /** Returns the response to a request. Throwing fails the call, as an error signal does. */
