@@ -3,13 +3,11 @@
 package io.raftwire.examples.etcd.replication;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
+import io.raftwire.examples.etcd.store.membership.JsonObject;
 import io.raftwire.examples.etcd.store.membership.Member;
 import io.raftwire.examples.etcd.store.membership.MemberChange;
 import io.raftwire.raft.ConfChanges;
@@ -45,7 +43,6 @@ public final class EtcdMemberFormat implements MemberFormat {
   public static final PeerUrls UNDIALABLE = PeerUrls.of("unix:///dev/null/undialable");
 
   private static final Logger log = LoggerFactory.getLogger(EtcdMemberFormat.class);
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final UnaryOperator<PeerUrls> urlMapper;
   private final Map<MemberId, String> names;
@@ -167,15 +164,14 @@ public final class EtcdMemberFormat implements MemberFormat {
         .get()
         .map(io.raftwire.examples.etcd.store.membership.Members::version)
         .ifPresent(version -> cluster.put("version", version));
-    return ByteString.copyFromUtf8(root.json());
+    return root.json();
   }
 
   private void write(Member described, V2Store to) {
-    ObjectNode raft = JSON.createObjectNode();
-    described.peerUrls().forEach(raft.withArray("peerURLs")::add);
-    if (described.learner()) {
-      raft.put("isLearner", true);
-    }
+    JsonObject raft =
+        new JsonObject()
+            .put("peerURLs", described.peerUrls())
+            .putUnlessEmpty("isLearner", described.learner());
     to.put("raftAttributes", raft.toString());
     storedMembers
         .get()
@@ -183,39 +179,41 @@ public final class EtcdMemberFormat implements MemberFormat {
         .filter(member -> !member.name().isEmpty())
         .ifPresent(
             member -> {
-              ObjectNode attributes = JSON.createObjectNode().put("name", member.name());
-              member.clientUrls().forEach(attributes.withArray("clientURLs")::add);
+              JsonObject attributes =
+                  new JsonObject()
+                      .put("name", member.name())
+                      .put("clientURLs", member.clientUrls());
               to.put("attributes", attributes.toString());
             });
   }
 
   @Override
   public Members read(Snapshot snapshot) {
-    JsonNode tables = parse(snapshot.getData().toStringUtf8()).at("/Root/Children/0/Children");
-    ConfState state = snapshot.getMetadata().getConfState();
+    try {
+      return read(
+          V2Store.parse(snapshot.getData()).find("0"), snapshot.getMetadata().getConfState());
+    } catch (IllegalArgumentException e) {
+      if (e.getCause() instanceof JsonProcessingException cause) {
+        throw new IllegalArgumentException(
+            "members of a snapshot: " + cause.getOriginalMessage() + " (expected: etcd's v2 store)",
+            cause);
+      }
+      throw e;
+    }
+  }
+
+  private Members read(V2Store cluster, ConfState state) {
     Map<MemberId, io.raftwire.raft.node.Member> all = new TreeMap<>();
     for (List<Long> ids : List.of(state.getVotersList(), state.getLearnersList())) {
       for (long value : ids) {
         MemberId id = MemberId.of(value);
-        JsonNode stored = tables.at("/members/Children/" + id + "/Children/raftAttributes/Value");
-        List<String> urls = Member.strings(parse(stored.asText()).path("peerURLs"));
+        String stored = cluster.find("members").find(id.toString()).get("raftAttributes");
+        List<String> urls = JsonObject.parse(stored).strings("peerURLs");
         all.put(id, member(id, urls, state.getVotersList().contains(value)));
       }
     }
     Set<MemberId> removed = new TreeSet<>();
-    tables
-        .at("/removed_members/Children")
-        .fieldNames()
-        .forEachRemaining(id -> removed.add(MemberId.parse(id)));
+    cluster.find("removed_members").names().forEach(id -> removed.add(MemberId.parse(id)));
     return new Members(all, removed);
-  }
-
-  private static JsonNode parse(String json) {
-    try {
-      return JSON.readTree(json);
-    } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException(
-          "members of a snapshot: " + e.getOriginalMessage() + " (expected: etcd's v2 store)", e);
-    }
   }
 }

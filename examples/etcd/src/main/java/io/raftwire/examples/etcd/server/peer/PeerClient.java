@@ -20,7 +20,6 @@ import io.raftwire.http.config.ProtocolVersion;
 import io.raftwire.http.tls.PeerTls;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -90,14 +89,8 @@ public final class PeerClient {
                     (response, body) -> {
                       String id = response.responseHeaders().get("X-Etcd-Cluster-ID", "");
                       return body.asString()
-                          .map(text -> new Cluster(ClusterId.parse(id), members(text)));
+                          .map(text -> new Cluster(ClusterId.parse(id), Member.parseAll(text)));
                     }));
-  }
-
-  private static List<Member> members(String text) {
-    List<Member> members = new ArrayList<>();
-    json(text).forEach(member -> members.add(Member.of(member)));
-    return members;
   }
 
   static JsonNode json(String text) {

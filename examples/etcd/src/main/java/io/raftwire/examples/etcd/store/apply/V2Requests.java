@@ -2,10 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.store.apply;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftwire.examples.etcd.etcdserverpb.Request;
-import io.raftwire.examples.etcd.store.membership.Json;
-import io.raftwire.examples.etcd.store.membership.Member;
+import io.raftwire.examples.etcd.store.membership.JsonObject;
 import io.raftwire.examples.etcd.store.membership.Members;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,11 +26,11 @@ final class V2Requests {
     }
     Matcher attributes = ATTRIBUTES.matcher(request.getPath());
     if (attributes.matches()) {
-      JsonNode member = Json.read(request.getValBytes());
+      JsonObject member = JsonObject.parse(request.getValBytes());
       members.setAttributes(
           Long.parseUnsignedLong(attributes.group(1), 16),
-          member.path("name").asText(),
-          Member.strings(member.path("clientURLs")));
+          member.string("name"),
+          member.strings("clientURLs"));
     } else if (request.getPath().equals(VERSION)) {
       members.setVersion(request.getVal());
     }

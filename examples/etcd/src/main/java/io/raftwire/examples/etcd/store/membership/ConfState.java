@@ -2,11 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.store.membership;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
-import java.util.ArrayList;
 import java.util.List;
 
 /** The Raft configuration after a membership change, mirroring raft's {@code ConfState}. */
@@ -30,36 +26,25 @@ public record ConfState(
     return new ConfState(voters, learners, List.of(), List.of(), false);
   }
 
+  /** Parses etcd's storage format. */
   public static ConfState parse(ByteString stored) {
-    JsonNode json = Json.read(stored);
+    JsonObject json = JsonObject.parse(stored);
     return new ConfState(
-        ids(json.path("voters")),
-        ids(json.path("learners")),
-        ids(json.path("voters_outgoing")),
-        ids(json.path("learners_next")),
-        json.path("auto_leave").asBoolean());
+        json.numbers("voters"),
+        json.numbers("learners"),
+        json.numbers("voters_outgoing"),
+        json.numbers("learners_next"),
+        json.isTrue("auto_leave"));
   }
 
-  private static List<Long> ids(JsonNode array) {
-    List<Long> ids = new ArrayList<>();
-    array.forEach(id -> ids.add(id.bigIntegerValue().longValue()));
-    return ids;
-  }
-
+  /** Returns this configuration in etcd's storage format. */
   public ByteString stored() {
-    ObjectNode json = Json.object();
-    put(json, "voters", voters);
-    put(json, "learners", learners);
-    put(json, "voters_outgoing", votersOutgoing);
-    put(json, "learners_next", learnersNext);
-    json.put("auto_leave", autoLeave);
-    return Json.write(json);
-  }
-
-  private static void put(ObjectNode json, String name, List<Long> ids) {
-    if (!ids.isEmpty()) {
-      ArrayNode array = json.putArray(name);
-      ids.forEach(id -> array.add(Json.unsigned(id)));
-    }
+    return new JsonObject()
+        .putUnlessEmpty("voters", voters)
+        .putUnlessEmpty("learners", learners)
+        .putUnlessEmpty("voters_outgoing", votersOutgoing)
+        .putUnlessEmpty("learners_next", learnersNext)
+        .put("auto_leave", autoLeave)
+        .toBytes();
   }
 }

@@ -2,10 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.store.membership;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -26,47 +23,41 @@ public record Member(
 
   /** Parses a member in etcd's storage format. */
   public static Member of(ByteString stored) {
-    return of(Json.read(stored));
+    return of(JsonObject.parse(stored));
   }
 
-  /** Reads a member from etcd's JSON. */
-  public static Member of(JsonNode json) {
+  private static Member of(JsonObject json) {
     return new Member(
-        json.path("id").bigIntegerValue().longValue(),
-        strings(json.path("peerURLs")),
-        json.path("isLearner").asBoolean(),
-        json.path("name").asText(),
-        strings(json.path("clientURLs")));
+        json.number("id"),
+        json.strings("peerURLs"),
+        json.isTrue("isLearner"),
+        json.string("name"),
+        json.strings("clientURLs"));
   }
 
-  /** Returns the strings of a JSON array; an empty list if the array is missing. */
-  public static List<String> strings(JsonNode array) {
-    List<String> strings = new ArrayList<>();
-    array.forEach(text -> strings.add(text.asText()));
-    return strings;
+  /**
+   * Parses members in the format of {@link #text}.
+   *
+   * @throws IllegalArgumentException if the text is not JSON
+   */
+  public static List<Member> parseAll(String text) {
+    return JsonObject.parseArray(text).stream().map(Member::of).toList();
   }
 
   /** Formats members as the peer endpoint {@code /members} returns them. */
   public static String text(List<Member> members) {
     return members.stream()
-        .map(member -> Json.write(member.json()).toStringUtf8())
+        .map(member -> member.json().toString())
         .collect(Collectors.joining(",", "[", "]\n"));
   }
 
-  ObjectNode json() {
-    ObjectNode json = Json.object();
-    json.put("id", Json.unsigned(id));
-    json.set("peerURLs", peerUrls.isEmpty() ? null : Json.array(peerUrls));
-    if (learner) {
-      json.put("isLearner", true);
-    }
-    if (!name.isEmpty()) {
-      json.put("name", name);
-    }
-    if (!clientUrls.isEmpty()) {
-      json.set("clientURLs", Json.array(clientUrls));
-    }
-    return json;
+  JsonObject json() {
+    return new JsonObject()
+        .put("id", id)
+        .put("peerURLs", peerUrls.isEmpty() ? null : peerUrls)
+        .putUnlessEmpty("isLearner", learner)
+        .putUnlessEmpty("name", name)
+        .putUnlessEmpty("clientURLs", clientUrls);
   }
 
   Member withPeerUrls(List<String> urls) {

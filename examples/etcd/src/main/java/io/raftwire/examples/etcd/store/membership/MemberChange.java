@@ -31,7 +31,7 @@ public record MemberChange(Type type, long id, ByteString context) {
   /** Returns a change that adds a voter or a learner. */
   public static MemberChange add(Member member) {
     return new MemberChange(
-        member.learner() ? Type.ADD_LEARNER : Type.ADD, member.id(), Json.write(member.json()));
+        member.learner() ? Type.ADD_LEARNER : Type.ADD, member.id(), member.json().toBytes());
   }
 
   /** Returns a change that permanently removes a member. */
@@ -42,13 +42,13 @@ public record MemberChange(Type type, long id, ByteString context) {
   /** Returns a change that updates the peer URLs of a member. */
   public static MemberChange update(long id, List<String> peerUrls) {
     Member member = new Member(id, peerUrls, false, "", List.of());
-    return new MemberChange(Type.UPDATE, id, Json.write(member.json()));
+    return new MemberChange(Type.UPDATE, id, member.json().toBytes());
   }
 
   /** Returns a change that promotes a learner to a voter. */
   public static MemberChange promote(long id) {
     Member member = new Member(id, List.of(), false, "", List.of());
-    return new MemberChange(Type.ADD, id, Json.write(member.json().put("isPromote", true)));
+    return new MemberChange(Type.ADD, id, member.json().put("isPromote", true).toBytes());
   }
 
   private boolean adds() {
@@ -57,7 +57,7 @@ public record MemberChange(Type type, long id, ByteString context) {
 
   /** Returns whether this change promotes a learner. */
   public boolean promotes() {
-    return adds() && Json.read(context).path("isPromote").asBoolean();
+    return adds() && JsonObject.parse(context).isTrue("isPromote");
   }
 
   /**
@@ -94,7 +94,7 @@ public record MemberChange(Type type, long id, ByteString context) {
   }
 
   private void checkUrls(Collection<Member> members) {
-    Set<String> urls = new HashSet<>(Member.of(Json.read(context)).peerUrls());
+    Set<String> urls = new HashSet<>(Member.of(context).peerUrls());
     for (Member other : members) {
       if (other.id() != id && other.peerUrls().stream().anyMatch(urls::contains)) {
         throw new EtcdException(EtcdError.PEER_URL_EXISTS);

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.store.membership;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftwire.examples.etcd.etcdserverpb.DowngradeInfo;
 import io.raftwire.examples.etcd.store.backend.Backend;
@@ -78,10 +76,10 @@ public final class Members {
   /** Returns whether a downgrade is in progress, and its target version. */
   public DowngradeInfo downgrade() {
     ByteString stored = backend.get(Bucket.CLUSTER, DOWNGRADE);
-    JsonNode downgrade = stored == null ? Json.object() : Json.read(stored);
+    JsonObject downgrade = stored == null ? new JsonObject() : JsonObject.parse(stored);
     return DowngradeInfo.newBuilder()
-        .setEnabled(downgrade.path("enabled").asBoolean())
-        .setTargetVersion(downgrade.path("target-version").asText())
+        .setEnabled(downgrade.isTrue("enabled"))
+        .setTargetVersion(downgrade.string("target-version"))
         .build();
   }
 
@@ -107,10 +105,10 @@ public final class Members {
   }
 
   public void setDowngrade(boolean enabled, String target) {
-    ObjectNode downgrade = Json.object();
+    JsonObject downgrade = new JsonObject();
     downgrade.put("target-version", enabled ? target : "");
     downgrade.put("enabled", enabled);
-    backend.put(Bucket.CLUSTER, DOWNGRADE, Json.write(downgrade));
+    backend.put(Bucket.CLUSTER, DOWNGRADE, downgrade.toBytes());
   }
 
   /** Stores the attributes that a member publishes after it has started. */
@@ -142,19 +140,19 @@ public final class Members {
       backend.put(Bucket.MEMBERS_REMOVED, key(change.id()), REMOVED);
       return;
     }
-    JsonNode context = Json.read(change.context());
+    Member described = Member.of(change.context());
     if (member == null) {
-      save(Member.of(context));
+      save(described);
     } else if (change.promotes()) {
       save(member.promoted());
     } else {
-      save(member.withPeerUrls(Member.of(context).peerUrls()));
+      save(member.withPeerUrls(described.peerUrls()));
     }
   }
 
   private void save(Member member) {
     members.put(member.id(), member);
-    backend.put(Bucket.MEMBERS, key(member.id()), Json.write(member.json()));
+    backend.put(Bucket.MEMBERS, key(member.id()), member.json().toBytes());
   }
 
   private static ByteString key(long id) {
