@@ -36,6 +36,19 @@ public interface Backend extends AutoCloseable {
   /** Removes a key if it exists. Writer thread only. */
   void delete(Bucket bucket, ByteString key);
 
+  /** Returns whether the buffered writes are large enough that a commit is due. */
+  default boolean isFull() {
+    return false;
+  }
+
+  /** Like {@link #put}, for a bulk load that need not be atomic: commits whenever that is due. */
+  default void load(Bucket bucket, ByteString key, ByteString value) {
+    put(bucket, key, value);
+    if (isFull()) {
+      commit();
+    }
+  }
+
   /**
    * Makes all writes durable. Writer thread only.
    *

@@ -33,7 +33,9 @@ final class NativeLibrary {
   static synchronized void load(Path store) {
     // On Windows the driver does it alone: a loaded library cannot be deleted there. Nor is there
     // anything to extract if the application has installed the library.
-    if (loaded || !Database.isPosix(store) || System.getProperty("org.sqlite.lib.path") != null) {
+    if (loaded
+        || !DatabaseFile.isPosix(store)
+        || System.getProperty("org.sqlite.lib.path") != null) {
       return;
     }
     List<String> candidates =

@@ -3,90 +3,59 @@
 package io.raftwire.examples.etcd.store.backend;
 
 import com.google.protobuf.ByteString;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The writes since the last commit, layered over the committed state. An absent value marks a
- * deleted key.
- */
+/** The writes that are buffered on the heap. One thread writes, and any thread may read. */
 final class Overlay {
 
-  private static final Comparator<ByteString> ORDER =
-      ByteString.unsignedLexicographicalComparator();
+  static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
-  private final Map<Bucket, ConcurrentNavigableMap<ByteString, Optional<ByteString>>> changes =
-      new ConcurrentHashMap<>();
+  /** The approximate memory overhead of a buffered change, in bytes. */
+  private static final long OVERHEAD = 200;
 
-  /** Returns the changes of one bucket, in key order. */
-  ConcurrentNavigableMap<ByteString, Optional<ByteString>> of(Bucket bucket) {
-    return changes.computeIfAbsent(bucket, any -> new ConcurrentSkipListMap<>(ORDER));
+  private final Map<Bucket, ConcurrentNavigableMap<ByteString, Cursor.Entry>> changes =
+      new EnumMap<>(Bucket.class);
+  private long bytes;
+
+  Overlay() {
+    for (Bucket bucket : Bucket.values()) {
+      changes.put(bucket, new ConcurrentSkipListMap<>(ORDER));
+    }
   }
 
-  boolean isEmpty() {
-    return changes.values().stream().allMatch(Map::isEmpty);
+  /** Buffers a write; a null value deletes the key. */
+  void put(Bucket bucket, ByteString key, @Nullable ByteString value) {
+    of(bucket).put(key, new Cursor.Entry(key, value));
+    bytes += key.size() + (value == null ? 0 : value.size()) + OVERHEAD;
   }
 
-  /** Returns the changes of a range, in key order. */
-  Iterator<Map.Entry<ByteString, Optional<ByteString>>> range(
-      Bucket bucket, ByteString from, @Nullable ByteString to) {
+  /** Returns the approximate size of all writes, including overwritten ones. Writer thread only. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** Returns the last write to a key, or null. */
+  Cursor.@Nullable Entry get(Bucket bucket, ByteString key) {
+    return of(bucket).get(key);
+  }
+
+  Cursor cursor(Bucket bucket, ByteString from, @Nullable ByteString to) {
     if (to != null && ORDER.compare(from, to) >= 0) {
-      return Collections.emptyIterator();
+      return () -> null;
     }
-    var range = of(bucket).tailMap(from, true);
-    return (to == null ? range : range.headMap(to, false)).entrySet().iterator();
+    var range = to == null ? of(bucket).tailMap(from) : of(bucket).subMap(from, to);
+    Iterator<Cursor.Entry> entries = range.values().iterator();
+    return () -> entries.hasNext() ? entries.next() : null;
   }
 
-  /** Receives the committed entries in key order and merges the changes into them. */
-  static final class Merge implements BiPredicate<ByteString, ByteString> {
-
-    private final Iterator<Map.Entry<ByteString, Optional<ByteString>>> changes;
-    private final BiPredicate<ByteString, ByteString> visitor;
-    private Map.@Nullable Entry<ByteString, Optional<ByteString>> change;
-    private boolean more = true;
-
-    Merge(
-        Iterator<Map.Entry<ByteString, Optional<ByteString>>> changes,
-        BiPredicate<ByteString, ByteString> visitor) {
-      this.changes = changes;
-      this.visitor = visitor;
-      this.change = changes.hasNext() ? changes.next() : null;
-    }
-
-    @Override
-    public boolean test(ByteString key, ByteString value) {
-      while (more && change != null) {
-        int order = ORDER.compare(change.getKey(), key);
-        if (order > 0) {
-          break;
-        }
-        visit(change);
-        if (order == 0) {
-          return more;
-        }
-      }
-      more = more && visitor.test(key, value);
-      return more;
-    }
-
-    /** Visits the changes after the last committed key. */
-    void finish() {
-      while (more && change != null) {
-        visit(change);
-      }
-    }
-
-    private void visit(Map.Entry<ByteString, Optional<ByteString>> current) {
-      change = changes.hasNext() ? changes.next() : null;
-      more = current.getValue().map(value -> visitor.test(current.getKey(), value)).orElse(true);
-    }
+  private ConcurrentNavigableMap<ByteString, Cursor.Entry> of(Bucket bucket) {
+    return Objects.requireNonNull(changes.get(bucket));
   }
 }

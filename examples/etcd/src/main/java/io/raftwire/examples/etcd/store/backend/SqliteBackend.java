@@ -8,10 +8,6 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
-import java.util.Iterator;
-import java.util.Map;
-import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -36,12 +32,6 @@ public final class SqliteBackend implements Backend {
   /** The size of the buffered writes at which they leave the heap. */
   private static final long SPILL_BYTES = 20 << 20;
 
-  /** The approximate memory overhead of a buffered change, in bytes. */
-  private static final long OVERHEAD = 200;
-
-  /** Precedes a spilled value, to distinguish it from a deletion, which is empty. */
-  private static final ByteString PRESENT = ByteString.copyFromUtf8("+");
-
   /** An action on files. */
   public interface FileAction {
 
@@ -49,15 +39,11 @@ public final class SqliteBackend implements Backend {
     void run() throws IOException;
   }
 
-  /** The data from newest to oldest. It is replaced whenever data moves to a lower layer. */
-  private record Layers(Overlay overlay, @Nullable Database spill, Database committed) {}
-
   private volatile Layers layers;
   private volatile Consumer<BackendException> damageListener = damage -> {};
 
   // Accessed only by the writer thread.
   private Path directory;
-  private long overlayBytes;
   private long spills;
 
   /**
@@ -69,11 +55,12 @@ public final class SqliteBackend implements Backend {
   public SqliteBackend(Path directory) {
     this.directory = directory;
     deleteSpills(directory);
-    this.layers = new Layers(new Overlay(), null, open(FILE_NAME, Mode.VERIFY));
+    this.layers = new Layers(open(FILE_NAME, Mode.VERIFY));
   }
 
   private Database open(String name, Mode mode) {
-    return new Database(directory.resolve(name), mode, damage -> damageListener.accept(damage));
+    return new Database(
+        new DatabaseFile(directory.resolve(name), damage -> damageListener.accept(damage)), mode);
   }
 
   private static void deleteSpills(Path directory) {
@@ -98,24 +85,12 @@ public final class SqliteBackend implements Backend {
 
   @Override
   public @Nullable ByteString get(Bucket bucket, ByteString key) {
-    return read(current -> get(current, bucket, key)).orElse(null);
-  }
-
-  private static Optional<ByteString> get(Layers layers, Bucket bucket, ByteString key) {
-    Optional<ByteString> change = layers.overlay().of(bucket).get(key);
-    if (change != null) {
-      return change;
-    }
-    Database spill = layers.spill();
-    ByteString spilled = spill == null ? null : spill.get(bucket, key);
-    return spilled != null
-        ? decode(spilled)
-        : Optional.ofNullable(layers.committed().get(bucket, key));
+    return read(current -> current.get(bucket, key));
   }
 
   /** Retries the read if a database was closed because it has been replaced. */
   @SuppressWarnings("ReferenceEquality") // Every change creates a new instance.
-  private <T> T read(Function<Layers, T> reader) {
+  private <T extends @Nullable Object> T read(Function<Layers, T> reader) {
     while (true) {
       Layers current = layers;
       try {
@@ -137,23 +112,17 @@ public final class SqliteBackend implements Backend {
       BiPredicate<ByteString, ByteString> visitor) {
     while (true) {
       Layers current = layers;
-      try (Database.View spill = read(SqliteBackend::spillView).orElse(null);
-          View committed = view()) {
+      try (Database.View spilled = read(Layers::spillView);
+          Database.View committed = read(latest -> latest.committed().view())) {
         // After a concurrent commit, a stale overlay could hide newer data in the views.
         if (current == layers) {
-          var upper = new Overlay.Merge(current.overlay().range(bucket, from, to), visitor);
-          var lower = new Overlay.Merge(spilled(spill, bucket, from, to), upper);
-          committed.scan(bucket, from, to, lower);
-          lower.finish();
-          upper.finish();
+          Cursor.merge(
+                  current.changes(spilled, bucket, from, to), committed.cursor(bucket, from, to))
+              .visit(visitor);
           return;
         }
       }
     }
-  }
-
-  private static Optional<Database.View> spillView(Layers layers) {
-    return Optional.ofNullable(layers.spill()).map(Database::view);
   }
 
   /**
@@ -167,101 +136,40 @@ public final class SqliteBackend implements Backend {
     if (key.isEmpty()) {
       throw new IllegalArgumentException(bucket.label() + ": an empty key (expected: a byte)");
     }
-    buffer(bucket, key, Optional.of(value));
+    buffer(bucket, key, value);
   }
 
   @Override
   public void delete(Bucket bucket, ByteString key) {
     if (!key.isEmpty()) {
-      buffer(bucket, key, Optional.empty());
+      buffer(bucket, key, null);
     }
   }
 
-  private void buffer(Bucket bucket, ByteString key, Optional<ByteString> change) {
-    layers.overlay().of(bucket).put(key, change);
-    overlayBytes += key.size() + change.orElse(ByteString.EMPTY).size() + OVERHEAD;
-    if (overlayBytes > SPILL_BYTES) {
-      spill();
-    }
-  }
-
-  private void spill() {
+  private void buffer(Bucket bucket, ByteString key, @Nullable ByteString value) {
     Overlay overlay = layers.overlay();
-    Database spill = layers.spill();
-    if (spill == null) {
-      spills++;
-      spill = open(SPILL_PREFIX + spills, Mode.TEMPORARY);
-      layers = new Layers(overlay, spill, layers.committed());
+    overlay.put(bucket, key, value);
+    if (overlay.bytes() > SPILL_BYTES) {
+      if (layers.spill() == null) {
+        spills++;
+        layers =
+            new Layers(overlay, open(SPILL_PREFIX + spills, Mode.TEMPORARY), layers.committed());
+      }
+      layers = layers.spilled();
     }
-    spill.write(
-        session -> {
-          for (Bucket bucket : Bucket.values()) {
-            var changes = overlay.range(bucket, ByteString.EMPTY, null);
-            session.write(bucket, mapValues(changes, change -> Optional.of(encode(change))));
-          }
-        });
-    layers = new Layers(new Overlay(), spill, layers.committed());
-    overlayBytes = 0;
   }
 
-  private static Iterator<Map.Entry<ByteString, Optional<ByteString>>> spilled(
-      Database.@Nullable View spill, Bucket bucket, ByteString from, @Nullable ByteString to) {
-    return spill == null
-        ? Collections.emptyIterator()
-        : mapValues(spill.entries(bucket, from, to), SqliteBackend::decode);
-  }
-
-  private static ByteString encode(Optional<ByteString> change) {
-    return change.map(PRESENT::concat).orElse(ByteString.EMPTY);
-  }
-
-  private static Optional<ByteString> decode(ByteString spilled) {
-    return spilled.isEmpty() ? Optional.empty() : Optional.of(spilled.substring(PRESENT.size()));
-  }
-
-  private static <A, B> Iterator<Map.Entry<ByteString, B>> mapValues(
-      Iterator<Map.Entry<ByteString, A>> entries, Function<A, B> mapper) {
-    return new Iterator<>() {
-      @Override
-      public boolean hasNext() {
-        return entries.hasNext();
-      }
-
-      @Override
-      public Map.Entry<ByteString, B> next() {
-        var entry = entries.next();
-        return Map.entry(entry.getKey(), mapper.apply(entry.getValue()));
-      }
-    };
-  }
-
-  /** Returns whether the buffered writes are large enough that a commit is due. */
+  @Override
   public boolean isFull() {
-    return overlayBytes > COMMIT_BYTES || layers.spill() != null;
+    return layers.overlay().bytes() > COMMIT_BYTES || layers.spill() != null;
   }
 
   @Override
   public void commit() {
-    Layers current = layers;
-    Database spill = current.spill();
-    if (spill == null && current.overlay().isEmpty()) {
-      return;
-    }
-    try (Database.View view = spillView(current).orElse(null)) {
-      current
-          .committed()
-          .write(
-              session -> {
-                for (Bucket bucket : Bucket.values()) {
-                  session.write(bucket, spilled(view, bucket, ByteString.EMPTY, null));
-                  session.write(bucket, current.overlay().range(bucket, ByteString.EMPTY, null));
-                }
-              });
-    }
-    layers = new Layers(new Overlay(), null, current.committed());
-    overlayBytes = 0;
-    if (spill != null) {
-      spill.retire();
+    Layers before = layers;
+    if (before.overlay().bytes() > 0 || before.spill() != null) {
+      layers = before.commit();
+      before.retireSpill();
     }
   }
 
@@ -313,10 +221,7 @@ public final class SqliteBackend implements Backend {
             ByteString.EMPTY,
             null,
             (key, value) -> {
-              copy.put(bucket, key, value);
-              if (copy.isFull()) {
-                copy.commit();
-              }
+              copy.load(bucket, key, value);
               return true;
             });
       }
@@ -347,18 +252,16 @@ public final class SqliteBackend implements Backend {
               staged.reopenAfter(move);
               publish.run();
             });
-    Optional.ofNullable(before.spill()).ifPresent(Database::retire);
+    before.retireSpill();
   }
 
   private void reopenAfter(FileAction move) throws IOException {
     move.run();
-    layers = new Layers(new Overlay(), null, open(FILE_NAME, Mode.REOPEN));
+    layers = new Layers(open(FILE_NAME, Mode.REOPEN));
   }
 
   @Override
   public void close() {
-    Layers current = layers;
-    current.committed().close();
-    Optional.ofNullable(current.spill()).ifPresent(Database::close);
+    layers.close();
   }
 }

@@ -35,12 +35,6 @@ import java.util.Set;
  */
 public final class BoltDump {
 
-  /** The size of the buffered writes at which an import commits, in bytes. */
-  private static final long COMMIT = 16 << 20;
-
-  /** The approximate memory overhead of a buffered entry, in bytes. */
-  private static final long OVERHEAD = 200;
-
   private BoltDump() {}
 
   /** Writes the contents of a view to a new file, which is deleted on failure. */
@@ -103,17 +97,7 @@ public final class BoltDump {
   }
 
   private static void read(BoltFile file, Bucket bucket, Backend backend) throws IOException {
-    long[] written = {0};
-    file.scan(
-        bucket.label(),
-        (key, value) -> {
-          backend.put(bucket, key, value);
-          written[0] += OVERHEAD + key.size() + value.size();
-          if (written[0] >= COMMIT) {
-            backend.commit();
-            written[0] = 0;
-          }
-        });
+    file.scan(bucket.label(), (key, value) -> backend.load(bucket, key, value));
     backend.commit();
   }
 }

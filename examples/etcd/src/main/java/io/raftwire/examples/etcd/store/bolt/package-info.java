@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-/** Reads and writes bbolt, etcd's database file format. */
+/** Reads and writes etcd's database file, the format of snapshots (go.etcd.io/bbolt). */
 @NullMarked
 package io.raftwire.examples.etcd.store.bolt;
 
