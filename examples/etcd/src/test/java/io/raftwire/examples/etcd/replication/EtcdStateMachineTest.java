@@ -64,6 +64,11 @@ class EtcdStateMachineTest {
     return found.keyValues().get(0).getValue().toStringUtf8();
   }
 
+  /** Recently changed keys are read from memory; this read always needs the database. */
+  private static void readBackend(EtcdStore store) {
+    assertThat(store.confState()).isNull();
+  }
+
   @Test
   void readerContinuesWhenSnapshotReplacesStore() throws Exception {
     Path snapshot = directory.resolve("snapshot");
@@ -75,6 +80,7 @@ class EtcdStateMachineTest {
             store -> {
               CompletableFuture.runAsync(() -> replace(snapshot)).join();
               assertThat(stateMachine.store()).isNotSameAs(store);
+              readBackend(store);
               return read(store);
             });
 
@@ -112,7 +118,7 @@ class EtcdStateMachineTest {
         .isThrownBy(
             () -> {
               while (true) {
-                read(store);
+                readBackend(store);
               }
             });
   }
@@ -245,7 +251,7 @@ class EtcdStateMachineTest {
         CompletableFuture.runAsync(
             () -> {
               while (!Thread.currentThread().isInterrupted() && !read(store).equals("end")) {
-                // Each read must find something.
+                readBackend(store);
               }
             });
     for (int i = 2; i < 22; i++) {

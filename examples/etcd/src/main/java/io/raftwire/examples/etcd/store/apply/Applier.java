@@ -12,6 +12,7 @@ import io.raftwire.examples.etcd.etcdserverpb.LeaseGrantRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseGrantResponse;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseRevokeResponse;
 import io.raftwire.examples.etcd.etcdserverpb.RequestOp;
+import io.raftwire.examples.etcd.etcdserverpb.ResponseHeader;
 import io.raftwire.examples.etcd.etcdserverpb.TxnRequest;
 import io.raftwire.examples.etcd.membershippb.ClusterMemberAttrSetRequest;
 import io.raftwire.examples.etcd.protocol.Quirk;
@@ -71,6 +72,10 @@ final class Applier {
             quirks.contains(Quirk.NO_CHECKS_DURING_ALARMS)
                 && !alarms.get(AlarmType.NONE).isEmpty());
     Message response = keys(request, caller, budget);
+    if (response != null) {
+      return response;
+    }
+    response = maintenance(request);
     if (response == null) {
       response = leases(request, caller);
     }
@@ -79,8 +84,19 @@ final class Applier {
     }
     if (response == null) {
       cluster(request);
+      return null;
     }
-    return response;
+    return withRevision(response);
+  }
+
+  /** Sets the revision in the header, unless the response already has one. */
+  private Message withRevision(Message response) {
+    var header = response.getDescriptorForType().findFieldByName("header");
+    if (response.hasField(header)) {
+      return response;
+    }
+    ResponseHeader revision = ResponseHeader.newBuilder().setRevision(store.revision()).build();
+    return response.toBuilder().setField(header, revision).build();
   }
 
   private @Nullable Message keys(
@@ -105,6 +121,10 @@ final class Applier {
       access.check(caller, request.getRange());
       return keys.range(request.getRange(), budget);
     }
+    return null;
+  }
+
+  private @Nullable Message maintenance(InternalRaftRequest request) {
     if (request.hasCompaction()) {
       store.compact(request.getCompaction().getRevision());
       return CompactionResponse.getDefaultInstance();

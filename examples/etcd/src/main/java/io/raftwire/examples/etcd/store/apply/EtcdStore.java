@@ -7,7 +7,6 @@ import com.google.protobuf.Message;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.RangeRequest;
 import io.raftwire.examples.etcd.etcdserverpb.RangeResponse;
-import io.raftwire.examples.etcd.etcdserverpb.ResponseHeader;
 import io.raftwire.examples.etcd.etcdserverpb.TxnRequest;
 import io.raftwire.examples.etcd.etcdserverpb.TxnResponse;
 import io.raftwire.examples.etcd.protocol.EtcdError;
@@ -321,7 +320,9 @@ public final class EtcdStore {
     }
     // Write the index first, so that a commit in the middle of the change includes it.
     backend.put(Bucket.META, INDEX, bytes(index));
-    backend.put(Bucket.META, TERM, bytes(term));
+    if (term != appliedTerm) {
+      backend.put(Bucket.META, TERM, bytes(term));
+    }
     Outcome outcome = outcome(change);
     appliedTerm = term;
     appliedIndex = index;
@@ -331,7 +332,7 @@ public final class EtcdStore {
   private Outcome outcome(Supplier<@Nullable Message> change) {
     try {
       Message response = translated(change);
-      return response == null ? Outcome.NOTHING : new Outcome(withRevision(response), null);
+      return response == null ? Outcome.NOTHING : new Outcome(response, null);
     } catch (EtcdException e) {
       return new Outcome(null, e.error());
     }
@@ -345,16 +346,6 @@ public final class EtcdStore {
     } catch (FutureRevisionException e) {
       throw new EtcdException(EtcdError.FUTURE_REVISION);
     }
-  }
-
-  /** Sets the revision in the header, unless the response already has one, as KV responses do. */
-  private Message withRevision(Message response) {
-    var header = response.getDescriptorForType().findFieldByName("header");
-    if (response.hasField(header)) {
-      return response;
-    }
-    ResponseHeader revision = ResponseHeader.newBuilder().setRevision(keys.revision()).build();
-    return response.toBuilder().setField(header, revision).build();
   }
 
   private long number(ByteString name) {

@@ -174,7 +174,7 @@ public final class KvStore implements KvRead {
 
   @Override
   public long scan(ByteString key, ByteString end, Options options, Predicate<KeyValue> visitor) {
-    return scan(revision, key, end, options, records::read, visitor);
+    return records.scan(revision, key, end, options, records::read, visitor);
   }
 
   /**
@@ -187,7 +187,7 @@ public final class KvStore implements KvRead {
   public <T> T read(LongConsumer memory, Function<KvRead, T> reader) {
     while (true) {
       long now = revision;
-      State state = new State(now, memory);
+      ReadTransaction state = new ReadTransaction(records, now, memory);
       recorder.openReads(1);
       try {
         return reader.apply(state);
@@ -197,7 +197,7 @@ public final class KvStore implements KvRead {
         }
       } finally {
         recorder.openReads(-1);
-        recorder.transaction(state.ranges, 0, 0, 0);
+        recorder.transaction(state.ranges(), 0, 0, 0);
       }
     }
   }
@@ -207,108 +207,6 @@ public final class KvStore implements KvRead {
     return read(UNCOUNTED, reader);
   }
 
-  /** The view of one reader. */
-  private final class State implements KvRead {
-
-    private static final long MAX_CACHED_BYTES = 2 << 20;
-
-    private final long newest;
-    private final LongConsumer memory;
-
-    /** Records without their values. A transaction may compare one range thousands of times. */
-    private final Map<Revision, KeyValue> cache = new HashMap<>();
-
-    private long cachedBytes;
-    private int ranges;
-
-    State(long newest, LongConsumer memory) {
-      this.newest = newest;
-      this.memory = memory;
-    }
-
-    @Override
-    public long revision() {
-      return newest;
-    }
-
-    @Override
-    public Result range(ByteString key, ByteString end, Options options) {
-      List<KeyValue> found = new ArrayList<>();
-      long count =
-          scan(
-              key,
-              end,
-              options,
-              keyValue -> {
-                memory.accept(keyValue.getSerializedSize());
-                return found.add(keyValue);
-              });
-      return new Result(found, count, newest);
-    }
-
-    @Override
-    public long scan(ByteString key, ByteString end, Options options, Predicate<KeyValue> visitor) {
-      ranges++;
-      RecordReader reader = options.projection() == Projection.KEYS ? this::cached : records::read;
-      return KvStore.this.scan(newest, key, end, options, reader, visitor);
-    }
-
-    private KeyValue cached(Revision change, long at) {
-      KeyValue record = cache.get(change);
-      if (record == null) {
-        record = withoutValue(records.read(change, at));
-        cachedBytes += Footprint.of(record);
-        if (cachedBytes <= MAX_CACHED_BYTES) {
-          cache.put(change, record);
-        }
-      }
-      return record;
-    }
-  }
-
-  /** Reads the record of a change that is visible at a revision. */
-  interface RecordReader {
-    KeyValue read(Revision change, long at);
-  }
-
-  /** Scans a range in a view whose latest revision is {@code newest}. */
-  long scan(
-      long newest,
-      ByteString key,
-      ByteString end,
-      Options options,
-      RecordReader reader,
-      Predicate<KeyValue> visitor) {
-    long at = options.revision() > 0 ? options.revision() : newest;
-    if (at > newest) {
-      throw new FutureRevisionException();
-    }
-    records.checkKept(at);
-    long limit = options.limit() > 0 ? options.limit() : Long.MAX_VALUE;
-    boolean[] wanted = {options.projection() != Projection.COUNT};
-    long count =
-        records
-            .index()
-            .visit(
-                key,
-                end,
-                at,
-                limit,
-                (indexKey, change) -> {
-                  if (wanted[0]) {
-                    KeyValue record = reader.read(change, at);
-                    boolean keysOnly = options.projection() == Projection.KEYS;
-                    wanted[0] = visitor.test(keysOnly ? withoutValue(record) : record);
-                  }
-                });
-    records.checkKept(at);
-    return count;
-  }
-
-  private static KeyValue withoutValue(KeyValue record) {
-    return record.getValue().isEmpty() ? record : record.toBuilder().clearValue().build();
-  }
-
   /** Opens a transaction, which must be closed before the next one. Writer thread only. */
   public KvWrite write() {
     return new WriteTransaction(this, leases, revision + 1);
@@ -316,8 +214,9 @@ public final class KvStore implements KvRead {
 
   /** Makes a transaction visible to readers and watches. */
   void publish(long main, List<ByteString> keys, @Nullable List<Event> events) {
+    records.recent().add(main, events);
     revision = main;
-    watches.publish(main, keys, events);
+    watches.publish(main, keys);
   }
 
   /**

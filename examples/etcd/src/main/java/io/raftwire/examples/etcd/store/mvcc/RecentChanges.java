@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A ring buffer of the most recent transactions' events. Synced watches share it, so none needs its
- * own queue. Supports one writer and any number of readers.
+ * own queue, and reads of recently changed keys bypass the backend. Supports one writer and any
+ * number of readers.
  */
 final class RecentChanges {
 
@@ -19,15 +20,12 @@ final class RecentChanges {
   private final AtomicReferenceArray<@Nullable Transaction> transactions =
       new AtomicReferenceArray<>(TRANSACTIONS);
 
+  /** The first revision that has not been evicted; 0 before the first transaction. */
   private long oldest;
+
   private long bytes;
 
   private record Transaction(long revision, List<Event> changes, long bytes) {}
-
-  /** Creates a buffer for the transactions after a revision. */
-  RecentChanges(long revision) {
-    oldest = revision + 1;
-  }
 
   /**
    * Adds the next transaction, evicting the oldest ones if the buffer is full.
@@ -35,13 +33,19 @@ final class RecentChanges {
    * @param changes null if they exceed {@link #BYTES}
    */
   void add(long revision, @Nullable List<Event> changes) {
+    if (oldest == 0) {
+      oldest = revision;
+    }
     if (revision - oldest >= TRANSACTIONS) {
       evictOldest();
     }
     if (changes == null) {
       return;
     }
-    long size = changes.stream().mapToLong(Footprint::of).sum();
+    long size = 0;
+    for (Event change : changes) {
+      size += Footprint.of(change);
+    }
     transactions.set(slot(revision), new Transaction(revision, changes, size));
     bytes += size;
     while (bytes > BYTES) {

@@ -8,14 +8,21 @@ import io.raftwire.examples.etcd.mvccpb.Event;
 import io.raftwire.examples.etcd.mvccpb.KeyValue;
 import io.raftwire.examples.etcd.store.backend.Backend;
 import io.raftwire.examples.etcd.store.backend.Bucket;
+import io.raftwire.examples.etcd.store.mvcc.KvRead.Options;
+import io.raftwire.examples.etcd.store.mvcc.KvRead.Projection;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The backend records, one per change, and the index that locates them by key. */
+/**
+ * The backend records, one per change, the index that locates them by key, and the most recent ones
+ * in decoded form.
+ */
 final class Records {
 
   private final Backend backend;
   private final KeyIndex index = new KeyIndex();
+  private final RecentChanges recent = new RecentChanges();
 
   /** Set before a compaction deletes anything, so readers can detect it by checking afterwards. */
   private volatile long compacted = -1;
@@ -26,6 +33,10 @@ final class Records {
 
   KeyIndex index() {
     return index;
+  }
+
+  RecentChanges recent() {
+    return recent;
   }
 
   /** Returns the compact revision, or -1. */
@@ -58,12 +69,57 @@ final class Records {
 
   /** Reads the record of a change that is visible at revision {@code at}. */
   KeyValue read(Revision change, long at) {
+    List<Event> events = recent.get(change.main());
+    if (events != null) {
+      return events.get((int) change.sub()).getKv();
+    }
     ByteString value = backend.get(Bucket.KEY, change.toBytes());
     if (value == null) {
       checkKept(at);
       throw new IllegalStateException("no record of " + change);
     }
     return parse(value);
+  }
+
+  /** Reads the record of a change that is visible at a revision. */
+  interface Reader {
+    KeyValue read(Revision change, long at);
+  }
+
+  /** Scans a range in a view whose latest revision is {@code newest}. */
+  long scan(
+      long newest,
+      ByteString key,
+      ByteString end,
+      Options options,
+      Reader reader,
+      Predicate<KeyValue> visitor) {
+    long at = options.revision() > 0 ? options.revision() : newest;
+    if (at > newest) {
+      throw new FutureRevisionException();
+    }
+    checkKept(at);
+    long limit = options.limit() > 0 ? options.limit() : Long.MAX_VALUE;
+    boolean[] wanted = {options.projection() != Projection.COUNT};
+    long count =
+        index.visit(
+            key,
+            end,
+            at,
+            limit,
+            (indexKey, change) -> {
+              if (wanted[0]) {
+                KeyValue record = reader.read(change, at);
+                boolean keysOnly = options.projection() == Projection.KEYS;
+                wanted[0] = visitor.test(keysOnly ? withoutValue(record) : record);
+              }
+            });
+    checkKept(at);
+    return count;
+  }
+
+  static KeyValue withoutValue(KeyValue record) {
+    return record.getValue().isEmpty() ? record : record.toBuilder().clearValue().build();
   }
 
   /**

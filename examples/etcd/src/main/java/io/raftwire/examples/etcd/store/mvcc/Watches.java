@@ -38,13 +38,11 @@ public final class Watches {
   private long bytes;
 
   private volatile KvStore store;
-  private volatile RecentChanges recent;
   private volatile long revision;
 
   Watches(KvStore store) {
     this.store = store;
     revision = store.revision();
-    recent = new RecentChanges(revision);
   }
 
   /**
@@ -117,8 +115,7 @@ public final class Watches {
   }
 
   /** Notifies the watches that a transaction affects. */
-  void publish(long main, List<ByteString> keys, @Nullable List<Event> events) {
-    recent.add(main, events);
+  void publish(long main, List<ByteString> keys) {
     List<Runnable> ready = new ArrayList<>();
     synchronized (this) {
       Consumer<Watch> offer = offer(main, main, ready);
@@ -138,7 +135,6 @@ public final class Watches {
     List<Runnable> ready = new ArrayList<>();
     synchronized (this) {
       store = other;
-      recent = new RecentChanges(other.revision());
       Consumer<Watch> offer = offer(revision + 1, other.revision(), ready);
       onKeys.values().forEach(tree -> WatchTree.forEach(tree, offer));
       WatchTree.forEach(onRanges, offer);
@@ -181,16 +177,16 @@ public final class Watches {
   }
 
   private Watch.Batch read(Records records, Watch watch, long from, long to, LongConsumer memory) {
-    boolean shared = recent.get(from) != null;
+    boolean shared = records.recent().get(from) != null;
     BatchBuilder batch = new BatchBuilder(watch, from - 1, records, shared, memory);
     boolean whole =
         shared
-            ? addRecent(batch, from, to)
+            ? addRecent(records.recent(), batch, from, to)
             : records.visit(watch.key(), watch.end(), from, to, batch::add);
     return new Watch.Batch(batch.events(), whole ? to : batch.revision());
   }
 
-  private boolean addRecent(BatchBuilder batch, long from, long to) {
+  private static boolean addRecent(RecentChanges recent, BatchBuilder batch, long from, long to) {
     for (long main = from; main <= to; main++) {
       List<Event> changes = recent.get(main);
       if (changes == null || !changes.stream().allMatch(batch::add)) {

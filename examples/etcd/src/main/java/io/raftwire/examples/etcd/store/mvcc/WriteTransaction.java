@@ -44,7 +44,7 @@ final class WriteTransaction implements KvWrite {
   @Override
   public long scan(ByteString key, ByteString end, Options options, Predicate<KeyValue> visitor) {
     ranges++;
-    return store.scan(revision(), key, end, options, records::read, visitor);
+    return records.scan(revision(), key, end, options, records::read, visitor);
   }
 
   @Override
