@@ -82,7 +82,7 @@ final class Database implements AutoCloseable {
   }
 
   @Nullable ByteString get(Bucket bucket, ByteString key) {
-    return use(session -> session.get(bucket, key, commits));
+    return this.<@Nullable ByteString>use(session -> session.get(bucket, key, commits));
   }
 
   View view() {
@@ -280,7 +280,7 @@ final class Database implements AutoCloseable {
     /** Returns the entries of a range, which can be read until the view is closed. */
     Cursor cursor(Bucket bucket, ByteString from, @Nullable ByteString to) {
       Session.Scan scan = read(any -> session.scan(bucket, from, to));
-      return () -> read(any -> scan.next());
+      return () -> this.<Cursor.@Nullable Entry>read(any -> scan.next());
     }
 
     private <T extends @Nullable Object> T read(Operation<T> operation) {
