@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -40,7 +41,7 @@ final class Database implements AutoCloseable {
     TEMPORARY
   }
 
-  private interface Operation<T extends @Nullable Object> {
+  private interface Operation<T> {
     T apply(Session session) throws SQLException;
   }
 
@@ -82,7 +83,7 @@ final class Database implements AutoCloseable {
   }
 
   @Nullable ByteString get(Bucket bucket, ByteString key) {
-    return this.<@Nullable ByteString>use(session -> session.get(bucket, key, commits));
+    return use(session -> Optional.ofNullable(session.get(bucket, key, commits))).orElse(null);
   }
 
   View view() {
@@ -180,7 +181,7 @@ final class Database implements AutoCloseable {
     }
   }
 
-  private <T extends @Nullable Object> T use(Operation<T> operation) {
+  private <T> T use(Operation<T> operation) {
     Session session = acquire();
     boolean succeeded = false;
     try {
@@ -280,10 +281,10 @@ final class Database implements AutoCloseable {
     /** Returns the entries of a range, which can be read until the view is closed. */
     Cursor cursor(Bucket bucket, ByteString from, @Nullable ByteString to) {
       Session.Scan scan = read(any -> session.scan(bucket, from, to));
-      return () -> this.<Cursor.@Nullable Entry>read(any -> scan.next());
+      return () -> read(any -> Optional.ofNullable(scan.next())).orElse(null);
     }
 
-    private <T extends @Nullable Object> T read(Operation<T> operation) {
+    private <T> T read(Operation<T> operation) {
       checkUsable();
       if (ended) {
         throw new IllegalStateException("the view is closed");
