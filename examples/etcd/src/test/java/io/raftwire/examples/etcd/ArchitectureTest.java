@@ -50,7 +50,8 @@ class ArchitectureTest {
   private static final Set<String> PUBLIC_API =
       Arrays.stream(
               """
-              EtcdCluster EtcdExtension client.EtcdClient rpc.client.RefusedException
+              EtcdCluster EtcdExtension store.backend.BackendException
+              client.EtcdClient rpc.client.GrpcChannel rpc.client.GrpcClient rpc.client.RefusedException
               server.EtcdServer server.ServerConfig server.AuthTokens server.Faults
               server.EtcdReplica server.ReplicaConfig server.ReplicaException
               """
