@@ -2,9 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.server.peer;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelOption;
@@ -13,6 +11,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.raftwire.ClusterId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
+import io.raftwire.examples.etcd.store.membership.JsonObject;
 import io.raftwire.examples.etcd.store.membership.Member;
 import io.raftwire.examples.etcd.store.mvcc.KvHash;
 import io.raftwire.http.RaftHttpTransport;
@@ -27,6 +26,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.netty.ByteBufMono;
 import reactor.netty.http.client.HttpClient;
+import reactor.netty.http.client.HttpClientResponse;
 import reactor.netty.resources.ConnectionProvider;
 
 /** An HTTP client for the peer endpoints other than the Raft transport. */
@@ -35,7 +35,6 @@ public final class PeerClient {
   /** The peer endpoint that serves a member's hash. */
   static final String HASH_PATH = "/members/hashkv";
 
-  private static final ObjectMapper JSON = new ObjectMapper();
   private static final int CONNECT_MILLIS = 1000;
 
   /** The maximum number of connections per member. */
@@ -93,14 +92,6 @@ public final class PeerClient {
                     }));
   }
 
-  static JsonNode json(String text) {
-    try {
-      return JSON.readTree(text);
-    } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("not JSON: " + text, e);
-    }
-  }
-
   /** Sends a GET request to a member and returns the response body. */
   public Mono<String> get(PeerUrls urls, String path, Duration timeout) {
     return anyOf(
@@ -115,41 +106,32 @@ public final class PeerClient {
   /** Fetches a member's server version. */
   public Mono<ProtocolVersion> version(PeerUrls urls, Duration timeout) {
     return get(urls, "/version", timeout)
-        .map(text -> ProtocolVersion.parse(json(text).path("etcdserver").asText()));
+        .map(text -> ProtocolVersion.parse(JsonObject.parse(text).string("etcdserver")));
   }
 
   /** Fetches a member's key-value hash at a revision. */
   public Mono<KvHash> hash(PeerUrls urls, ClusterId cluster, long revision, Duration timeout) {
-    String request = JSON.createObjectNode().put("revision", revision).toString();
+    String request = new JsonObject().put("revision", revision).toString();
     return anyOf(
-        urls,
-        http ->
-            http.responseTimeout(timeout)
-                .headers(
-                    headers ->
-                        headers
-                            .set("X-Etcd-Cluster-ID", cluster)
-                            .set(HttpHeaderNames.CONTENT_LENGTH, request.length()))
-                .request(HttpMethod.GET)
-                .uri(HASH_PATH)
-                .send(ByteBufMono.fromString(Mono.just(request)))
-                .responseSingle(
-                    (response, body) ->
-                        body.asString()
-                            .defaultIfEmpty("")
-                            .flatMap(text -> hash(response.status().code(), text))));
+            urls,
+            http ->
+                http.responseTimeout(timeout)
+                    .headers(
+                        headers ->
+                            headers
+                                .set("X-Etcd-Cluster-ID", cluster)
+                                .set(HttpHeaderNames.CONTENT_LENGTH, request.length()))
+                    .request(HttpMethod.GET)
+                    .uri(HASH_PATH)
+                    .send(ByteBufMono.fromString(Mono.just(request)))
+                    .responseSingle(PeerClient::accepted))
+        .map(PeerClient::parseHash);
   }
 
-  private static Mono<KvHash> hash(int status, String text) {
-    if (status != 200) {
-      return Mono.error(new RefusedException(status, text.strip()));
-    }
-    JsonNode parsed = json(text);
-    return Mono.just(
-        new KvHash(
-            (int) parsed.path("hash").asLong(),
-            parsed.path("hash_revision").asLong(),
-            parsed.path("compact_revision").asLong()));
+  private static KvHash parseHash(byte[] body) {
+    JsonObject json = JsonObject.parse(ByteString.copyFrom(body));
+    return new KvHash(
+        (int) json.number("hash"), json.number("hash_revision"), json.number("compact_revision"));
   }
 
   /**
@@ -174,17 +156,17 @@ public final class PeerClient {
                 .post()
                 .uri(path)
                 .send(Mono.fromSupplier(() -> Unpooled.wrappedBuffer(request.toByteArray())))
-                .responseSingle(
-                    (response, body) ->
-                        response.status().code() == 200
-                            ? body.asByteArray().defaultIfEmpty(new byte[0])
-                            : body.asString()
-                                .defaultIfEmpty("")
-                                .flatMap(
-                                    text ->
-                                        Mono.error(
-                                            new RefusedException(
-                                                response.status().code(), text.strip())))));
+                .responseSingle(PeerClient::accepted));
+  }
+
+  /** Emits the body of a response with status 200, and otherwise a {@link RefusedException}. */
+  private static Mono<byte[]> accepted(HttpClientResponse response, ByteBufMono body) {
+    int status = response.status().code();
+    return status == 200
+        ? body.asByteArray().defaultIfEmpty(new byte[0])
+        : body.asString()
+            .defaultIfEmpty("")
+            .flatMap(text -> Mono.error(new RefusedException(status, text.strip())));
   }
 
   /** Tries a member's URLs in order, and returns the first response or the last error. */

@@ -19,6 +19,7 @@ import io.raftwire.examples.etcd.protocol.EtcdException;
 import io.raftwire.examples.etcd.protocol.Messages;
 import io.raftwire.examples.etcd.replication.Replica;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
+import io.raftwire.examples.etcd.store.membership.JsonObject;
 import io.raftwire.examples.etcd.store.membership.Member;
 import io.raftwire.examples.etcd.store.mvcc.KvHash;
 import io.raftwire.http.config.ProtocolVersion;
@@ -104,7 +105,7 @@ public record PeerHandlers(
 
   private String hash(String body) {
     EtcdStore store = replica.store();
-    KvHash hash = store.hash(PeerClient.json(body).path("revision").asLong());
+    KvHash hash = store.hash(JsonObject.parse(body).number("revision"));
     return String.format(
         Locale.ROOT,
         "{\"header\":{\"revision\":%d},\"hash\":%d,\"compact_revision\":%d,\"hash_revision\":%d}",

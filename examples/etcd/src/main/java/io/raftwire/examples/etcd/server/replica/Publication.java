@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.server.replica;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
@@ -10,6 +9,7 @@ import io.raftwire.examples.etcd.etcdserverpb.Request;
 import io.raftwire.examples.etcd.etcdserverpb.RequestHeader;
 import io.raftwire.examples.etcd.membershippb.Attributes;
 import io.raftwire.examples.etcd.membershippb.ClusterMemberAttrSetRequest;
+import io.raftwire.examples.etcd.store.membership.JsonObject;
 import io.raftwire.http.config.ProtocolVersion;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;
@@ -64,7 +64,7 @@ final class Publication {
   }
 
   private static ByteString v2(long request, MemberId self, String name) {
-    String attributes = JsonNodeFactory.instance.objectNode().put("name", name).toString();
+    String attributes = new JsonObject().put("name", name).toString();
     return Request.newBuilder()
         .setID(request)
         .setMethod("PUT")

@@ -2,11 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.server.replica;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftwire.PeerUrl;
 import io.raftwire.examples.etcd.protocol.Quirk;
+import io.raftwire.examples.etcd.store.membership.JsonObject;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.ProtocolVersion;
 import io.raftwire.http.tls.PeerTls;
@@ -33,7 +31,7 @@ import reactor.netty.http.client.HttpClient;
 public final class Versions {
 
   private static final Logger log = LoggerFactory.getLogger(Versions.class);
-  private static final ObjectMapper JSON = new ObjectMapper();
+
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** The body of a {@code /version} response. */
@@ -85,12 +83,11 @@ public final class Versions {
 
   private static Optional<VersionInfo> parse(PeerUrl peer, String text) {
     try {
-      JsonNode json = JSON.readTree(text);
+      JsonObject json = JsonObject.parse(text);
       return Optional.of(
           new VersionInfo(
-              ProtocolVersion.parse(json.path("etcdserver").asText()),
-              json.path("etcdcluster").asText()));
-    } catch (JsonProcessingException | IllegalArgumentException e) {
+              ProtocolVersion.parse(json.string("etcdserver")), json.string("etcdcluster")));
+    } catch (IllegalArgumentException e) {
       log.debug("{} returned an invalid version: {}", peer, text);
       return Optional.empty();
     }

@@ -118,7 +118,8 @@ public final class JsonObject {
     return fields.get(name) instanceof Boolean value && value;
   }
 
-  long number(String name) {
+  /** Returns a number. */
+  public long number(String name) {
     return asNumber(fields.get(name));
   }
 
