@@ -3,7 +3,6 @@
 package io.raftwire.examples.etcd.api.routes;
 
 import com.google.protobuf.Message;
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.raftwire.examples.etcd.api.ApiContext;
 import io.raftwire.examples.etcd.api.auth.AuthService;
 import io.raftwire.examples.etcd.api.cluster.ClusterService;
@@ -95,11 +94,8 @@ public final class AccessControl implements Routes.Guard {
                 request,
                 () -> Mono.from(route.handler().apply(request, response)),
                 () ->
-                    response
-                        .status(500)
-                        .header(HttpHeaderNames.CONTENT_TYPE, "application/json")
-                        .sendString(Mono.just("{\"message\":\"Internal Server Error\"}"))
-                        .then()));
+                    PeerRoute.sendJson(
+                        response.status(500), "{\"message\":\"Internal Server Error\"}")));
   }
 
   private Mono<Void> serve(

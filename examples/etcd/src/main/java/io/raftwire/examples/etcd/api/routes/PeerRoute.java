@@ -2,8 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.api.routes;
 
+import io.netty.handler.codec.http.HttpHeaderNames;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.reactivestreams.Publisher;
+import reactor.core.publisher.Mono;
 import reactor.netty.http.server.HttpServerRequest;
 import reactor.netty.http.server.HttpServerResponse;
 import reactor.netty.http.server.HttpServerRoutes;
@@ -25,6 +28,11 @@ public record PeerRoute(
     return new PeerRoute(false, path, handler);
   }
 
+  /** Creates a GET route that responds with JSON. */
+  public static PeerRoute json(String path, Supplier<String> body) {
+    return get(path, (request, response) -> sendJson(response, body.get()));
+  }
+
   /** Creates a POST route. */
   public static PeerRoute post(
       String path, BiFunction<HttpServerRequest, HttpServerResponse, Publisher<Void>> handler) {
@@ -42,6 +50,20 @@ public record PeerRoute(
           "route: " + path + " is " + rule() + " (expected: ALWAYS)");
     }
     install(routes, handler);
+  }
+
+  /** Sends a JSON body. */
+  public static Mono<Void> sendJson(HttpServerResponse response, String json) {
+    return send(response, "application/json", json);
+  }
+
+  /** Sends a plain text body. */
+  public static Mono<Void> sendText(HttpServerResponse response, String text) {
+    return send(response, "text/plain", text);
+  }
+
+  private static Mono<Void> send(HttpServerResponse response, String type, String body) {
+    return response.header(HttpHeaderNames.CONTENT_TYPE, type).sendString(Mono.just(body)).then();
   }
 
   AccessTable.Rule rule() {

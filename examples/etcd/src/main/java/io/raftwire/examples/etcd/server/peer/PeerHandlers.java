@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.server.peer;
 
+import static io.raftwire.examples.etcd.api.routes.PeerRoute.sendJson;
+import static io.raftwire.examples.etcd.api.routes.PeerRoute.sendText;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
@@ -45,12 +48,13 @@ public record PeerHandlers(
   /** Returns the routes, which still lack access control. */
   public List<PeerRoute> routes() {
     return List.of(
-        PeerRoute.get("/version", (request, response) -> json(response, version())),
-        PeerRoute.get("/members", (request, response) -> json(response, memberList())),
+        PeerRoute.json("/version", this::version),
+        PeerRoute.json("/members", this::memberList),
         PeerRoute.get(PeerClient.HASH_PATH, this::hash),
-        PeerRoute.get("/downgrade/enabled", (request, response) -> text(response, isDowngrading())),
-        PeerRoute.get(PeerLinks.PATH, (request, response) -> json(response, PeerLinks.text(links))),
-        PeerRoute.get("/health", (request, response) -> json(response, health())),
+        PeerRoute.get(
+            "/downgrade/enabled", (request, response) -> sendText(response, isDowngrading())),
+        PeerRoute.json(PeerLinks.PATH, () -> PeerLinks.text(links)),
+        PeerRoute.json("/health", this::health),
         PeerRoute.post(
             LeaseRequests.RENEW, (request, response) -> reply(request, response, this::renew)),
         PeerRoute.post(
@@ -87,7 +91,7 @@ public record PeerHandlers(
   private Mono<Void> hash(HttpServerRequest request, HttpServerResponse response) {
     String cluster = request.requestHeaders().get("X-Etcd-Cluster-ID", "");
     if (!cluster.isEmpty() && !cluster.equals(replica.cluster().toString())) {
-      return text(response.status(412), "cluster ID mismatch");
+      return sendText(response.status(412), "cluster ID mismatch");
     }
     if (isTooLong(request)) {
       return response.status(413).send().then();
@@ -99,8 +103,8 @@ public record PeerHandlers(
         .defaultIfEmpty("{}")
         .publishOn(Schedulers.boundedElastic())
         .map(body -> hash(body))
-        .flatMap(reply -> json(response, reply))
-        .onErrorResume(e -> text(response.status(400), String.valueOf(e.getMessage())));
+        .flatMap(reply -> sendJson(response, reply))
+        .onErrorResume(e -> sendText(response.status(400), String.valueOf(e.getMessage())));
   }
 
   private String hash(String body) {
@@ -138,7 +142,7 @@ public record PeerHandlers(
     return Mono.fromCallable(() -> Long.parseUnsignedLong(id))
         .onErrorMap(malformed -> new EtcdException(EtcdError.MEMBER_NOT_FOUND))
         .flatMap(members::promoteLocally)
-        .then(Mono.defer(() -> json(response, memberList())))
+        .then(Mono.defer(() -> sendJson(response, memberList())))
         .onErrorResume(e -> sendError(response, e));
   }
 
@@ -183,18 +187,6 @@ public record PeerHandlers(
     } else if (error == EtcdError.LEARNER_NOT_READY || error == EtcdError.MEMBER_NOT_LEARNER) {
       status = 412;
     }
-    return text(response.status(status), String.valueOf(cause.getMessage()));
-  }
-
-  private Mono<Void> json(HttpServerResponse response, String text) {
-    return send(response, "application/json", text);
-  }
-
-  private Mono<Void> text(HttpServerResponse response, String text) {
-    return send(response, "text/plain", text);
-  }
-
-  private Mono<Void> send(HttpServerResponse response, String type, String text) {
-    return response.header(HttpHeaderNames.CONTENT_TYPE, type).sendString(Mono.just(text)).then();
+    return sendText(response.status(status), String.valueOf(cause.getMessage()));
   }
 }

@@ -6,6 +6,7 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
+import io.raftwire.examples.etcd.api.routes.PeerRoute;
 import io.raftwire.examples.etcd.replication.EtcdMemberFormat;
 import io.raftwire.examples.etcd.replication.Replica;
 import io.raftwire.examples.etcd.store.membership.Member;
@@ -21,6 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.netty.http.server.HttpServerResponse;
 
 /**
  * What a cluster expects of any member besides replication: a replica serves the peer endpoints,
@@ -30,6 +32,7 @@ public final class Duties {
 
   private static final Logger log = LoggerFactory.getLogger(Duties.class);
   private static final Duration VERSION_INTERVAL = Duration.ofSeconds(10);
+  private static final String DOWNGRADE = "/downgrade/enabled";
 
   private final Replica replica;
   private final MemberId self;
@@ -59,11 +62,29 @@ public final class Duties {
    * Adds the peer endpoints to the transport that the starting node has created, and returns it.
    */
   public RaftTransport serve(RaftHttpTransport http) {
-    http.addRoutes(
-        new PeerRoutes(versions, () -> Member.text(replica.store().members().all()), this::peerUrls)
-            ::install);
+    List<PeerRoute> handlers =
+        List.of(
+            PeerRoute.json("/version", () -> versions.lowest().json()),
+            PeerRoute.json("/members", () -> Member.text(replica.store().members().all())),
+            PeerRoute.get(DOWNGRADE, (request, response) -> downgradeEnabled(response)));
+    http.addRoutes(routes -> handlers.forEach(route -> route.installPublic(routes)));
     transport = http;
     return http;
+  }
+
+  /**
+   * Relays the request to a voter, which has the authoritative value. A starting member may send it
+   * to any peer.
+   */
+  private Mono<Void> downgradeEnabled(HttpServerResponse response) {
+    return versions
+        .relay(peerUrls(), DOWNGRADE)
+        .singleOptional()
+        .flatMap(
+            body ->
+                body.isPresent()
+                    ? PeerRoute.sendText(response, body.get())
+                    : response.status(503).send());
   }
 
   /** Fetches the members' versions, which determine how entries are applied. */

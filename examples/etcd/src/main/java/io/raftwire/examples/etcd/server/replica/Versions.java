@@ -35,7 +35,15 @@ public final class Versions {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** The body of a {@code /version} response. */
-  record VersionInfo(ProtocolVersion server, String cluster) {}
+  record VersionInfo(ProtocolVersion server, String cluster) {
+
+    String json() {
+      return new JsonObject()
+          .put("etcdserver", server.toString())
+          .put("etcdcluster", cluster)
+          .toString();
+    }
+  }
 
   private final Function<PeerUrl, HttpClient> clients;
   private final Set<Quirk> quirks = ConcurrentHashMap.newKeySet();
