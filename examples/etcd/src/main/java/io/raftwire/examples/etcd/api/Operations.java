@@ -6,9 +6,8 @@ import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseTimeToLiveResponse;
 import io.raftwire.examples.etcd.store.apply.Outcome;
-import io.raftwire.examples.etcd.store.membership.Member;
+import io.raftwire.examples.etcd.store.membership.MemberChange;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -43,18 +42,8 @@ public interface Operations {
    */
   Mono<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request);
 
-  /**
-   * Adds a member.
-   *
-   * @param member the member, without a name or client URLs; it publishes those itself
-   */
-  Mono<Void> addMember(Member member);
-
-  /** Removes a member. */
-  Mono<Void> removeMember(long id);
-
-  /** Updates the peer URLs of a member. */
-  Mono<Void> updateMember(long id, List<String> peerUrls);
+  /** Adds or removes a member, or updates its peer URLs. */
+  Mono<Void> changeMembers(MemberChange change);
 
   /**
    * Promotes a learner to a voter, on the leader.
@@ -63,7 +52,7 @@ public interface Operations {
    */
   Mono<Void> promoteMember(long id, @Nullable String token);
 
-  /** Transfers leadership; completes when the transferee is the leader. */
+  /** Transfers leadership to a voter; completes when the transferee is the leader. */
   Mono<Void> transferLeadership(long to);
 
   /** Returns the free space in the store's files to the file system. */

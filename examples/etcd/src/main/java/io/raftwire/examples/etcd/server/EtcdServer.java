@@ -139,7 +139,7 @@ public final class EtcdServer {
     EtcdStateMachine stateMachine = assembly.stateMachine();
     this.operations =
         new MemberOperations(
-            replica, stateMachine, node.membership(), requests, leases, members, config.dataDir);
+            stateMachine, node.membership(), requests, leases, members, config.dataDir);
     stateMachine.afterCommand(requests::applied);
     stateMachine.recordCommits(meters::committed);
     meters.measure(host, config.slowApplyThreshold);

@@ -8,32 +8,27 @@ import io.raftwire.examples.etcd.api.Operations;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseTimeToLiveRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseTimeToLiveResponse;
-import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdError.Status;
-import io.raftwire.examples.etcd.protocol.EtcdException;
 import io.raftwire.examples.etcd.replication.EtcdStateMachine;
 import io.raftwire.examples.etcd.replication.Failures;
 import io.raftwire.examples.etcd.replication.InsufficientSpaceException;
-import io.raftwire.examples.etcd.replication.Replica;
 import io.raftwire.examples.etcd.replication.Requests;
 import io.raftwire.examples.etcd.rpc.GrpcException;
 import io.raftwire.examples.etcd.server.peer.LeaseRequests;
 import io.raftwire.examples.etcd.server.peer.Reconfiguration;
 import io.raftwire.examples.etcd.store.apply.Outcome;
-import io.raftwire.examples.etcd.store.membership.Member;
+import io.raftwire.examples.etcd.store.membership.MemberChange;
 import io.raftwire.raft.node.Membership;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** Delegates each client operation to the component that implements it. */
 record MemberOperations(
-    Replica replica,
     EtcdStateMachine stateMachine,
     Membership membership,
     Requests requests,
@@ -62,18 +57,8 @@ record MemberOperations(
   }
 
   @Override
-  public Mono<Void> addMember(Member member) {
-    return members.add(member);
-  }
-
-  @Override
-  public Mono<Void> removeMember(long id) {
-    return members.remove(id);
-  }
-
-  @Override
-  public Mono<Void> updateMember(long id, List<String> peerUrls) {
-    return members.update(id, peerUrls);
+  public Mono<Void> changeMembers(MemberChange change) {
+    return members.change(change);
   }
 
   @Override
@@ -83,14 +68,7 @@ record MemberOperations(
 
   @Override
   public Mono<Void> transferLeadership(long to) {
-    return Mono.defer(
-            () -> {
-              Member member = replica.store().members().get(to);
-              if (member == null || member.learner()) {
-                throw new EtcdException(EtcdError.BAD_LEADER_TRANSFEREE);
-              }
-              return membership.transferLeadership(MemberId.of(to));
-            })
+    return Mono.defer(() -> membership.transferLeadership(MemberId.of(to)))
         .onErrorMap(Failures::translated);
   }
 

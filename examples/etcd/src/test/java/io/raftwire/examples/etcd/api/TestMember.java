@@ -165,22 +165,8 @@ public final class TestMember implements LocalMember, Operations {
   }
 
   @Override
-  public Mono<Void> addMember(Member member) {
-    return change(
-        member.learner() ? MemberChange.Type.ADD_LEARNER : MemberChange.Type.ADD,
-        member.id(),
-        json(member));
-  }
-
-  @Override
-  public Mono<Void> removeMember(long id) {
-    return change(MemberChange.Type.REMOVE, id, "");
-  }
-
-  @Override
-  public Mono<Void> updateMember(long id, List<String> peerUrls) {
-    return change(
-        MemberChange.Type.UPDATE, id, json(new Member(id, peerUrls, false, "", List.of())));
+  public Mono<Void> changeMembers(MemberChange change) {
+    return change(change.type(), change.id(), change.context().toStringUtf8());
   }
 
   @Override

@@ -21,6 +21,7 @@ import io.raftwire.examples.etcd.membershippb.DowngradeInfoSetRequest;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.rpc.client.GrpcClient;
 import io.raftwire.examples.etcd.store.membership.Member;
+import io.raftwire.examples.etcd.store.membership.MemberChange;
 import io.raftwire.examples.etcd.store.mvcc.KvStore;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -207,7 +208,11 @@ class EtcdServerTest {
       members.start("a");
       members.put("a", "key", "1");
       List<String> urls = List.of(members.add("b").toString());
-      members.get("a").operations().addMember(new Member(7, urls, true, "", List.of())).block(SOON);
+      members
+          .get("a")
+          .operations()
+          .changeMembers(MemberChange.add(new Member(7, urls, true, "", List.of())))
+          .block(SOON);
       assertThat(members.get("a").host().store().members().get(7).learner()).isTrue();
 
       members.start(members.config("b").existing(true)).block(SOON);
@@ -217,7 +222,7 @@ class EtcdServerTest {
       assertThat(members.get("a").status().members().toConfState().getVotersList()).contains(7L);
 
       // A removed member may learn of its removal before it has the entry, and then stops.
-      members.get("a").operations().removeMember(7).block(SOON);
+      members.get("a").operations().changeMembers(MemberChange.remove(7)).block(SOON);
       assertThat(members.get("a").host().store().members().get(7)).isNull();
     }
   }
@@ -246,7 +251,7 @@ class EtcdServerTest {
     try (Members members = new Members(directory, "a")) {
       members.start(members.config("a").strictReconfigCheck(true)).block(SOON);
       Member second = new Member(7, List.of("http://127.0.0.1:1"), true, "", List.of());
-      members.get("a").operations().addMember(second).block(SOON);
+      members.get("a").operations().changeMembers(MemberChange.add(second)).block(SOON);
       assertThat(members.get("a").host().store().members().get(7)).isNotNull();
     }
   }
@@ -258,7 +263,11 @@ class EtcdServerTest {
       EtcdServer server = members.get("a");
 
       assertThatThrownBy(
-              () -> server.operations().removeMember(server.host().memberId()).block(SOON))
+              () ->
+                  server
+                      .operations()
+                      .changeMembers(MemberChange.remove(server.host().memberId()))
+                      .block(SOON))
           .hasMessageContaining("no voter");
       assertThat(server.host().store().members().all()).hasSize(1);
     }
@@ -269,7 +278,7 @@ class EtcdServerTest {
     try (Members members = new Members(directory, "a")) {
       members.start("a");
       Member learner = new Member(7, List.of("unix:@abstract"), true, "", List.of());
-      members.get("a").operations().addMember(learner).block(SOON);
+      members.get("a").operations().changeMembers(MemberChange.add(learner)).block(SOON);
 
       assertThat(members.get("a").host().store().members().get(7)).isEqualTo(learner);
       assertThat(members.put("a", "key", "value").error()).isNull();
@@ -282,7 +291,10 @@ class EtcdServerTest {
       members.start("a");
       List<String> urls = List.of(members.cluster().get("a").toString());
       var adding =
-          members.get("a").operations().addMember(new Member(7, urls, false, "", List.of()));
+          members
+              .get("a")
+              .operations()
+              .changeMembers(MemberChange.add(new Member(7, urls, false, "", List.of())));
 
       assertThatThrownBy(() -> adding.block(SOON))
           .hasMessage("etcdserver: Peer URLs already exists");

@@ -23,6 +23,7 @@ import io.raftwire.examples.etcd.rpc.Method;
 import io.raftwire.examples.etcd.rpc.Service;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.etcd.store.membership.Member;
+import io.raftwire.examples.etcd.store.membership.MemberChange;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
@@ -81,20 +82,21 @@ public final class ClusterService {
     long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     Member member = new Member(id, urls, request.getIsLearner(), "", List.of());
     MemberAddResponse.Builder response = MemberAddResponse.newBuilder().setMember(message(member));
-    return membersAfter(operations.addMember(member))
+    return membersAfter(operations.changeMembers(MemberChange.add(member)))
         .map(members -> response.setHeader(context.header(0)).addAllMembers(members).build());
   }
 
   private Mono<MemberRemoveResponse> remove(Call call, MemberRemoveRequest request) {
     MemberRemoveResponse.Builder response = MemberRemoveResponse.newBuilder();
-    return membersAfter(operations.removeMember(request.getID()))
+    return membersAfter(operations.changeMembers(MemberChange.remove(request.getID())))
         .map(members -> response.setHeader(context.header(0)).addAllMembers(members).build());
   }
 
   private Mono<MemberUpdateResponse> update(Call call, MemberUpdateRequest request) {
     MemberUpdateResponse.Builder response = MemberUpdateResponse.newBuilder();
     return membersAfter(
-            operations.updateMember(request.getID(), checked(request.getPeerURLsList())))
+            operations.changeMembers(
+                MemberChange.update(request.getID(), checked(request.getPeerURLsList()))))
         .map(members -> response.setHeader(context.header(0)).addAllMembers(members).build());
   }
 

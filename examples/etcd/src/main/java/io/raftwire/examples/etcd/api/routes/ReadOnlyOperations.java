@@ -15,9 +15,8 @@ import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.rpc.GrpcException;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.etcd.store.apply.Outcome;
-import io.raftwire.examples.etcd.store.membership.Member;
+import io.raftwire.examples.etcd.store.membership.MemberChange;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -56,17 +55,7 @@ record ReadOnlyOperations(LocalMember local) implements Operations {
   }
 
   @Override
-  public Mono<Void> addMember(Member member) {
-    return refuse();
-  }
-
-  @Override
-  public Mono<Void> removeMember(long id) {
-    return refuse();
-  }
-
-  @Override
-  public Mono<Void> updateMember(long id, List<String> peerUrls) {
+  public Mono<Void> changeMembers(MemberChange change) {
     return refuse();
   }
 

@@ -67,47 +67,44 @@ public final class Reconfiguration {
     this.timeout = timeout;
   }
 
-  /** Adds a voter or a learner. */
-  public Mono<Void> add(Member member) {
+  /** Adds or removes a member, or updates its peer URLs. */
+  public Mono<Void> change(MemberChange change) {
     return propose(
-        MemberChange.add(member),
-        () -> {
-          List<Member> voters = voters();
-          if (voters.size() == 1) {
-            return; // A single member must be able to grow, though it has no quorum meanwhile.
-          }
-          int quorum = quorum(voters.size() + 1);
-          if (!member.learner() && started(voters) < quorum) {
-            throw new EtcdException(EtcdError.MEMBER_NOT_ENOUGH_STARTED);
-          }
-          if (connected() < quorum) {
-            throw new EtcdException(EtcdError.UNHEALTHY);
-          }
+        change,
+        switch (change.type()) {
+          case ADD -> () -> checkAdd(true);
+          case ADD_LEARNER -> () -> checkAdd(false);
+          case REMOVE -> () -> checkRemove(change.id());
+          case UPDATE -> () -> {};
         });
   }
 
-  /** Removes a member. */
-  public Mono<Void> remove(long id) {
-    return propose(
-        MemberChange.remove(id),
-        () -> {
-          List<Member> left = voters().stream().filter(member -> member.id() != id).toList();
-          if (left.size() == voters().size()) {
-            return; // A learner.
-          }
-          if (started(left) < quorum(left.size())) {
-            throw new EtcdException(EtcdError.MEMBER_NOT_ENOUGH_STARTED);
-          }
-          if ((id == replica.memberId() || isActive(id, Instant.now()))
-              && connected() - 1 < quorum(left.size())) {
-            throw new EtcdException(EtcdError.UNHEALTHY);
-          }
-        });
+  private void checkAdd(boolean voter) {
+    List<Member> voters = voters();
+    if (voters.size() == 1) {
+      return; // A single member must be able to grow, though it has no quorum meanwhile.
+    }
+    int quorum = quorum(voters.size() + 1);
+    if (voter && started(voters) < quorum) {
+      throw new EtcdException(EtcdError.MEMBER_NOT_ENOUGH_STARTED);
+    }
+    if (connected() < quorum) {
+      throw new EtcdException(EtcdError.UNHEALTHY);
+    }
   }
 
-  /** Changes a member's peer URLs. */
-  public Mono<Void> update(long id, List<String> peerUrls) {
-    return propose(MemberChange.update(id, peerUrls), () -> {});
+  private void checkRemove(long id) {
+    List<Member> left = voters().stream().filter(member -> member.id() != id).toList();
+    if (left.size() == voters().size()) {
+      return; // A learner.
+    }
+    if (started(left) < quorum(left.size())) {
+      throw new EtcdException(EtcdError.MEMBER_NOT_ENOUGH_STARTED);
+    }
+    if ((id == replica.memberId() || isActive(id, Instant.now()))
+        && connected() - 1 < quorum(left.size())) {
+      throw new EtcdException(EtcdError.UNHEALTHY);
+    }
   }
 
   /**
