@@ -7,6 +7,7 @@ import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
 import io.raftwire.examples.etcd.api.LocalMember;
+import io.raftwire.examples.etcd.api.WatchFlux;
 import io.raftwire.examples.etcd.api.routes.ApiRoutes;
 import io.raftwire.examples.etcd.etcdserverpb.HashKVResponse;
 import io.raftwire.examples.etcd.etcdserverpb.ResponseHeader;
@@ -20,7 +21,6 @@ import io.raftwire.examples.etcd.rpc.server.ApiServer;
 import io.raftwire.examples.etcd.server.replica.Duties;
 import io.raftwire.examples.etcd.server.replica.SnapshotFiles;
 import io.raftwire.examples.etcd.server.replica.Versions;
-import io.raftwire.examples.etcd.server.replica.WatchFlux;
 import io.raftwire.examples.etcd.store.apply.Rules;
 import io.raftwire.examples.etcd.store.auth.AuthSettings;
 import io.raftwire.examples.etcd.store.bolt.SnapshotDigest;
@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -336,18 +337,25 @@ public final class EtcdReplica {
   public Flux<WatchResponse> watch(ByteString key, ByteString end, long from) {
     Watch.Options options = new Watch.Options(from, false, event -> true);
     Mono<Void> differs = mismatches.asFlux().next().flatMap(Mono::error);
-    return Interruption.on(
-        ended.asMono().or(differs),
-        onCaughtUp()
-            .thenMany(WatchFlux.of(() -> keys().watches(), key, end, options))
-            .map(EtcdReplica::response));
+    Flux<WatchResponse> responses =
+        WatchFlux.of(
+            wake -> keys().watches().watch(key, end, options, wake),
+            EtcdReplica::poll,
+            Schedulers.boundedElastic());
+    return Interruption.on(ended.asMono().or(differs), onCaughtUp().thenMany(responses));
   }
 
-  private static WatchResponse response(Watch.Batch batch) {
-    return WatchResponse.newBuilder()
-        .setHeader(ResponseHeader.newBuilder().setRevision(batch.revision()))
-        .addAllEvents(batch.events())
-        .build();
+  private static boolean poll(Watch watch, Consumer<WatchResponse> responses) {
+    Watch.Batch batch = watch.poll();
+    if (batch == null) {
+      return false;
+    }
+    responses.accept(
+        WatchResponse.newBuilder()
+            .setHeader(ResponseHeader.newBuilder().setRevision(batch.revision()))
+            .addAllEvents(batch.events())
+            .build());
+    return true;
   }
 
   // ---- log and repair

@@ -5,6 +5,7 @@ package io.raftwire.examples.etcd.v2;
 import com.google.protobuf.ByteString;
 import io.raftwire.examples.etcd.api.ApiSchedulers;
 import io.raftwire.examples.etcd.api.LocalMember;
+import io.raftwire.examples.etcd.api.WatchFlux;
 import io.raftwire.examples.etcd.mvccpb.KeyValue;
 import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.etcd.store.mvcc.CompactedException;
@@ -14,51 +15,27 @@ import io.raftwire.examples.etcd.v2.V2Exception.Code;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.FluxSink;
 
 /** A v2 watch on a path or its descendants. */
 final class Wait {
 
   private final KeyRequest request;
   private final LocalMember member;
-  private final FluxSink<Event> client;
-  private final Watch watch;
 
-  /** The work-in-progress counter; the thread that increments it from 0 schedules the drain. */
-  private final AtomicInteger wip = new AtomicInteger();
-
-  private Wait(KeyRequest request, LocalMember member, FluxSink<Event> client) {
+  private Wait(KeyRequest request, LocalMember member) {
     this.request = request;
     this.member = member;
-    this.client = client;
-    String path = request.path();
-    this.watch =
-        member
-            .store()
-            .keys()
-            .watches()
-            .watch(
-                ByteString.copyFromUtf8(path),
-                ByteString.copyFromUtf8(Tree.rangeEnd(path)),
-                new Watch.Options(request.waitIndex(), false, event -> true),
-                this::wake);
   }
 
   /** Emits all events from the request's index on, with backpressure; never completes. */
   static Flux<Event> events(KeyRequest request, LocalMember member) {
-    return Flux.create(
-        client -> {
-          try {
-            Wait wait = new Wait(request, member, client);
-            client.onDispose(wait.watch::close);
-            client.onRequest(more -> wait.wake());
-          } catch (CompactedException e) {
-            client.error(cleared(request.waitIndex(), e.compactRevision()));
-          }
-        });
+    Wait wait = new Wait(request, member);
+    return WatchFlux.of(wait::open, wait::poll, ApiSchedulers.CALLS)
+        .onErrorMap(
+            CompactedException.class, e -> cleared(request.waitIndex(), e.compactRevision()));
   }
 
   /** Rejects an index at or below the compact revision: an event also needs the previous state. */
@@ -74,48 +51,31 @@ final class Wait {
         "the requested history has been cleared [%d/%d]".formatted(compacted, index));
   }
 
-  private void wake() {
-    if (wip.getAndIncrement() == 0) {
-      ApiSchedulers.CALLS.schedule(this::read);
+  private Watch open(Runnable wake) {
+    ByteString key = ByteString.copyFromUtf8(request.path());
+    ByteString end = ByteString.copyFromUtf8(Tree.rangeEnd(request.path()));
+    Watch.Options options = new Watch.Options(request.waitIndex(), false, event -> true);
+    return member.store().keys().watches().watch(key, end, options, wake);
+  }
+
+  private boolean poll(Watch watch, Consumer<Event> client) {
+    Watch.Batch batch = member.read(store -> watch.poll());
+    if (batch == null) {
+      return false;
     }
-  }
-
-  private void read() {
-    int done;
-    do {
-      done = wip.get();
-      try {
-        while (client.requestedFromDownstream() > 0 && !client.isCancelled()) {
-          Watch.Batch next = member.read(store -> watch.poll());
-          if (next == null) {
-            break;
-          }
-          emit(next);
-        }
-      } catch (CompactedException e) {
-        client.error(cleared(request.waitIndex(), e.compactRevision()));
-        return; // The counter stays positive, so no further drain is scheduled.
-      } catch (RuntimeException e) {
-        client.error(e);
-        return;
-      }
-    } while (wip.addAndGet(-done) != 0);
-  }
-
-  private void emit(Watch.Batch batch) {
     Map<Long, String> changed = new LinkedHashMap<>();
     for (var event : batch.events()) {
       KeyValue key = event.getKv();
       changed.putIfAbsent(key.getModRevision(), key.getKey().toStringUtf8());
     }
-    changed.forEach(this::emit);
-  }
-
-  private void emit(long index, String key) {
-    Event event = member.read(store -> event(store, index, key));
-    if (event != null) {
-      client.next(event);
-    }
+    changed.forEach(
+        (index, key) -> {
+          Event event = member.read(store -> event(store, index, key));
+          if (event != null) {
+            client.accept(event);
+          }
+        });
+    return true;
   }
 
   /** Returns the client's event for a change, or null. It may concern a parent directory. */
