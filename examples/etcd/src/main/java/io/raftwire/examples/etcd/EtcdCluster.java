@@ -6,6 +6,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.examples.etcd.server.EtcdServer;
 import io.raftwire.examples.etcd.server.ServerConfig;
 import io.raftwire.examples.etcd.testing.Ports;
+import io.raftwire.raft.storage.DurableFiles;
 import io.raftwire.testing.FaultyTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -299,17 +300,11 @@ public final class EtcdCluster implements AutoCloseable {
         .flatMap(EtcdServer::stop)
         .blockLast();
     if (temporary) {
-      delete();
-    }
-  }
-
-  private void delete() {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
+      try {
+        DurableFiles.deleteRecursively(directory);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 }

@@ -93,13 +93,7 @@ public final class RequestProposer {
   }
 
   private Message toResponse(Outcome outcome) {
-    if (outcome.error() != null) {
-      throw new EtcdException(outcome.error());
-    }
-    Message response = outcome.response();
-    if (response == null) {
-      throw new IllegalStateException("A client request was applied without a response");
-    }
+    Message response = outcome.orThrow();
     if (response instanceof PutResponse put) { // The most frequent response avoids reflection.
       return put.toBuilder().setHeader(context.header(put.getHeader().getRevision())).build();
     }

@@ -10,12 +10,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The corruption check flags. */
+/** The flags for feature gates and corruption checks. */
 final class CheckOptions {
 
   private static final String INITIALLY = "InitialCorruptCheck";
   private static final String COMPACTIONS = "CompactHashCheck";
   private static final String CHECKPOINTS = "LeaseCheckpoint";
+  private static final Duration CHECKPOINT_INTERVAL = Duration.ofMinutes(5); // As in etcd.
 
   /** The other feature gates of etcd, which do not apply here or are always enabled. */
   private static final Set<String> IGNORED_GATES =
@@ -55,7 +56,7 @@ final class CheckOptions {
       description = "Interval between checks of compaction hashes, with " + COMPACTIONS + ".")
   private Duration compactionInterval = Duration.ZERO;
 
-  /** Applies the flags of the corruption checks. */
+  /** Applies the flags. */
   void addTo(ServerConfig.Builder config) {
     Map<String, Boolean> features = features();
     if (compactionInterval.toNanos() <= 0) {
@@ -66,15 +67,12 @@ final class CheckOptions {
         isEnabled(features, INITIALLY),
         GoDuration.positiveOr(interval, Duration.ZERO),
         isEnabled(features, COMPACTIONS) ? compactionInterval : Duration.ZERO);
+    config.leaseCheckpointInterval(
+        isEnabled(features, CHECKPOINTS) ? CHECKPOINT_INTERVAL : Duration.ZERO);
   }
 
   private static boolean isEnabled(Map<String, Boolean> features, String alphaFeature) {
     return features.getOrDefault(alphaFeature, features.getOrDefault("AllAlpha", false));
-  }
-
-  /** Returns etcd's interval if the feature gate is on, otherwise zero. */
-  Duration leaseCheckpointInterval() {
-    return isEnabled(features(), CHECKPOINTS) ? Duration.ofMinutes(5) : Duration.ZERO;
   }
 
   private Map<String, Boolean> features() {

@@ -142,7 +142,6 @@ public final class Main {
       cluster.addTo(config);
       auth.addTo(config);
       checks.addTo(config);
-      config.leaseCheckpointInterval(checks.leaseCheckpointInterval());
       port.addTo(config);
       Consumer<SslContextBuilder> forAll = tls.settings();
       PeerTls forPeers =

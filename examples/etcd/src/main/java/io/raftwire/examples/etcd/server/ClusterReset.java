@@ -12,7 +12,6 @@ import io.raftwire.examples.etcd.etcdserverpb.AuthUserDeleteRequest;
 import io.raftwire.examples.etcd.etcdserverpb.DeleteRangeRequest;
 import io.raftwire.examples.etcd.etcdserverpb.InternalRaftRequest;
 import io.raftwire.examples.etcd.etcdserverpb.LeaseRevokeRequest;
-import io.raftwire.examples.etcd.etcdserverpb.RequestHeader;
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdException;
 import io.raftwire.examples.etcd.replication.Replica;
@@ -52,10 +51,7 @@ record ClusterReset(Replica replica, Requests requests) {
     Auth auth = store().auth();
     if (auth.enabled()) {
       propose(
-          InternalRaftRequest.newBuilder()
-              .setHeader(
-                  RequestHeader.newBuilder().setUsername("root").setAuthRevision(auth.revision()))
-              .setAuthDisable(AuthDisableRequest.getDefaultInstance()));
+          InternalRaftRequest.newBuilder().setAuthDisable(AuthDisableRequest.getDefaultInstance()));
     }
     for (ByteString user : auth.users().list().getUsersList().asByteStringList()) {
       propose(
@@ -74,7 +70,7 @@ record ClusterReset(Replica replica, Requests requests) {
   }
 
   private void propose(InternalRaftRequest.Builder request) {
-    Outcome outcome = requests.propose(request.build()).blockOptional().orElseThrow();
+    Outcome outcome = requests.proposeAsRoot(request).blockOptional().orElseThrow();
     // A lease may expire concurrently.
     if (outcome.error() != null && outcome.error() != EtcdError.LEASE_NOT_FOUND) {
       throw new EtcdException(outcome.error());

@@ -18,7 +18,6 @@ import io.raftwire.examples.etcd.store.apply.EtcdStore;
 import io.raftwire.examples.etcd.store.apply.Outcome;
 import io.raftwire.examples.etcd.v2.V2Exception.Code;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import reactor.core.publisher.Flux;
@@ -142,13 +141,6 @@ final class V2Keys {
   }
 
   private Mono<Message> propose(InternalRaftRequest.Builder request) {
-    return operations.propose(request.build()).map(V2Keys::response);
-  }
-
-  private static Message response(Outcome outcome) {
-    if (outcome.error() != null) {
-      throw new EtcdException(outcome.error());
-    }
-    return Objects.requireNonNull(outcome.response());
+    return operations.propose(request.build()).map(Outcome::orThrow);
   }
 }

@@ -27,6 +27,7 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import reactor.core.publisher.Mono;
 
 /** The Auth service (etcd's v3rpc/auth.go). Of a password, only the hash is written to the log. */
@@ -114,11 +115,8 @@ public final class AuthService {
   private String tokenPrefix() {
     return random
         .ints(TOKEN_LENGTH, 0, LETTERS.length())
-        .collect(
-            StringBuilder::new,
-            (tokenPrefix, letter) -> tokenPrefix.append(LETTERS.charAt(letter)),
-            StringBuilder::append)
-        .toString();
+        .mapToObj(letter -> LETTERS.substring(letter, letter + 1))
+        .collect(Collectors.joining());
   }
 
   private Mono<Message> addUser(Call call, AuthUserAddRequest request) {

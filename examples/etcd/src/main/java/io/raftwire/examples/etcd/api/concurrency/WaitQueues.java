@@ -77,7 +77,7 @@ public final class WaitQueues {
     volatile boolean queued;
   }
 
-  public static ByteString prefix(ByteString name) {
+  static ByteString prefix(ByteString name) {
     return name.concat(ByteString.copyFromUtf8("/"));
   }
 
@@ -205,14 +205,16 @@ public final class WaitQueues {
   private Mono<RangeResponse> before(Call call, ByteString name, long revision) {
     return keys.range(
         call,
-        RangeRequest.newBuilder()
-            .setKey(prefix(name))
-            .setRangeEnd(end(name))
-            .setSortTarget(RangeRequest.SortTarget.CREATE)
-            .setSortOrder(RangeRequest.SortOrder.DESCEND)
-            .setMaxCreateRevision(revision - 1)
-            .setLimit(1)
-            .build());
+        oneByAge(name, RangeRequest.SortOrder.DESCEND).setMaxCreateRevision(revision - 1).build());
+  }
+
+  private static RangeRequest.Builder oneByAge(ByteString name, RangeRequest.SortOrder order) {
+    return RangeRequest.newBuilder()
+        .setKey(prefix(name))
+        .setRangeEnd(end(name))
+        .setSortTarget(RangeRequest.SortTarget.CREATE)
+        .setSortOrder(order)
+        .setLimit(1);
   }
 
   Mono<DeleteRangeResponse> leave(Call call, ByteString key) {
@@ -221,19 +223,11 @@ public final class WaitQueues {
 
   /** Reads the head of the queue. The response has no key if the queue is empty. */
   Mono<RangeResponse> first(Call call, ByteString name) {
-    return keys.range(
-        call,
-        RangeRequest.newBuilder()
-            .setKey(prefix(name))
-            .setRangeEnd(end(name))
-            .setSortTarget(RangeRequest.SortTarget.CREATE)
-            .setSortOrder(RangeRequest.SortOrder.ASCEND)
-            .setLimit(1)
-            .build());
+    return keys.range(call, oneByAge(name, RangeRequest.SortOrder.ASCEND).build());
   }
 
   /** Returns the range end of the prefix: "0" is the character after "/". */
-  public static ByteString end(ByteString name) {
+  static ByteString end(ByteString name) {
     return name.concat(ByteString.copyFromUtf8("0"));
   }
 

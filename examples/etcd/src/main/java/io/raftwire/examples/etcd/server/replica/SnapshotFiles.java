@@ -5,10 +5,10 @@ package io.raftwire.examples.etcd.server.replica;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.raftwire.SnapshotStore;
+import io.raftwire.examples.etcd.store.bolt.SnapshotDigest;
 import io.raftwire.raftpb.Message;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -26,7 +26,7 @@ public record SnapshotFiles(SnapshotStore files) implements SnapshotStore {
   public Mono<Long> save(Message snapshot, Flux<ByteBuf> body) {
     return Mono.defer(
         () -> {
-          MessageDigest digest = sha256();
+          MessageDigest digest = SnapshotDigest.sha256();
           return files.save(
               snapshot,
               body.publishOn(Schedulers.boundedElastic(), 16)
@@ -39,14 +39,6 @@ public record SnapshotFiles(SnapshotStore files) implements SnapshotStore {
   private static void update(MessageDigest digest, ByteBuf bytes) {
     for (ByteBuffer part : bytes.nioBuffers()) {
       digest.update(part);
-    }
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JVM supports SHA-256", e);
     }
   }
 }

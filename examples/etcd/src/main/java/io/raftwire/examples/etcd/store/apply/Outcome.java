@@ -4,6 +4,7 @@ package io.raftwire.examples.etcd.store.apply;
 
 import com.google.protobuf.Message;
 import io.raftwire.examples.etcd.protocol.EtcdError;
+import io.raftwire.examples.etcd.protocol.EtcdException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,4 +17,19 @@ import org.jspecify.annotations.Nullable;
 public record Outcome(@Nullable Message response, @Nullable EtcdError error) {
 
   static final Outcome NOTHING = new Outcome(null, null);
+
+  /**
+   * Returns the response to a request that has one.
+   *
+   * @throws EtcdException if the request was rejected
+   */
+  public Message orThrow() {
+    if (error != null) {
+      throw new EtcdException(error);
+    }
+    if (response == null) {
+      throw new IllegalStateException("A client request was applied without a response");
+    }
+    return response;
+  }
 }

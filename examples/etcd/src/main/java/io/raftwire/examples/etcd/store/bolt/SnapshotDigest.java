@@ -53,13 +53,17 @@ public final class SnapshotDigest {
     Files.write(file, digest, StandardOpenOption.APPEND);
   }
 
-  private static byte[] of(InputStream in, long size) throws IOException {
-    MessageDigest digest;
+  /** Returns a new instance of the hash function. */
+  public static MessageDigest sha256() {
     try {
-      digest = MessageDigest.getInstance("SHA-256");
+      return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every JVM has SHA-256", e);
     }
+  }
+
+  private static byte[] of(InputStream in, long size) throws IOException {
+    MessageDigest digest = sha256();
     byte[] buffer = new byte[1 << 16];
     for (long left = size; left > 0; ) {
       int read = in.read(buffer, 0, (int) Math.min(left, buffer.length));
