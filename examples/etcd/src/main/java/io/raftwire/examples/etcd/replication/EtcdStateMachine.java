@@ -166,7 +166,7 @@ public final class EtcdStateMachine
             entry.getIndex(),
             entry.getTerm(),
             change,
-            () -> ConfState.of(state.getVotersList(), state.getLearnersList()));
+            () -> new ConfState(state.getVotersList(), state.getLearnersList()));
   }
 
   private <T, X extends Exception> T change(StoreWriter.Task<T, X> change) throws X {

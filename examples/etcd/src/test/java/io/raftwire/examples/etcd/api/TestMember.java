@@ -125,7 +125,7 @@ public final class TestMember implements LocalMember, Operations {
                     store.appliedIndex() + 1,
                     2,
                     change,
-                    () -> ConfState.of(List.of(ID), List.of())))
+                    () -> new ConfState(List.of(ID), List.of())))
         .flatMap(
             outcome ->
                 outcome.error() == null

@@ -126,7 +126,7 @@ class EtcdMemberFormatTest {
   void snapshotEncodesMembersInV2StoreFormat() {
     EtcdStore store = new EtcdStore(new MemoryBackend(), Rules.DEFAULT, () -> 0);
     Member described = new Member(1, List.of("http://a:1"), false, "one", List.of("http://a:2"));
-    store.apply(1, 1, MemberChange.add(described), () -> ConfState.of(List.of(1L), List.of()));
+    store.apply(1, 1, MemberChange.add(described), () -> new ConfState(List.of(1L), List.of()));
     EtcdMemberFormat format =
         new EtcdMemberFormat(
             UnaryOperator.identity(), Map.of(), 1, () -> Optional.of(store.members()));

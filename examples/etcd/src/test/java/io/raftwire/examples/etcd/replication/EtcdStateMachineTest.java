@@ -66,7 +66,7 @@ class EtcdStateMachineTest {
 
   /** Recently changed keys are read from memory; this read always needs the database. */
   private static void readBackend(EtcdStore store) {
-    assertThat(store.confState()).isNull();
+    assertThat(store.members().wasRemoved(1)).isFalse();
   }
 
   @Test

@@ -110,14 +110,6 @@ public final class EtcdStore {
     return appliedTerm;
   }
 
-  /**
-   * Returns the Raft configuration at the applied index; null before the first membership change.
-   */
-  public @Nullable ConfState confState() {
-    ByteString stored = backend.get(Bucket.META, CONF_STATE);
-    return stored == null ? null : ConfState.parse(stored);
-  }
-
   /** Returns the MVCC key-value store. */
   public KvStore keys() {
     return keys;

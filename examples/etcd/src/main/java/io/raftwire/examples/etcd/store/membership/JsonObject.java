@@ -120,11 +120,7 @@ public final class JsonObject {
 
   /** Returns a number. */
   public long number(String name) {
-    return asNumber(fields.get(name));
-  }
-
-  List<Long> numbers(String name) {
-    return asList(fields.get(name)).stream().map(JsonObject::asNumber).toList();
+    return fields.get(name) instanceof Long number ? number : 0;
   }
 
   private static JsonObject asObject(@Nullable Object value) {
@@ -137,10 +133,6 @@ public final class JsonObject {
 
   private static String asString(@Nullable Object value) {
     return value instanceof String string ? string : "";
-  }
-
-  private static long asNumber(@Nullable Object value) {
-    return value instanceof Long number ? number : 0;
   }
 
   /** Returns the JSON in UTF-8. */

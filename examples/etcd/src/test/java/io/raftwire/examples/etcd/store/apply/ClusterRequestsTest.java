@@ -125,7 +125,6 @@ class ClusterRequestsTest {
                 + "\"isLearner\":true}");
     assertThat(store.text(Bucket.META, "confState"))
         .isEqualTo("{\"voters\":[1],\"learners\":[18364758544493064720],\"auto_leave\":false}");
-    assertThat(store.store().confState()).isEqualTo(ConfState.of(List.of(1L), List.of(BIG)));
 
     store.apply(
         r ->
@@ -176,7 +175,7 @@ class ClusterRequestsTest {
                 new MemberChange(type, id, utf8(context)),
                 () -> {
                   assertThat(error).as("asked raft").isNull();
-                  return ConfState.of(List.of(1L), List.of(BIG));
+                  return new ConfState(List.of(1L), List.of(BIG));
                 });
     assertThat(outcome.error()).isEqualTo(error);
     assertThat(store.store().appliedIndex()).isEqualTo(index);

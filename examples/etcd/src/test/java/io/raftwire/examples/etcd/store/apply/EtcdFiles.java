@@ -55,7 +55,7 @@ final class EtcdFiles {
                 Long.parseLong(fields[1]),
                 Long.parseLong(fields[2]),
                 new MemberChange(type, id, bytes(fields[5])),
-                () -> ConfState.of(List.of(id), List.of()));
+                () -> new ConfState(List.of(id), List.of()));
       }
       default ->
           List.of(Bucket.values()).stream()
