@@ -38,7 +38,7 @@ class ArchitectureTest {
       api
       replication client rpc.server
       store.apply rpc.gateway rpc.client
-      store.lease rpc.grpc rpc.http rpc.fault
+      store.lease rpc.grpc
       store.mvcc store.auth store.membership store.bolt store.wal rpc
       store.backend testing
       protocol

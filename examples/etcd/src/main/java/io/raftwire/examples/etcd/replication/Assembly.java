@@ -23,7 +23,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
@@ -41,7 +40,7 @@ public final class Assembly {
   private final RaftNode<ByteString, Outcome, EtcdStateMachine> node;
   private final Replica replica;
   private volatile Function<RaftHttpTransport, RaftTransport> prepare = transport -> transport;
-  private volatile UnaryOperator<SnapshotStore> snapshots = UnaryOperator.identity();
+  private volatile boolean digests;
 
   /**
    * Opens the store and builds the node, without starting it. Blocks.
@@ -103,7 +102,8 @@ public final class Assembly {
   }
 
   private RaftTransport createTransport(TransportFactory.Context context) {
-    http.snapshotStore(snapshots.apply(context.snapshotStore()));
+    SnapshotStore files = context.snapshotStore();
+    http.snapshotStore(digests ? new SnapshotFiles(files) : files);
     return prepare.apply(RaftHttpTransport.create(http.build()));
   }
 
@@ -130,9 +130,13 @@ public final class Assembly {
     prepare = function;
   }
 
-  /** Sets a decorator for the store of received snapshots, before the node starts. */
-  public void decorateSnapshots(UnaryOperator<SnapshotStore> decorator) {
-    snapshots = decorator;
+  /**
+   * Stores all snapshots, received or taken, in the format of {@code etcdctl snapshot save}. Not
+   * for a member that may send them. Call before the node starts.
+   */
+  public void appendDigests() {
+    digests = true;
+    stateMachine.appendDigests();
   }
 
   /**

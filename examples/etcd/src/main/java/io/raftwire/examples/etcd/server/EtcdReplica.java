@@ -19,7 +19,6 @@ import io.raftwire.examples.etcd.replication.Replica;
 import io.raftwire.examples.etcd.rpc.Interruption;
 import io.raftwire.examples.etcd.rpc.server.ApiServer;
 import io.raftwire.examples.etcd.server.replica.Duties;
-import io.raftwire.examples.etcd.server.replica.SnapshotFiles;
 import io.raftwire.examples.etcd.server.replica.Versions;
 import io.raftwire.examples.etcd.store.apply.Rules;
 import io.raftwire.examples.etcd.store.auth.AuthSettings;
@@ -127,8 +126,7 @@ public final class EtcdReplica {
     this.replica = assembly.replica();
     this.duties = new Duties(replica, versions, known, config.name);
     this.urls = config.urls;
-    assembly.stateMachine().appendDigests();
-    assembly.decorateSnapshots(SnapshotFiles::new);
+    assembly.appendDigests();
     assembly.onTransport(duties::serve);
   }
 

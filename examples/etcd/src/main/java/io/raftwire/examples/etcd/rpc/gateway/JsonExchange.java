@@ -16,7 +16,6 @@ import io.raftwire.examples.etcd.rpc.Method;
 import io.raftwire.examples.etcd.rpc.PlainResponse;
 import io.raftwire.examples.etcd.rpc.Routes;
 import io.raftwire.examples.etcd.rpc.RpcError;
-import io.raftwire.examples.etcd.rpc.http.HttpExchange;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;

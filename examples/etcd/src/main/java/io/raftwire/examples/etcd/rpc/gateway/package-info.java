@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-/** The JSON gateway over HTTP and WebSockets (etcd's grpc-gateway). */
+/** Plain HTTP requests, and the JSON gateway over HTTP and WebSockets (etcd's grpc-gateway). */
 @NullMarked
 package io.raftwire.examples.etcd.rpc.gateway;
 

@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.etcd.server.replica;
+package io.raftwire.examples.etcd.replication;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -20,7 +20,7 @@ import reactor.core.scheduler.Schedulers;
  *
  * @param files the underlying snapshot store
  */
-public record SnapshotFiles(SnapshotStore files) implements SnapshotStore {
+record SnapshotFiles(SnapshotStore files) implements SnapshotStore {
 
   @Override
   public Mono<Long> save(Message snapshot, Flux<ByteBuf> body) {

@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.examples.etcd.rpc.fault;
+package io.raftwire.examples.etcd.rpc.server;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
@@ -13,7 +13,7 @@ import java.util.Queue;
  * Blocks all inbound and outbound traffic at the head of the pipeline until it is removed. To the
  * client, the server appears to hang.
  */
-public final class PausedConnection extends ChannelDuplexHandler {
+final class PausedConnection extends ChannelDuplexHandler {
 
   private static final String NAME = "paused";
 
@@ -24,7 +24,7 @@ public final class PausedConnection extends ChannelDuplexHandler {
   private PausedConnection() {}
 
   /** Pauses a connection. Callable from any thread. */
-  public static void pause(Channel connection) {
+  static void pause(Channel connection) {
     connection
         .eventLoop()
         .execute(
@@ -36,7 +36,7 @@ public final class PausedConnection extends ChannelDuplexHandler {
   }
 
   /** Resumes a connection. Callable from any thread. */
-  public static void resume(Channel connection) {
+  static void resume(Channel connection) {
     connection
         .eventLoop()
         .execute(
@@ -48,7 +48,7 @@ public final class PausedConnection extends ChannelDuplexHandler {
   }
 
   /** Closes a connection abruptly, as a crashed process does. */
-  public static void drop(Channel connection) {
+  static void drop(Channel connection) {
     connection.pipeline().firstContext().close();
   }
 
