@@ -77,7 +77,7 @@ public final class WaitQueues {
     volatile boolean queued;
   }
 
-  static ByteString prefix(ByteString name) {
+  public static ByteString prefix(ByteString name) {
     return name.concat(ByteString.copyFromUtf8("/"));
   }
 
@@ -227,7 +227,7 @@ public final class WaitQueues {
   }
 
   /** Returns the range end of the prefix: "0" is the character after "/". */
-  static ByteString end(ByteString name) {
+  public static ByteString end(ByteString name) {
     return name.concat(ByteString.copyFromUtf8("0"));
   }
 
