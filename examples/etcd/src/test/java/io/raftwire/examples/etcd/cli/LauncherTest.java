@@ -33,6 +33,9 @@ class LauncherTest {
       """
       #!/bin/sh
       printf '%s\\n' $$ "$@"
+      case "$*" in *-jar*) ;; *)
+        printf %s "$JAVA_TOOL_OPTIONS$JDK_JAVA_OPTIONS$_JAVA_OPTIONS" >>"$JAVA_HOME/inherited"
+      esac
       [ "$1" = -Xshare:dump ] || exit 0
       printf x >>"$JAVA_HOME/dumps"
       while [ -e "$JAVA_HOME/hold" ]; do sleep 0.1; done
@@ -124,6 +127,24 @@ class LauncherTest {
   void startsWithoutUsableCache() throws Exception {
     environment.put("RAFTWIRE_ETCD_CACHE", jar.resolve("cache").toString());
     assertThat(run()).endsWith("-jar", jar.toString());
+  }
+
+  @Test
+  void trainingDoesNotInheritAgentsOrTheirPorts() throws Exception {
+    for (String name : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
+      environment.put(name, "-agentlib:jdwp=address=5005");
+    }
+    run("archive");
+    assertThat(jdk.resolve("inherited")).isEmptyFile();
+  }
+
+  @Test
+  void versionAndHelpStartNoTraining() throws Exception {
+    for (String flag : List.of("--version", "-version", "--help", "-help", "--h", "-h")) {
+      assertThat(run(flag)).endsWith(flag);
+      assertThat(run("cluster", flag)).endsWith(flag);
+    }
+    assertThat(cache).isEmptyDirectory();
   }
 
   @Test
