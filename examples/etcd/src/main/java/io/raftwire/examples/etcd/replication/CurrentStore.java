@@ -24,6 +24,11 @@ final class CurrentStore {
 
   private record Opened(SqliteBackend backend, EtcdStore store) {}
 
+  /** Throws to reject a store before it replaces the current one. */
+  interface Check {
+    void accept(EtcdStore staged) throws IOException;
+  }
+
   private final StoreDirectory directory;
   private final Rules rules;
   private final Consumer<BackendException> damageListener;
@@ -94,11 +99,12 @@ final class CurrentStore {
    * Replaces the store with a file in etcd's database format, and returns the new one. On failure,
    * the current store stays in place.
    */
-  EtcdStore restore(Path file) throws IOException {
+  EtcdStore restore(Path file, Check check) throws IOException {
     SqliteBackend staged = new SqliteBackend(directory.next());
     try {
       BoltDump.read(file, staged);
       Opened next = load(staged, rules, store());
+      check.accept(next.store());
       backend().replaceWith(staged, directory::replace, () -> opened = next);
     } catch (IOException | RuntimeException e) {
       staged.close();

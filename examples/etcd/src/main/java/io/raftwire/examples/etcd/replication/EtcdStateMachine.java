@@ -239,7 +239,7 @@ public final class EtcdStateMachine
   /** Installs a snapshot. After a crash before the swap, the restart installs it again. */
   @Override
   public void restore(Path snapshot) throws IOException {
-    change(() -> current.restore(snapshot));
+    change(() -> current.restore(snapshot, staged -> {}));
     log.info(
         "restored snapshot at index {}: {} bytes in {}",
         Long.toUnsignedString(store().appliedIndex()),
@@ -259,19 +259,31 @@ public final class EtcdStateMachine
 
   private EtcdStore restoreAndReplay(Path file, LongFunction<List<Entry>> log) throws IOException {
     long reached = store().appliedIndex();
-    EtcdStore store = current.restore(file);
-    while (Long.compareUnsigned(store.appliedIndex(), reached) < 0) {
-      List<Entry> entries = log.apply(store.appliedIndex() + 1);
-      if (entries.isEmpty()) {
-        throw new IOException("the log does not reach back to the snapshot");
-      }
-      for (Entry entry : entries) {
-        // etcd never reads the ConfState from its store.
-        writer.write(() -> applyEntry(entry, Members.NONE));
-      }
+    EtcdStore store = current.restore(file, staged -> missing(staged, reached, log));
+    // A failure from here on stops the writer: the next entry would leave a gap.
+    return change(
+        () -> {
+          while (Long.compareUnsigned(store.appliedIndex(), reached) < 0) {
+            for (Entry entry : missing(store, reached, log)) {
+              // etcd never reads the ConfState from its store.
+              writer.write(() -> applyEntry(entry, Members.NONE));
+            }
+          }
+          return store;
+        });
+  }
+
+  /** Returns the next entries that a store needs to reach an index; none if it has reached it. */
+  private static List<Entry> missing(EtcdStore store, long index, LongFunction<List<Entry>> log)
+      throws IOException {
+    if (Long.compareUnsigned(store.appliedIndex(), index) >= 0) {
+      return List.of();
     }
-    afterChange();
-    return store;
+    List<Entry> entries = log.apply(store.appliedIndex() + 1);
+    if (entries.isEmpty()) {
+      throw new IOException("the log does not reach back to the snapshot");
+    }
+    return entries;
   }
 
   /**

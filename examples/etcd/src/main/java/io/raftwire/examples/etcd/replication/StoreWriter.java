@@ -38,8 +38,9 @@ final class StoreWriter {
     commitRecorder = recorder;
   }
 
-  /** Makes a change, and commits if that is due. After a failure, nothing is committed again. */
+  /** Makes a change, and commits if that is due. After a failure, nothing is changed again. */
   synchronized <T, X extends Exception> T write(Task<T, X> change) throws X {
+    checkOpen();
     boolean complete = false;
     try {
       T result = change.run();
@@ -85,13 +86,17 @@ final class StoreWriter {
    * @throws IllegalStateException if the writer is closed, or a change has failed
    */
   synchronized void commit() {
-    if (stopped) {
-      throw new IllegalStateException("the store is closed: " + current.path());
-    }
+    checkOpen();
     long begin = System.nanoTime();
     current.store().commit();
     committedNanos = System.nanoTime();
     commitRecorder.accept(Duration.ofNanos(committedNanos - begin));
+  }
+
+  private void checkOpen() {
+    if (stopped) {
+      throw new IllegalStateException("the store is closed: " + current.path());
+    }
   }
 
   private void commitIfDue() {

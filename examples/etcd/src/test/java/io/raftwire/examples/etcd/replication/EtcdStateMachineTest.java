@@ -17,13 +17,16 @@ import io.raftwire.examples.etcd.store.apply.Rules;
 import io.raftwire.examples.etcd.store.bolt.BoltException;
 import io.raftwire.examples.etcd.store.mvcc.KvRead;
 import io.raftwire.examples.etcd.store.mvcc.Watch;
+import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.raftpb.Entry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -174,6 +177,34 @@ class EtcdStateMachineTest {
         .isInstanceOf(BoltException.class);
     assertThat(directory.resolve("store.new")).doesNotExist();
     assertThat(stateMachine.<String>read(EtcdStateMachineTest::read)).isEqualTo("value");
+  }
+
+  @Test
+  void snapshotThatTheLogDoesNotReachIsNotInstalled() throws IOException {
+    Path snapshot = directory.resolve("snapshot");
+    stateMachine.write(snapshot);
+    put(2, "later");
+    assertThatThrownBy(() -> stateMachine.replace(snapshot, index -> List.of()))
+        .hasMessage("the log does not reach back to the snapshot");
+    assertThat(directory.resolve("store.new")).doesNotExist();
+    assertThat(stateMachine.<String>read(EtcdStateMachineTest::read)).isEqualTo("later");
+    stateMachine.sync();
+  }
+
+  @Test
+  void failedReplayStopsAllChanges() throws IOException {
+    Path snapshot = directory.resolve("snapshot");
+    stateMachine.write(snapshot);
+    put(2, "second");
+    put(3, "third");
+    Entry.Builder entry = Entry.newBuilder().setTerm(1);
+    List<Entry> page = List.of(entry.setIndex(2).build());
+    assertThatThrownBy(() -> stateMachine.replace(snapshot, index -> index == 2 ? page : List.of()))
+        .hasMessage("the log does not reach back to the snapshot");
+    // Otherwise the store would silently lack entry 3.
+    assertThatIllegalStateException()
+        .isThrownBy(() -> stateMachine.onRaftEntry(entry.setIndex(4).build(), Members.NONE));
+    assertThat(stateMachine.store().appliedIndex()).isEqualTo(2);
   }
 
   @Test
