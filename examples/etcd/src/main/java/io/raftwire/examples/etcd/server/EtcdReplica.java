@@ -268,7 +268,14 @@ public final class EtcdReplica {
   public Mono<InetSocketAddress> serve(String host, int port) {
     return ApiServer.start(ApiRoutes.forReplica(host()), host, port, null)
         .doOnNext(servers::add)
-        .map(ApiServer::address);
+        .flatMap(
+            server -> {
+              // A concurrent stop either finds the server in the list, or has set this before.
+              ReplicaException failure = end;
+              return failure == null
+                  ? Mono.just(server.address())
+                  : server.close().then(Mono.<InetSocketAddress>error(failure));
+            });
   }
 
   LocalMember host() {

@@ -4,6 +4,7 @@ package io.raftwire.examples.learner.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
@@ -27,6 +28,8 @@ import io.raftwire.examples.etcd.testing.Ports;
 import io.raftwire.examples.learner.cluster.EtcdApi;
 import io.raftwire.examples.learner.cluster.Identity;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -77,6 +80,21 @@ class EtcdReplicaTest {
         .expectError(ReplicaException.class)
         .verify(SOON);
     assertThat(reached).failsWithin(SOON);
+  }
+
+  @Test
+  void stoppedReplicaLeavesNoClientPortOpen() {
+    stop();
+    int port = Ports.free();
+    StepVerifier.create(replica.serve("127.0.0.1", port))
+        .expectError(ReplicaException.class)
+        .verify(SOON);
+    await()
+        .atMost(SOON)
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(() -> new Socket("127.0.0.1", port).close())
+                    .isInstanceOf(ConnectException.class));
   }
 
   @Test
