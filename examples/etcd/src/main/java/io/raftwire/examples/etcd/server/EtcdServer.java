@@ -158,16 +158,20 @@ public final class EtcdServer {
   public static EtcdServer create(ServerConfig config) {
     DirectoryLock lock = Assembly.lock(config.dataDir);
     PeerClient client = new PeerClient(config.peerTls);
+    @Nullable MemberMeters meters = null;
     @Nullable Assembly assembly = null;
     try {
       MemberOperations.deleteSnapshots(config.dataDir);
       Bootstrap bootstrap = Bootstrap.of(lock, config.walDir, config.initialCluster, client);
-      MemberMeters meters = new MemberMeters(config.meters, config.extensiveMetrics);
+      meters = new MemberMeters(config.meters, config.extensiveMetrics);
       assembly = assemble(config, lock, bootstrap, meters);
       return new EtcdServer(config, lock, client, meters, assembly);
     } catch (IOException | RuntimeException e) {
       if (assembly != null) {
         assembly.close();
+      }
+      if (meters != null) {
+        meters.close();
       }
       client.close().subscribe();
       unlock(lock);

@@ -3,8 +3,10 @@
 package io.raftwire.examples.etcd.server;
 
 import static io.raftwire.examples.etcd.server.Members.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftwire.RaftwireException;
 import io.raftwire.raft.storage.DurableFiles;
 import java.io.IOException;
@@ -106,6 +108,26 @@ class DamagedLogTest {
           .hasMessageContaining(file + " is damaged")
           .hasMessageContaining("Remove the member");
     }
+  }
+
+  @Test
+  void interruptedMigrationWithoutEtcdsDataIsRefused() throws IOException {
+    fillAndStop(1);
+    Files.createFile(directory.resolve("a/migration-incomplete"));
+
+    assertThatThrownBy(() -> members.start("a"))
+        .hasMessageContaining(directory.resolve("a/member") + " is missing");
+  }
+
+  @Test
+  void refusedMemberLeavesNoMeters() throws IOException {
+    fillAndStop(1);
+    Files.writeString(directory.resolve("a/store/data.mdb"), "damaged".repeat(1000));
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+
+    assertThatThrownBy(() -> members.create(members.config("a").meters(registry)))
+        .hasMessageContaining("is damaged");
+    assertThat(registry.getMeters()).isEmpty();
   }
 
   @Test

@@ -73,10 +73,16 @@ public final class DataDirMigration {
    */
   public static void run(DirectoryLock lock, @Nullable Path walDir) throws IOException {
     Path member = lock.directory().resolve("member");
-    boolean initialized =
-        lock.identity() != null && !Files.exists(lock.directory().resolve(INCOMPLETE));
-    if (initialized || !Files.exists(member)) {
+    boolean interrupted = Files.exists(lock.directory().resolve(INCOMPLETE));
+    if (!interrupted && (lock.identity() != null || !Files.exists(member))) {
       return;
+    }
+    if (!Files.exists(member)) {
+      // The log may lack entries and a vote that etcd has acknowledged.
+      throw new IllegalArgumentException(
+          member
+              + " is missing, but its migration has not finished (expected: etcd's data; or remove"
+              + " the member from its cluster and add it again with an empty data directory)");
     }
     try {
       new DataDirMigration(member, walDir == null ? member.resolve("wal") : walDir).migrate(lock);
