@@ -29,6 +29,7 @@ import io.raftwire.examples.learner.cluster.EtcdApi;
 import io.raftwire.examples.learner.cluster.Identity;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,7 +94,7 @@ class EtcdReplicaTest {
         .atMost(SOON)
         .untilAsserted(
             () ->
-                assertThatThrownBy(() -> new Socket("127.0.0.1", port).close())
+                assertThatThrownBy(() -> new Socket(InetAddress.getLoopbackAddress(), port).close())
                     .isInstanceOf(ConnectException.class));
   }
 
