@@ -100,7 +100,7 @@ final class MemberProcess implements AutoCloseable {
     }
     EtcdServer server = EtcdServer.create(config.build());
     server.onTermination().subscribe(nothing -> {}, cause -> halt(), () -> halt());
-    server.start().subscribe();
+    server.start().block(); // The starting node creates the network.
     executeCommands(server.faults().network());
     halt();
   }
