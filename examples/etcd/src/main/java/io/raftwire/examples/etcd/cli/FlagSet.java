@@ -51,7 +51,9 @@ final class FlagSet {
           "quota-backend-bytes");
 
   /** The switches that every command has. They have no environment variables. */
-  private static final Set<String> STANDARD = Set.of("h", "help", "version");
+  private static final Set<String> STANDARD = Set.of("h", "help", "V", "version");
+
+  private static final Map<String, String> LONG_NAMES = Map.of("h", "help", "V", "version");
 
   private record Flag(Class<?> type, boolean needsValue, Consumer<String> setter) {}
 
@@ -183,7 +185,7 @@ final class FlagSet {
     boolean accumulates = name.equals("feature-gates") && isSet(name);
     String value = accumulates ? given.get(name) + "," + text : text;
     flag(name).setter.accept(value);
-    given.put(name.equals("h") ? "help" : name, value);
+    given.put(LONG_NAMES.getOrDefault(name, name), value);
   }
 
   /** Returns whether a flag has been set to a value that is not empty. */

@@ -140,7 +140,7 @@ class LauncherTest {
 
   @Test
   void versionAndHelpStartNoTraining() throws Exception {
-    for (String flag : List.of("--version", "-version", "--help", "-help", "--h", "-h")) {
+    for (String flag : List.of("--version", "-version", "-V", "--help", "-help", "--h", "-h")) {
       assertThat(run(flag)).endsWith(flag);
       assertThat(run("cluster", flag)).endsWith(flag);
     }

@@ -21,6 +21,13 @@ class MainTest {
   @TempDir Path directory;
 
   @Test
+  void shortVersionFlagFromTheHelpIsAccepted() {
+    FlagSet flags = new FlagSet(new ClusterCommand());
+    flags.parse(List.of("-V"));
+    assertThat(flags.isTrue("version")).isTrue();
+  }
+
+  @Test
   void errorNamesInvalidFlag() {
     assertThat(errors(Map.of(), "--initial-cluster-state=old"))
         .isEqualTo("raftwire-etcd: --initial-cluster-state old (expected: new or existing)\n");
