@@ -7,6 +7,7 @@ import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
 import io.raftwire.examples.etcd.api.LocalMember;
+import io.raftwire.examples.etcd.api.WatchFlux;
 import io.raftwire.examples.etcd.api.routes.ApiRoutes;
 import io.raftwire.examples.etcd.etcdserverpb.HashKVResponse;
 import io.raftwire.examples.etcd.etcdserverpb.ResponseHeader;
@@ -18,9 +19,7 @@ import io.raftwire.examples.etcd.replication.Replica;
 import io.raftwire.examples.etcd.rpc.Interruption;
 import io.raftwire.examples.etcd.rpc.server.ApiServer;
 import io.raftwire.examples.etcd.server.replica.Duties;
-import io.raftwire.examples.etcd.server.replica.SnapshotFiles;
 import io.raftwire.examples.etcd.server.replica.Versions;
-import io.raftwire.examples.etcd.server.replica.WatchFlux;
 import io.raftwire.examples.etcd.store.apply.Rules;
 import io.raftwire.examples.etcd.store.auth.AuthSettings;
 import io.raftwire.examples.etcd.store.bolt.SnapshotDigest;
@@ -45,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -126,8 +126,7 @@ public final class EtcdReplica {
     this.replica = assembly.replica();
     this.duties = new Duties(replica, versions, known, config.name);
     this.urls = config.urls;
-    assembly.stateMachine().appendDigests();
-    assembly.decorateSnapshots(SnapshotFiles::new);
+    assembly.appendDigests();
     assembly.onTransport(duties::serve);
   }
 
@@ -268,7 +267,14 @@ public final class EtcdReplica {
   public Mono<InetSocketAddress> serve(String host, int port) {
     return ApiServer.start(ApiRoutes.forReplica(host()), host, port, null)
         .doOnNext(servers::add)
-        .map(ApiServer::address);
+        .flatMap(
+            server -> {
+              // A concurrent stop either finds the server in the list, or has set this before.
+              ReplicaException failure = end;
+              return failure == null
+                  ? Mono.just(server.address())
+                  : server.close().then(Mono.<InetSocketAddress>error(failure));
+            });
   }
 
   LocalMember host() {
@@ -336,18 +342,25 @@ public final class EtcdReplica {
   public Flux<WatchResponse> watch(ByteString key, ByteString end, long from) {
     Watch.Options options = new Watch.Options(from, false, event -> true);
     Mono<Void> differs = mismatches.asFlux().next().flatMap(Mono::error);
-    return Interruption.on(
-        ended.asMono().or(differs),
-        onCaughtUp()
-            .thenMany(WatchFlux.of(() -> keys().watches(), key, end, options))
-            .map(EtcdReplica::response));
+    Flux<WatchResponse> responses =
+        WatchFlux.of(
+            wake -> keys().watches().watch(key, end, options, wake),
+            EtcdReplica::poll,
+            Schedulers.boundedElastic());
+    return Interruption.on(ended.asMono().or(differs), onCaughtUp().thenMany(responses));
   }
 
-  private static WatchResponse response(Watch.Batch batch) {
-    return WatchResponse.newBuilder()
-        .setHeader(ResponseHeader.newBuilder().setRevision(batch.revision()))
-        .addAllEvents(batch.events())
-        .build();
+  private static boolean poll(Watch watch, Consumer<WatchResponse> responses) {
+    Watch.Batch batch = watch.poll();
+    if (batch == null) {
+      return false;
+    }
+    responses.accept(
+        WatchResponse.newBuilder()
+            .setHeader(ResponseHeader.newBuilder().setRevision(batch.revision()))
+            .addAllEvents(batch.events())
+            .build());
+    return true;
   }
 
   // ---- log and repair

@@ -2,11 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.server.replica;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftwire.PeerUrl;
 import io.raftwire.examples.etcd.protocol.Quirk;
+import io.raftwire.examples.etcd.store.membership.JsonObject;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.ProtocolVersion;
 import io.raftwire.http.tls.PeerTls;
@@ -33,11 +31,19 @@ import reactor.netty.http.client.HttpClient;
 public final class Versions {
 
   private static final Logger log = LoggerFactory.getLogger(Versions.class);
-  private static final ObjectMapper JSON = new ObjectMapper();
+
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** The body of a {@code /version} response. */
-  record VersionInfo(ProtocolVersion server, String cluster) {}
+  record VersionInfo(ProtocolVersion server, String cluster) {
+
+    String json() {
+      return new JsonObject()
+          .put("etcdserver", server.toString())
+          .put("etcdcluster", cluster)
+          .toString();
+    }
+  }
 
   private final Function<PeerUrl, HttpClient> clients;
   private final Set<Quirk> quirks = ConcurrentHashMap.newKeySet();
@@ -85,12 +91,11 @@ public final class Versions {
 
   private static Optional<VersionInfo> parse(PeerUrl peer, String text) {
     try {
-      JsonNode json = JSON.readTree(text);
+      JsonObject json = JsonObject.parse(text);
       return Optional.of(
           new VersionInfo(
-              ProtocolVersion.parse(json.path("etcdserver").asText()),
-              json.path("etcdcluster").asText()));
-    } catch (JsonProcessingException | IllegalArgumentException e) {
+              ProtocolVersion.parse(json.string("etcdserver")), json.string("etcdcluster")));
+    } catch (IllegalArgumentException e) {
       log.debug("{} returned an invalid version: {}", peer, text);
       return Optional.empty();
     }
