@@ -280,10 +280,13 @@ final class Nemesis {
             if (log != null && !log.children.isEmpty()) {
               note(target, Counter.LOG_SHORTENED);
               Inode segment = log.children.lastEntry().getValue();
-              segment.truncate((int) loop.between(0, segment.usedBytes()));
+              int used = segment.usedBytes();
+              int kept = (int) loop.between(0, used);
+              segment.truncate(kept);
               segment.sync();
-              // Otherwise the cut may have hit only a torn tail, or a log that is open again.
-              if (recovered && !host.disk.failed && host.current == null) {
+              // Otherwise the cut may have hit only zeros, a torn tail, or a log that is open
+              // again.
+              if (kept < used && recovered && !host.disk.failed && host.current == null) {
                 host.evidentDamage = "a shortened log";
               }
             }

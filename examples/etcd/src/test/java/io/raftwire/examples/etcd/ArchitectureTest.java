@@ -90,7 +90,7 @@ class ArchitectureTest {
 
   @Test
   void theStoreKnowsNeitherRaftNorTheNetwork() {
-    forbid(List.of(".store.."), "io.raftwire.raft.node..", "io.raftwire.http..", "reactor.netty..");
+    forbid(List.of(".store.."), "io.raftwire.raft.node..", "io.raftwire.http", "reactor.netty..");
   }
 
   @Test

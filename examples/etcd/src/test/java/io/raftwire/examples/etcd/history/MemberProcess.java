@@ -100,7 +100,7 @@ final class MemberProcess implements AutoCloseable {
     }
     EtcdServer server = EtcdServer.create(config.build());
     server.onTermination().subscribe(nothing -> {}, cause -> halt(), () -> halt());
-    server.start().subscribe();
+    server.start().block();
     executeCommands(server.faults().network());
     halt();
   }

@@ -54,7 +54,7 @@ class V2InteropTest {
       PUT /keys/d/y/z/seen value=
       PUT /keys/_hidden value=1
       GET /keys/_hidden
-      GET /keys/d
+      GET /keys/d?sorted=true
       GET /keys/d/y
       GET /keys/d?recursive=true&sorted=true
       GET /keys?recursive=true&sorted=true&quorum=true
