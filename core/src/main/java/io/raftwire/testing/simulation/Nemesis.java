@@ -8,6 +8,7 @@ import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** Injects the kinds of faults that the seed has enabled. */
@@ -277,9 +278,11 @@ final class Nemesis {
       target.stop(
           () -> {
             Inode log = host.disk.find(List.of(Incarnation.DIRECTORY, "log"));
-            if (log != null && !log.children.isEmpty()) {
+            // Segments have hexadecimal names, which sort before a leftover segment.tmp.
+            Map.Entry<String, Inode> last = log == null ? null : log.children.lowerEntry("s");
+            if (last != null) {
               note(target, Counter.LOG_SHORTENED);
-              Inode segment = log.children.lastEntry().getValue();
+              Inode segment = last.getValue();
               int used = segment.usedBytes();
               int kept = (int) loop.between(0, used);
               segment.truncate(kept);
