@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Compares etcd 3.7 with Raftwire's etcd, started by java -jar and by its launcher, and prints a Markdown table.
 # Each has three member processes with etcd's default durability; the client is etcd's benchmark tool.
-# Requires Linux and Go, and takes about eight minutes on two cores.
+# Requires Linux and Go, and takes about a quarter of an hour on two cores.
 #
 #   mvn -q package -DskipTests && examples/bench/servers.sh
 #
@@ -165,11 +165,11 @@ row "three processes, until the first put" '%.1f s (CPU %.1f s)'
 alternate 1 start_and_put
 row "the first $((80 * percent)) puts, 16 clients" "$requests"
 # The JIT compiler needs many requests, and many clients are the quickest way to them.
-alternate 1 warm_up 50000 --clients 256 --conns 16 "${put[@]}"
+alternate 1 warm_up 240000 --clients 256 --conns 16 "${put[@]}"
 warm "warm puts, 256 clients" 10000 --clients 256 --conns 16 "${put[@]}"
 warm "warm puts, 16 clients" 4000 --clients 16 --conns 16 "${put[@]}"
 warm "warm puts, 1 client" 800 "${put[@]}"
-alternate 1 warm_up 40000 --clients 256 --conns 16 range 0
+alternate 1 warm_up 120000 --clients 256 --conns 16 range 0
 warm "warm linearizable reads, 16 clients" 8000 --clients 16 --conns 16 range 0
 warm "warm serializable reads, 16 clients" 12000 --clients 16 --conns 16 range 0 --consistency s
 alternate 1 memory
