@@ -17,7 +17,9 @@ public enum DropReason {
   /** Its {@code from} is not the sending peer, or its {@code to} is not this member. */
   WRONG_ADDRESS("wrong-address"),
   /** Its type is local to a node and must not be sent over the network. */
-  LOCAL_TYPE("local-type");
+  LOCAL_TYPE("local-type"),
+  /** Its group does not run on this host of a {@link MultiplexTransport}. */
+  UNKNOWN_GROUP("unknown-group");
 
   private final String label;
 

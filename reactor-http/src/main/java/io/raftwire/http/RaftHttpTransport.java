@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.raftwire.ClusterId;
 import io.raftwire.Delivery;
 import io.raftwire.MemberId;
+import io.raftwire.MultiplexTransport;
 import io.raftwire.Peer;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
@@ -135,6 +136,20 @@ public final class RaftHttpTransport implements RaftTransport {
    */
   public static TransportFactory factory(Consumer<RaftHttpConfig.Builder> customizer) {
     return new HttpTransportFactory(Objects.requireNonNull(customizer, "customizer"));
+  }
+
+  /**
+   * Creates a transport for many Raft groups, which opens no socket until it is started. It serves
+   * {@code /raftwire/groups/v1/} instead of etcd's endpoints.
+   *
+   * @param config the host's settings. Its id must differ from that of every other host, and its
+   *     cluster id must be the same; both are unrelated to the ids within groups. {@code laneBytes}
+   *     is shared by all groups: once per stream to a host, and once for all received messages. The
+   *     snapshot store is not used, because each group has its own.
+   * @throws IllegalArgumentException if there are no listen URLs
+   */
+  public static MultiplexTransport multiplex(RaftHttpConfig config) {
+    return new HttpMultiplexTransport(config);
   }
 
   /**

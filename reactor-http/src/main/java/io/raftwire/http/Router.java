@@ -4,8 +4,6 @@ package io.raftwire.http;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.raftwire.http.config.RaftHttpConfig;
-import io.raftwire.http.exchange.AcceptedConnection;
-import io.raftwire.http.exchange.LateSignals;
 import io.raftwire.http.exchange.PeerHeaders;
 import io.raftwire.http.exchange.Refusal;
 import io.raftwire.http.exchange.RequestGuard;
@@ -19,7 +17,6 @@ import java.time.Clock;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Mono;
 import reactor.netty.http.server.HttpServerRequest;
@@ -28,21 +25,17 @@ import reactor.netty.http.server.HttpServerRoutes;
 
 /**
  * Routes requests to the peer endpoints (rafthttp's {@code Transport.Handler}). Every request
- * passes through here, whichever server accepted it, and every {@link Refusal} is converted to an
- * error response here.
+ * passes through here and through the {@link RequestGate}, whichever server accepted it.
  */
 final class Router {
 
   private static final String RAFT = "/raft";
 
-  private final RaftHttpConfig config;
-  private final PeerHeaders headers;
-  private final RequestGuard guard;
+  private final RequestGate gate;
   private final PipelineHandler pipeline;
   private final StreamHandler stream;
   private final SnapshotHandler snapshot;
   private final ProbeHandler probe;
-  private volatile boolean stopping;
 
   Router(
       RaftHttpConfig config,
@@ -52,9 +45,7 @@ final class Router {
       StreamLoops loops,
       Inbox inbox,
       Clock clock) {
-    this.config = config;
-    this.headers = headers;
-    this.guard = guard;
+    this.gate = new RequestGate(config, headers, guard);
     this.pipeline = new PipelineHandler(config, guard, members, inbox);
     this.stream = new StreamHandler(config, guard, members, members::writer, loops);
     this.snapshot = new SnapshotHandler(config, guard, members, inbox);
@@ -63,7 +54,7 @@ final class Router {
 
   /** Rejects all further requests with a 503 and disables keep-alive. */
   void stop() {
-    stopping = true;
+    gate.stop();
   }
 
   static boolean isPeerPath(String path) {
@@ -72,7 +63,7 @@ final class Router {
 
   /** Serves the peer endpoints only. */
   Publisher<Void> handle(HttpServerRequest request, HttpServerResponse response) {
-    return guarded(request, response, connection -> route(request, response));
+    return gate.serve(request, response, connection -> route(request, response));
   }
 
   /** Returns a handler that serves the peer endpoints, and the given routes at all other paths. */
@@ -82,7 +73,7 @@ final class Router {
     additionalRoutes.forEach(builder -> builder.accept(routes));
     routes.route(request -> true, (request, response) -> Mono.error(notFound()));
     return (request, response) ->
-        guarded(
+        gate.serve(
             request,
             response,
             connection ->
@@ -94,28 +85,6 @@ final class Router {
                             cause -> connection.isAbandoned() && !response.hasSentHeaders(),
                             cause ->
                                 new Refusal(HttpResponseStatus.BAD_REQUEST, "error reading body")));
-  }
-
-  private Mono<Void> guarded(
-      HttpServerRequest request,
-      HttpServerResponse response,
-      Function<AcceptedConnection, Mono<Void>> endpoint) {
-    return Mono.defer(
-            () -> {
-              if (stopping) {
-                response.keepAlive(false);
-                throw new Refusal(HttpResponseStatus.SERVICE_UNAVAILABLE, "member is stopping");
-              }
-              AcceptedConnection connection = AcceptedConnection.of(request, config.linkTimeout());
-              guard.checkTrust(request);
-              headers.identifyResponse(response.responseHeaders());
-              // Completing would send a 200. Closing the rejected connection cancels the request.
-              return guard
-                  .checkAddress(connection.channel())
-                  .flatMap(accepted -> accepted ? endpoint.apply(connection) : Mono.never());
-            })
-        .onErrorResume(Refusal.class, refusal -> refusal.respond(request, response))
-        .contextWrite(LateSignals.context());
   }
 
   private static Refusal notFound() {

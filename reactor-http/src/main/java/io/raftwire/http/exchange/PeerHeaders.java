@@ -63,6 +63,16 @@ public final class PeerHeaders {
     headers.set(SERVER_VERSION, config.serverVersion().toString());
   }
 
+  /** Adds the local member's id to a response. */
+  public void identifyResponder(HttpHeaders headers) {
+    headers.set(SERVER_FROM, config.id().toString());
+  }
+
+  /** Removes the local member's URLs from a request, so that the receiver does not dial them. */
+  public static void omitPeerUrls(HttpHeaders headers) {
+    headers.remove(PEER_URLS);
+  }
+
   /** Sets the intended recipient of a stream request. */
   public static void to(HttpHeaders headers, MemberId peer) {
     headers.set(RAFT_TO, peer.toString());

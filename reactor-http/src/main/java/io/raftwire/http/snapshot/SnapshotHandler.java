@@ -7,9 +7,11 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.raftwire.DropReason;
 import io.raftwire.LinkFailure.Reason;
+import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder.Direction;
+import io.raftwire.SnapshotStore;
 import io.raftwire.http.codec.CorruptStreamException;
 import io.raftwire.http.codec.SnapshotHeadDecoder;
 import io.raftwire.http.config.RaftHttpConfig;
@@ -26,6 +28,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,20 +52,47 @@ public final class SnapshotHandler {
   private final RaftHttpConfig config;
   private final RequestGuard guard;
   private final Callers callers;
-  private final Inbox inbox;
+  private final BiFunction<HttpServerRequest, Caller, Recipient> recipients;
   private final AtomicInteger inFlight = new AtomicInteger();
 
   /** Creates the handler of the local member. */
   public SnapshotHandler(RaftHttpConfig config, RequestGuard guard, Callers callers, Inbox inbox) {
+    this(
+        config,
+        guard,
+        callers,
+        (request, caller) ->
+            new Recipient(config.id(), caller.id(), config.snapshotStore(), inbox));
+  }
+
+  /**
+   * Creates a handler for several recipients, which share the limit on concurrent transfers.
+   *
+   * @param recipients selects the recipient before the body is read, or throws a {@link Refusal}
+   */
+  public SnapshotHandler(
+      RaftHttpConfig config,
+      RequestGuard guard,
+      Callers callers,
+      BiFunction<HttpServerRequest, Caller, Recipient> recipients) {
     this.config = config;
     this.guard = guard;
     this.callers = callers;
-    this.inbox = inbox;
+    this.recipients = recipients;
   }
+
+  /**
+   * The member that receives a snapshot.
+   *
+   * @param sender the member that the snapshot must be from; null for any
+   */
+  public record Recipient(
+      MemberId id, @Nullable MemberId sender, SnapshotStore store, Inbox inbox) {}
 
   /** Handles a request to {@code /raft/snapshot}. Rejects it by failing with a {@link Refusal}. */
   public Mono<Void> handle(HttpServerRequest request, HttpServerResponse response) {
     Caller caller = guard.checkPost(request);
+    Recipient recipient = recipients.apply(request, caller);
     if (inFlight.incrementAndGet() > MAX_CONCURRENT_TRANSFERS) {
       inFlight.decrementAndGet();
       throw new Refusal(
@@ -71,7 +101,7 @@ public final class SnapshotHandler {
     }
     // Decrement before responding: the next snapshot may follow immediately on this connection.
     return Mono.using(
-            () -> new Transfer(caller),
+            () -> new Transfer(caller, recipient),
             transfer -> transfer.receive(request.receive()),
             transfer -> inFlight.decrementAndGet())
         .then(response.status(HttpResponseStatus.NO_CONTENT).send());
@@ -97,6 +127,7 @@ public final class SnapshotHandler {
   private final class Transfer {
 
     private final Caller caller;
+    private final Recipient recipient;
     private final SnapshotHeadDecoder decoder = new SnapshotHeadDecoder(MAX_HEAD_BYTES);
     private final long startNanos = System.nanoTime();
     private final AtomicBoolean ended = new AtomicBoolean();
@@ -105,7 +136,8 @@ public final class SnapshotHandler {
     // switchOnFirst leaks the first part if the request fails before the store has subscribed.
     private volatile Part first = new Part(null, Unpooled.EMPTY_BUFFER);
 
-    Transfer(Caller caller) {
+    Transfer(Caller caller, Recipient recipient) {
+      this.recipient = recipient;
       this.caller = caller;
       caller.recorder().snapshotStarted(Direction.RECEIVE);
     }
@@ -157,16 +189,17 @@ public final class SnapshotHandler {
       if (head.getType() != MessageType.MsgSnap) {
         return Mono.error(new Refusal(HttpResponseStatus.BAD_REQUEST, "wrong raft message type"));
       }
-      DropReason reason = Admission.refuse(head, config.id(), caller.id());
+      DropReason reason = Admission.refuse(head, recipient.id(), recipient.sender());
       if (reason != null) {
         return Mono.error(
             new Refusal(HttpResponseStatus.BAD_REQUEST, "raft message refused: " + reason.label()));
       }
-      return config
-          .snapshotStore()
+      return recipient
+          .store()
           .save(head, body)
           .doOnNext(bytes -> saved = true)
-          .flatMap(bytes -> inbox.deliver(head).doOnSuccess(taken -> taken(head, bytes)));
+          .flatMap(
+              bytes -> recipient.inbox().deliver(head).doOnSuccess(taken -> taken(head, bytes)));
     }
 
     private void taken(Message head, long bodyBytes) {

@@ -51,10 +51,17 @@ public final class SnapshotSender {
   private final Member member;
   private final HttpClients clients;
   private final BandwidthLimiter limiter;
+  private final String path;
   private final Sinks.Empty<Void> stopped = Sinks.empty();
 
   /** Creates the sender for a peer. */
   public SnapshotSender(Member member, HttpClients clients, BandwidthLimiter limiter) {
+    this(member, clients, limiter, PATH);
+  }
+
+  /** Creates a sender that posts to another path than etcd's. */
+  public SnapshotSender(Member member, HttpClients clients, BandwidthLimiter limiter, String path) {
+    this.path = path;
     this.member = member;
     this.clients = clients;
     this.limiter = limiter;
@@ -129,7 +136,7 @@ public final class SnapshotSender {
               .dedicated(url)
               .headers(this::head)
               .post()
-              .uri(PATH)
+              .uri(path)
               .send((request, out) -> out.send(content(body, eventLoop(out))))
               .response(
                   (response, text) ->

@@ -32,7 +32,7 @@ public final class StreamLoops {
    * @param channel a channel with auto-read disabled
    * @param then runs even if the channel has closed in the meantime
    */
-  void move(Channel channel, Runnable then) {
+  public void move(Channel channel, Runnable then) {
     // A closed channel stays where it is: a stopping transport may have shut the stream loops down.
     EventLoop loop = channel.isOpen() ? next.get() : channel.eventLoop();
     if (loop == channel.eventLoop()) {
@@ -64,7 +64,7 @@ public final class StreamLoops {
    *
    * @throws RejectedExecutionException if the loop has shut down
    */
-  static void runAfterIo(EventLoop loop, Runnable task) {
+  public static void runAfterIo(EventLoop loop, Runnable task) {
     loop.schedule(task, 0, TimeUnit.NANOSECONDS);
   }
 }

@@ -3,10 +3,6 @@
 package io.raftwire.http.stream;
 
 import io.netty.channel.Channel;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
 import io.raftwire.PeerRecorder.Direction;
@@ -14,23 +10,17 @@ import io.raftwire.PeerUrl;
 import io.raftwire.http.exchange.Failures;
 import io.raftwire.http.exchange.HttpClients;
 import io.raftwire.http.exchange.LateSignals;
-import io.raftwire.http.exchange.PeerHeaders;
 import io.raftwire.http.exchange.PeerPipeline;
-import io.raftwire.http.exchange.PeerResponses;
 import io.raftwire.http.inbound.Inbox;
 import io.raftwire.http.member.Member;
 import java.time.Duration;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
-import reactor.netty.Connection;
-import reactor.netty.http.client.HttpClientResponse;
 
 /**
  * The receiving side of one stream type from one peer. Dials, reads until the stream closes, backs
@@ -90,23 +80,13 @@ public final class StreamReader {
 
   private Mono<Void> dialAndRead() {
     PeerUrl url = member.urls().pick();
-    Duration responseTimeout = member.config().linkTimeout().multipliedBy(2);
-    return clients
-        .dedicated(url)
-        .headers(headers -> PeerHeaders.to(headers, member.id()))
-        .get()
-        .uri(type.path(member.local()))
-        .responseConnection(this::accept)
-        .timeout(
-            Mono.delay(responseTimeout),
-            accepted -> Mono.never(),
-            Mono.error(new TimeoutException("no response to the stream request")))
+    return StreamDial.open(
+            member, clients.dedicated(url), type.channel(), type.path(member.local()), this::read)
         .onErrorResume(
             cause -> {
               dialFailed(url, Failures.of(type.channel(), "dial", cause));
               return Mono.empty();
-            })
-        .then();
+            });
   }
 
   private void dialFailed(PeerUrl url, LinkFailure failure) {
@@ -120,42 +100,6 @@ public final class StreamReader {
         member.id(),
         url,
         failure);
-  }
-
-  /** Emits once when the stream is accepted, and completes when it has closed. */
-  private Flux<Boolean> accept(HttpClientResponse response, Connection connection) {
-    boolean chunked =
-        response
-            .responseHeaders()
-            .containsValue(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED, true);
-    Flux<Boolean> stream;
-    if (!response.status().equals(HttpResponseStatus.OK)) {
-      stream =
-          PeerResponses.<Boolean>refused(
-                  member,
-                  type.channel(),
-                  response,
-                  HttpResponseStatus.GONE,
-                  connection.inbound().receive())
-              .flux();
-    } else if (!chunked) {
-      // Cancelling immediately releases any buffers that have already arrived.
-      connection.inbound().receive().subscribe().dispose();
-      stream = Flux.error(notChunked());
-    } else {
-      stream = Flux.concat(Mono.just(true), read(connection.channel()).cast(Boolean.class));
-    }
-    return stream.doFinally(signal -> connection.channel().close());
-  }
-
-  private LinkException notChunked() {
-    return new LinkException(
-        member.id(),
-        LinkFailure.of(
-            type.channel(),
-            "dial",
-            Reason.PROTOCOL,
-            "the stream has no chunks (expected: Transfer-Encoding: chunked)"));
   }
 
   // ---- reading ----------------------------------------------------------------------------------

@@ -52,7 +52,7 @@ class ArchitectureTest {
           Set.of("member", "inbound"),
           Set.of("exchange"),
           Set.of("stream", "pipeline", "snapshot", "probe", "control"),
-          Set.of("peer"),
+          Set.of("peer", "group"),
           Set.of(""));
 
   private static final Set<String> EXPORTED = Set.of("", "config", "tls");

@@ -8,7 +8,9 @@ import io.raftwire.DirectorySnapshotStore;
 import io.raftwire.LinkFailure;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
+import io.raftwire.MultiplexTransport;
 import io.raftwire.PeerUrls;
+import io.raftwire.RaftTransport;
 import io.raftwire.SendOutcome;
 import io.raftwire.SnapshotStore;
 import io.raftwire.TransportEvent;
@@ -34,6 +36,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.Disposable;
 import reactor.core.publisher.BaseSubscriber;
@@ -48,11 +51,13 @@ final class RaftwirePeer implements TestPeer, AutoCloseable {
   /** An address without a listener, so that each dial fails at once. */
   static final String NOWHERE = "http://127.0.0.1:1";
 
+  private static final AtomicLong HOST_IDS = new AtomicLong(0x1000);
   private static final Duration BOUND = Duration.ofSeconds(15);
 
   private final TestRecorder recorder = new TestRecorder();
   private final Spec spec;
-  private final RaftHttpTransport transport;
+  private final RaftTransport transport;
+  private final @Nullable MultiplexTransport host;
   private final ConcurrentLinkedQueue<Message> received = new ConcurrentLinkedQueue<>();
   private final AtomicLong receivedCount = new AtomicLong();
   private final ConcurrentLinkedQueue<TransportEvent> events = new ConcurrentLinkedQueue<>();
@@ -76,19 +81,36 @@ final class RaftwirePeer implements TestPeer, AutoCloseable {
   }
 
   RaftwirePeer(Spec spec, UnaryOperator<RaftHttpConfig.Builder> change) {
+    this(spec, change, false);
+  }
+
+  /** Creates a member that is a group's view, on a host of its own with a new host id. */
+  static RaftwirePeer multiplexed(Spec spec) {
+    return new RaftwirePeer(spec, config -> config, true);
+  }
+
+  private RaftwirePeer(
+      Spec spec, UnaryOperator<RaftHttpConfig.Builder> change, boolean multiplexed) {
     this.spec = spec;
-    this.transport = RaftHttpTransport.create(change.apply(configure(spec)).build());
+    RaftHttpConfig.Builder builder =
+        multiplexed
+            ? RaftHttpConfig.builder(MemberId.of(HOST_IDS.incrementAndGet()), TestHost.HOSTS)
+            : RaftHttpConfig.builder(spec.id(), spec.cluster());
+    RaftHttpConfig config = change.apply(configure(builder, spec)).build();
+    this.host = multiplexed ? RaftHttpTransport.multiplex(config) : null;
+    this.transport =
+        host == null
+            ? RaftHttpTransport.create(config)
+            : host.group(7)
+                .create(TestHost.context(spec.id(), spec.cluster(), config.snapshotStore(), null));
     this.eventSubscription = transport.events().subscribe(this::on);
     transport.removedMembers(removed::contains);
     transport.inbound().subscribe(reader);
     this.proposals = transport.proposals().subscribe(this::add);
   }
 
-  private RaftHttpConfig.Builder configure(Spec spec) {
-    RaftHttpConfig.Builder config =
-        RaftHttpConfig.builder(spec.id(), spec.cluster())
-            .listenUrls(PeerUrls.of(spec.listenUrl()))
-            .recorder(recorder);
+  private RaftHttpConfig.Builder configure(RaftHttpConfig.Builder config, Spec spec) {
+    config.listenUrls(PeerUrls.of(spec.listenUrl())).recorder(recorder);
     if (spec.directory() != null) {
       config.snapshotStore(digesting(spec.directory()));
     }
@@ -172,7 +194,7 @@ final class RaftwirePeer implements TestPeer, AutoCloseable {
   }
 
   RaftHttpTransport transport() {
-    return transport;
+    return (RaftHttpTransport) transport;
   }
 
   TestRecorder.PeerRecords records(MemberId peer) {
@@ -215,17 +237,19 @@ final class RaftwirePeer implements TestPeer, AutoCloseable {
 
   @Override
   public String url() {
-    return transport.advertisedUrls().orElseThrow().toString();
+    return (host == null ? transport().advertisedUrls() : host.advertisedUrls())
+        .orElseThrow()
+        .toString();
   }
 
   @Override
   public void start() {
-    transport.start().block(BOUND);
+    (host == null ? transport.start() : host.start().then(transport.start())).block(BOUND);
   }
 
   @Override
   public void stop() {
-    transport.stop().block(BOUND);
+    (host == null ? transport.stop() : host.stop()).block(BOUND);
     eventSubscription.dispose();
   }
 
@@ -290,7 +314,7 @@ final class RaftwirePeer implements TestPeer, AutoCloseable {
 
   @Override
   public boolean connected(MemberId peer) {
-    return recorder.peer(peer).connected();
+    return host == null ? recorder.peer(peer).connected() : active(peer);
   }
 
   @Override
@@ -306,6 +330,9 @@ final class RaftwirePeer implements TestPeer, AutoCloseable {
 
   @Override
   public boolean probedHealthy(MemberId peer) {
+    if (host != null) {
+      return active(peer); // A host sends link heartbeats instead of probes.
+    }
     TestRecorder.PeerRecords records = recorder.peer(peer);
     return records.probed.get() > 0 && records.probesFailed.get() == 0;
   }

@@ -1,0 +1,73 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire;
+
+import java.util.Optional;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Mono;
+
+/**
+ * Carries the messages of many Raft groups between hosts, over one port and a fixed number of
+ * connections per pair of hosts. Each group sees an ordinary {@link RaftTransport}, its view:
+ *
+ * <pre>{@code
+ * host.start().block();
+ * RaftTransport view = host.group(7).create(context);
+ * view.addPeer(memberId, urlsOfItsHost);
+ * view.start().block();
+ * }</pre>
+ *
+ * <p>A host has at most one member of each group. Member ids and cluster ids belong to a group and
+ * are unrelated to those of the hosts. A peer's URLs are those of its host.
+ *
+ * <p>No group may delay another, so a view differs from a transport of its own as follows:
+ *
+ * <ul>
+ *   <li>Connections are always read. Without demand, received messages wait in a bounded inbox; on
+ *       overflow they are dropped, counted and reported to the receiving view as {@link
+ *       TransportEvent.MessagesDropped}. The sender is neither slowed down nor notified.
+ *   <li>Nothing is queued for a host that is not connected: {@link RaftTransport#send} returns
+ *       {@link SendOutcome#FULL}, and {@link Peer#send(Publisher)} waits.
+ *   <li>A peer is active while its host is connected and runs that member in the same cluster.
+ *       Remotes use the same connections as peers. New URLs take effect at once.
+ *   <li>Only the sender of a snapshot learns the result of a {@link Delivery}. A removed member is
+ *       notified as soon as it matches {@link RaftTransport#removedMembers} and makes contact.
+ *   <li>A snapshot fails at once if either host is at its limit of concurrent transfers, or if the
+ *       receiving host has never been connected.
+ *   <li>The {@linkplain TransportFactory.Context context's} URLs and recorder are not used: the
+ *       host listens, and records all groups together. There are no probes and no clock events.
+ * </ul>
+ *
+ * <p>Inbound messages of all groups are emitted on the same event loops, so a subscriber that
+ * blocks does delay the others. All methods may be called from any thread, and none blocks.
+ */
+public interface MultiplexTransport {
+
+  /**
+   * Binds the listen addresses; if one cannot be bound, fails and leaves nothing open. Only the
+   * first subscription does the work. A stopped transport cannot be restarted.
+   */
+  Mono<Void> start();
+
+  /**
+   * Stops all views, then closes everything that {@link #start} opened. Completes when all threads,
+   * sockets and buffers are released. The first subscription starts the work, which cannot be
+   * cancelled.
+   */
+  Mono<Void> stop();
+
+  /** Returns the URLs at which other hosts reach this one; empty until they are known. */
+  Optional<PeerUrls> advertisedUrls();
+
+  /**
+   * Returns the factory of a group's views. Starting a view registers the group, and fails with
+   * {@link IllegalStateException} if it is registered already. Once that view has stopped, another
+   * may be started. A received message never registers a group.
+   *
+   * <p>The factory's control requests go to the same group on the host at the given URL. They and
+   * the start of a view fail with {@link TransportStoppedException} unless this host is running.
+   *
+   * @param id any unsigned 64-bit number, the same on all hosts
+   */
+  TransportFactory group(long id);
+}

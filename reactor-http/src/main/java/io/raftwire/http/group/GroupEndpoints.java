@@ -1,0 +1,185 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.http.group;
+
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.raftwire.MemberId;
+import io.raftwire.PeerUrls;
+import io.raftwire.SnapshotStore;
+import io.raftwire.http.codec.GroupRecord.Address;
+import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.http.exchange.PeerHeaders;
+import io.raftwire.http.exchange.Refusal;
+import io.raftwire.http.exchange.RequestGuard;
+import io.raftwire.http.snapshot.SnapshotHandler;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+import reactor.netty.http.server.HttpServerRequest;
+import reactor.netty.http.server.HttpServerResponse;
+
+/** The endpoints under {@code /raftwire/groups/v1/}. */
+public final class GroupEndpoints {
+
+  private static final String PREFIX = "/raftwire/groups/v1/";
+  static final String HOST = PREFIX + "host";
+  static final String CONTROL_STREAM = PREFIX + "stream/control";
+  static final String DATA_STREAM = PREFIX + "stream/data";
+
+  private static final Pattern SNAPSHOT =
+      Pattern.compile(PREFIX + "(snapshot|inline-snapshot)" + "/([0-9a-f]{1,16})".repeat(4));
+
+  // For a snapshot whose data is in its message.
+  private static final SnapshotStore NO_BODY =
+      (snapshot, body) ->
+          body.doOnNext(
+                  bytes -> {
+                    boolean readable = bytes.isReadable();
+                    bytes.release();
+                    if (readable) {
+                      throw new Refusal(
+                          HttpResponseStatus.BAD_REQUEST,
+                          "bytes after the message (expected: none)");
+                    }
+                  })
+              .then(Mono.just(0L));
+
+  private final RaftHttpConfig config;
+  private final PeerHeaders headers;
+  private final RequestGuard guard;
+  private final Groups groups;
+  private final SnapshotHandler snapshots;
+
+  /** Creates the endpoints of the local host. */
+  public GroupEndpoints(
+      RaftHttpConfig config, PeerHeaders headers, RequestGuard guard, Groups groups) {
+    this.config = config;
+    this.headers = headers;
+    this.guard = guard;
+    this.groups = groups;
+    this.snapshots =
+        new SnapshotHandler(
+            config, guard, groups.callers(), (request, caller) -> recipient(request));
+  }
+
+  static String snapshotPath(Address address, boolean inline) {
+    return "%s%s/%x/%x/%x/%x"
+        .formatted(
+            PREFIX,
+            inline ? "inline-snapshot" : "snapshot",
+            address.group(),
+            address.cluster(),
+            address.from(),
+            address.to());
+  }
+
+  /**
+   * Handles a request on its connection's event loop.
+   *
+   * @throws Refusal if it is rejected; the result may also fail with one
+   */
+  public Mono<Void> handle(
+      HttpServerRequest request, HttpServerResponse response, Channel channel) {
+    return switch (request.fullPath()) {
+      case HOST -> identify(request, response);
+      case CONTROL_STREAM -> stream(request, response, channel, Host::control);
+      case DATA_STREAM -> stream(request, response, channel, Host::data);
+      default -> {
+        matchSnapshot(request);
+        yield snapshots.handle(request, response);
+      }
+    };
+  }
+
+  private Mono<Void> identify(HttpServerRequest request, HttpServerResponse response) {
+    guard.check(request, HttpMethod.GET);
+    headers.identifyResponder(response.responseHeaders());
+    return response.status(HttpResponseStatus.NO_CONTENT).send();
+  }
+
+  private Mono<Void> stream(
+      HttpServerRequest request,
+      HttpServerResponse response,
+      Channel channel,
+      Function<Host, FairLane> lane) {
+    guard.check(request, HttpMethod.GET);
+    MemberId from = PeerHeaders.from(request.requestHeaders());
+    if (from == null || from.value() == 0 || from.equals(config.id())) {
+      throw new Refusal(
+          HttpResponseStatus.BAD_REQUEST,
+          "host id: " + from + " (expected: neither 0 nor this host's)");
+    }
+    if (!config.id().toString().equals(PeerHeaders.to(request.requestHeaders()))) {
+      throw new Refusal(HttpResponseStatus.PRECONDITION_FAILED, "to field mismatch");
+    }
+    return groups
+        .hosts()
+        .accept(from, urls(request))
+        .publishOn(Schedulers.fromExecutor(channel.eventLoop()))
+        .switchIfEmpty(Mono.error(() -> new Refusal(HttpResponseStatus.NOT_FOUND, "unknown host")))
+        .flatMap(
+            host ->
+                response
+                    .status(HttpResponseStatus.OK)
+                    .then()
+                    .then(write(new OutgoingFrames(host, lane.apply(host), channel), channel)));
+  }
+
+  private static @Nullable PeerUrls urls(HttpServerRequest request) {
+    String urls = PeerHeaders.peerUrls(request.requestHeaders());
+    try {
+      return urls == null ? null : PeerUrls.parse(urls);
+    } catch (IllegalArgumentException e) {
+      throw new Refusal(
+          HttpResponseStatus.BAD_REQUEST, "X-PeerURLs: invalid (expected: peer URLs)");
+    }
+  }
+
+  /** Never completes, because the stream lasts as long as its connection. */
+  private Mono<Void> write(OutgoingFrames stream, Channel channel) {
+    return Mono.create(
+        sink -> {
+          channel.config().setAutoRead(false);
+          // Deferred, because the server is still processing the request.
+          channel.eventLoop().execute(() -> groups.hosts().loops().move(channel, stream::start));
+        });
+  }
+
+  private static Matcher matchSnapshot(HttpServerRequest request) {
+    Matcher path = SNAPSHOT.matcher(request.fullPath());
+    if (!path.matches()) {
+      throw new Refusal(HttpResponseStatus.NOT_FOUND, "404 page not found");
+    }
+    return path;
+  }
+
+  // Neither 403 nor 412, which the sender would attribute to the whole host.
+  private SnapshotHandler.Recipient recipient(HttpServerRequest request) {
+    Matcher path = matchSnapshot(request);
+    Address address = new Address(hex(path, 2), hex(path, 3), hex(path, 4), hex(path, 5));
+    GroupView view = groups.find(address);
+    if (view == null) {
+      throw new Refusal(HttpResponseStatus.NOT_FOUND, "unknown group or member");
+    }
+    return switch (view.check(address)) {
+      case OTHER_CLUSTER ->
+          throw new Refusal(HttpResponseStatus.CONFLICT, "the group has another cluster id");
+      case REMOVED -> throw new Refusal(HttpResponseStatus.GONE, "removed member");
+      default ->
+          new SnapshotHandler.Recipient(
+              view.id(),
+              MemberId.of(address.from()),
+              path.group(1).equals("snapshot") ? view.context().snapshotStore() : NO_BODY,
+              view.inbox());
+    };
+  }
+
+  private static long hex(Matcher path, int group) {
+    return Long.parseUnsignedLong(path.group(group), 16);
+  }
+}

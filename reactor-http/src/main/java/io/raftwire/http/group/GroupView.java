@@ -1,0 +1,404 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.http.group;
+
+import io.netty.buffer.ByteBuf;
+import io.raftwire.ClusterId;
+import io.raftwire.Delivery;
+import io.raftwire.DropReason;
+import io.raftwire.LinkFailure;
+import io.raftwire.LinkFailure.Reason;
+import io.raftwire.MemberId;
+import io.raftwire.MessageClass;
+import io.raftwire.Peer;
+import io.raftwire.PeerChannel;
+import io.raftwire.PeerUrls;
+import io.raftwire.RaftTransport;
+import io.raftwire.SendOutcome;
+import io.raftwire.TransportEvent;
+import io.raftwire.TransportFactory;
+import io.raftwire.TransportRecorder;
+import io.raftwire.TransportStoppedException;
+import io.raftwire.UnknownPeerException;
+import io.raftwire.http.codec.GroupRecord.Address;
+import io.raftwire.http.codec.GroupRecord.RaftMessage;
+import io.raftwire.http.codec.GroupRecord.Status;
+import io.raftwire.http.exchange.Admission;
+import io.raftwire.http.inbound.InboundMessage;
+import io.raftwire.http.inbound.InboundQueue;
+import io.raftwire.http.inbound.Inbox;
+import io.raftwire.http.member.EventBus;
+import io.raftwire.http.snapshot.SnapshotSender;
+import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.MessageType;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** One group's view of the host's transport. It has no thread, timer or connection of its own. */
+final class GroupView implements RaftTransport {
+
+  // Bounded, because any host can name members that this one does not know.
+  private static final int MAX_MEMBERS_TO_LEARN = 128;
+
+  private enum State {
+    NEW,
+    RUNNING,
+    STOPPED
+  }
+
+  private final Groups groups;
+  private final long group;
+  private final TransportFactory.Context context;
+  private final Inbox inbox = new Inbox(Long.MAX_VALUE, TransportRecorder.noop());
+  private final Account messageAccount;
+  private final Account proposalAccount;
+  private final EventBus events = new EventBus();
+  private final AtomicInteger controlRequests = new AtomicInteger();
+  private final Mono<Void> start = Mono.defer(this::startOnce).cache();
+  private final Mono<Void> stop = Mono.defer(this::stopOnce).cache();
+
+  // Changed under the lock.
+  private final Map<MemberId, GroupPeer> members = new ConcurrentHashMap<>();
+  private volatile State state = State.NEW;
+
+  private volatile Predicate<MemberId> removed = id -> false;
+
+  /** Returns the memory of an emitted message to the budget. */
+  private record Account(Budget.Share share) implements InboundMessage.Source {
+    @Override
+    public void emitted(int bytes) {
+      share.remove(bytes);
+    }
+  }
+
+  GroupView(Groups groups, long group, TransportFactory.Context context, Budget inboxBudget) {
+    this.groups = groups;
+    this.group = group;
+    this.context = context;
+    this.messageAccount = new Account(inboxBudget.new Share());
+    this.proposalAccount = new Account(inboxBudget.new Share());
+  }
+
+  Groups groups() {
+    return groups;
+  }
+
+  long group() {
+    return group;
+  }
+
+  TransportFactory.Context context() {
+    return context;
+  }
+
+  Inbox inbox() {
+    return inbox;
+  }
+
+  /** Returns the number of control requests that the group is handling. */
+  AtomicInteger controlRequests() {
+    return controlRequests;
+  }
+
+  boolean isRunning() {
+    return state == State.RUNNING;
+  }
+
+  void publish(TransportEvent event) {
+    events.publish(event);
+  }
+
+  @Override
+  public MemberId id() {
+    return context.id();
+  }
+
+  @Override
+  public ClusterId clusterId() {
+    return context.clusterId();
+  }
+
+  // ---- lifecycle --------------------------------------------------------------------------------
+
+  @Override
+  public Mono<Void> start() {
+    return start;
+  }
+
+  @Override
+  public Mono<Void> stop() {
+    return stop;
+  }
+
+  private synchronized Mono<Void> startOnce() {
+    if (state != State.NEW) {
+      return Mono.error(new TransportStoppedException("start"));
+    }
+    try {
+      groups.register(this);
+    } catch (RuntimeException e) {
+      return stop.then(Mono.error(e));
+    }
+    state = State.RUNNING;
+    members.values().forEach(GroupPeer::connect);
+    return Mono.empty();
+  }
+
+  private synchronized Mono<Void> stopOnce() {
+    state = State.STOPPED;
+    List<GroupPeer> all = List.copyOf(members.values());
+    members.clear();
+    return Flux.fromIterable(all)
+        .flatMap(member -> member.drain(groups.config().drainTimeout()))
+        .then(Mono.fromRunnable(() -> release(all)));
+  }
+
+  private void release(List<GroupPeer> all) {
+    all.forEach(member -> member.close(Status.ABSENT));
+    messageAccount.share().close();
+    proposalAccount.share().close();
+    groups.unregister(this);
+    events.complete();
+    inbox.complete();
+  }
+
+  // ---- receiving --------------------------------------------------------------------------------
+
+  /** Returns PRESENT if the sender is accepted, or else the notice that it gets. */
+  Status check(Address address) {
+    if (address.cluster() != clusterId().value()) {
+      return Status.OTHER_CLUSTER;
+    }
+    return removed.test(MemberId.of(address.from())) ? Status.REMOVED : Status.PRESENT;
+  }
+
+  /** Sends a notice to the sender of a record. */
+  void respond(Host host, Address received, Status status) {
+    host.control()
+        .offer(new Address(group, clusterId().value(), id().value(), received.from()), status);
+  }
+
+  void onNotice(Host host, Address address, Status status) {
+    Status sender = check(address);
+    if (status == Status.HELLO) {
+      respond(host, address, sender);
+    }
+    GroupPeer member = members.get(MemberId.of(address.from()));
+    if (member == null) {
+      return;
+    }
+    if (sender == Status.OTHER_CLUSTER) {
+      member.onRefusal(host, Route.otherCluster(ClusterId.of(address.cluster()).toString()));
+    } else if (status == Status.HELLO || status == Status.PRESENT) {
+      member.onContact(host, PeerChannel.MESSAGE);
+    } else if (status == Status.REMOVED) {
+      member.onRefusal(host, refusal(Reason.REMOVED, "this member was removed from the cluster"));
+    } else {
+      member.onRefusal(host, refusal(Reason.REFUSED, "the member is not running on its host"));
+    }
+  }
+
+  private static LinkFailure refusal(Reason reason, String detail) {
+    return LinkFailure.of(PeerChannel.MESSAGE, "response", reason, detail);
+  }
+
+  /** Emits or queues a message from an accepted sender, or returns why it was dropped. */
+  @Nullable DropReason deliver(
+      Host host, PeerChannel channel, RaftMessage raft, int size, Executor afterIo) {
+    Message message = raft.message();
+    MemberId sender = MemberId.of(raft.address().from());
+    Account account = message.getType() == MessageType.MsgProp ? proposalAccount : messageAccount;
+    DropReason reason =
+        isOther(sender) ? Admission.refuse(message, id(), sender) : DropReason.WRONG_ADDRESS;
+    if (reason == null && !account.share().tryAdd(size, MessageClass.of(message).urgent())) {
+      reason = DropReason.FULL;
+    }
+    GroupPeer member = members.get(sender);
+    if (reason != null) {
+      if (member != null) {
+        member.onDropped(channel, reason, 1, size);
+      }
+      return reason;
+    }
+    member = member == null ? learn(sender) : member;
+    if (member != null) {
+      member.onContact(host, channel);
+    }
+    InboundQueue queue = inbox.queue(message);
+    if (!queue.offer(new InboundMessage(message, size, account))) {
+      account.emitted(size);
+      return DropReason.FULL;
+    }
+    queue.drain(afterIo);
+    return null;
+  }
+
+  /** Adds a remote without URLs, so that a lagging member can respond to a leader that is new. */
+  private synchronized @Nullable GroupPeer learn(MemberId id) {
+    return isRunning() && members.size() < MAX_MEMBERS_TO_LEARN
+        ? members.computeIfAbsent(id, key -> new GroupPeer(this, id))
+        : null;
+  }
+
+  @Override
+  public Flux<Message> inbound() {
+    return inbox.messages().messages();
+  }
+
+  @Override
+  public Flux<Delivery> inboundDeliveries() {
+    return inbox.messages().deliveries();
+  }
+
+  @Override
+  public Flux<Message> proposals() {
+    return inbox.proposals().messages();
+  }
+
+  @Override
+  public Flux<Delivery> proposalDeliveries() {
+    return inbox.proposals().deliveries();
+  }
+
+  @Override
+  public Flux<TransportEvent> events() {
+    return events.events();
+  }
+
+  // ---- sending ----------------------------------------------------------------------------------
+
+  @Override
+  public SendOutcome send(Message message) {
+    if (!isRunning()) {
+      return SendOutcome.STOPPED;
+    }
+    GroupPeer receiver = members.get(MemberId.of(message.getTo()));
+    return receiver == null ? SendOutcome.UNKNOWN_PEER : receiver.send(message);
+  }
+
+  @Override
+  public Mono<Void> sendSnapshot(Message snapshot) {
+    return transfer(snapshot, true, sender -> sender.send(withSender(snapshot), Flux.empty()));
+  }
+
+  @Override
+  public Mono<Void> sendSnapshot(Message snapshot, Publisher<ByteBuf> body) {
+    return transfer(snapshot, false, sender -> sender.send(withSender(snapshot), body));
+  }
+
+  @Override
+  public Mono<Void> sendSnapshot(Message snapshot, Path body) {
+    return transfer(snapshot, false, sender -> sender.send(withSender(snapshot), body));
+  }
+
+  Message withSender(Message message) {
+    return message.getFrom() == 0 ? message.toBuilder().setFrom(id().value()).build() : message;
+  }
+
+  private Mono<Void> transfer(
+      Message snapshot, boolean inline, Function<SnapshotSender, Mono<Void>> transfer) {
+    return Mono.defer(
+        () -> {
+          if (snapshot.getType() != MessageType.MsgSnap) {
+            throw new IllegalArgumentException(
+                "message type: " + snapshot.getType() + " (expected: MsgSnap)");
+          }
+          if (!isRunning()) {
+            throw new TransportStoppedException("send a snapshot");
+          }
+          MemberId id = MemberId.of(snapshot.getTo());
+          GroupPeer receiver = members.get(id);
+          return receiver == null
+              ? Mono.error(new UnknownPeerException(id))
+              : receiver.sendSnapshot(inline, transfer);
+        });
+  }
+
+  // ---- membership -------------------------------------------------------------------------------
+
+  @Override
+  public boolean addPeer(MemberId id, PeerUrls urls) {
+    return add(id, urls, true);
+  }
+
+  @Override
+  public boolean addRemote(MemberId id, PeerUrls urls) {
+    return add(id, urls, false);
+  }
+
+  private synchronized boolean add(MemberId id, PeerUrls urls, boolean asPeer) {
+    Objects.requireNonNull(urls, "urls");
+    if (!isOther(id)) {
+      throw new IllegalArgumentException(
+          "peer id: " + id + " (expected: another member's, neither 0 nor " + id() + ")");
+    }
+    GroupPeer existing = members.get(id);
+    if (state == State.STOPPED || (existing != null && (existing.isPeer() || !asPeer))) {
+      return false;
+    }
+    GroupPeer member = existing != null ? existing : new GroupPeer(this, id);
+    // Before it can be greeted, or the response would find no member.
+    members.put(id, member);
+    member.configure(urls, asPeer);
+    return true;
+  }
+
+  private boolean isOther(MemberId id) {
+    return id.value() != 0 && !id.equals(id());
+  }
+
+  @Override
+  public synchronized boolean updatePeer(MemberId id, PeerUrls urls) {
+    GroupPeer member = members.get(id);
+    if (member == null || !member.isPeer()) {
+      return false;
+    }
+    member.configure(Objects.requireNonNull(urls, "urls"), true);
+    return true;
+  }
+
+  @Override
+  public boolean removePeer(MemberId id) {
+    // A removed learner sends nothing by itself, so it would never be notified otherwise.
+    Status notice = removed.test(id) ? Status.REMOVED : null;
+    GroupPeer member;
+    synchronized (this) {
+      member = members.remove(id);
+    }
+    if (member != null) {
+      member.close(notice);
+    }
+    return member != null;
+  }
+
+  @Override
+  public Peer peer(MemberId id) {
+    GroupPeer member = members.get(id);
+    if (member == null || !member.isPeer()) {
+      throw new UnknownPeerException(id);
+    }
+    return member;
+  }
+
+  @Override
+  public Collection<Peer> peers() {
+    return members.values().stream().filter(GroupPeer::isPeer).map(Peer.class::cast).toList();
+  }
+
+  @Override
+  public void removedMembers(Predicate<MemberId> removed) {
+    this.removed = Objects.requireNonNull(removed, "removed");
+  }
+}

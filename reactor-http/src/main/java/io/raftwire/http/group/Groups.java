@@ -1,0 +1,247 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.http.group;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.DropReason;
+import io.raftwire.LinkException;
+import io.raftwire.LinkFailure;
+import io.raftwire.LinkFailure.Reason;
+import io.raftwire.MessageClass;
+import io.raftwire.PeerChannel;
+import io.raftwire.PeerUrl;
+import io.raftwire.RaftTransport;
+import io.raftwire.TransportFactory;
+import io.raftwire.TransportStoppedException;
+import io.raftwire.http.codec.GroupRecord;
+import io.raftwire.http.codec.GroupRecord.Address;
+import io.raftwire.http.codec.GroupRecord.Control;
+import io.raftwire.http.codec.GroupRecord.Notice;
+import io.raftwire.http.codec.GroupRecord.RaftMessage;
+import io.raftwire.http.codec.GroupRecord.Status;
+import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.http.exchange.Callers;
+import io.raftwire.http.exchange.Connector;
+import io.raftwire.http.member.RateLimitedLogger;
+import io.raftwire.http.snapshot.BandwidthLimiter;
+import io.raftwire.http.snapshot.SnapshotSender;
+import io.raftwire.http.stream.StreamLoops;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** The groups that run on this host, and what they share. Thread-safe. */
+public final class Groups {
+
+  private static final Logger log = LoggerFactory.getLogger(Groups.class);
+
+  // As many as a host receives.
+  private static final int MAX_OUTGOING_SNAPSHOTS = 4;
+
+  private final RaftHttpConfig config;
+  private final Hosts hosts;
+  private final ControlCalls calls;
+  private final Budget inboxBudget;
+  private final BandwidthLimiter snapshotLimiter;
+  private final Semaphore snapshotPermits = new Semaphore(MAX_OUTGOING_SNAPSHOTS);
+  private final Map<Long, GroupView> views = new ConcurrentHashMap<>();
+
+  // Shared, so that the number of log lines does not grow with the number of groups.
+  private final RateLimitedLogger dropped =
+      new RateLimitedLogger(log, "{}: dropped a message for group {} from host {} ({})");
+
+  // Changed under the lock, with which views are registered.
+  private volatile boolean running;
+
+  /** Creates a host's registry, which accepts no group until it is started. */
+  public Groups(RaftHttpConfig config, Connector connector, StreamLoops loops) {
+    this.config = config;
+    this.hosts = new Hosts(config, connector, loops, this);
+    this.calls = new ControlCalls(hosts, config.linkTimeout());
+    this.inboxBudget = new Budget(config.laneBytes());
+    this.snapshotLimiter = new BandwidthLimiter(config);
+  }
+
+  /** Returns the other hosts, as the request guard needs them. */
+  public Callers callers() {
+    return hosts;
+  }
+
+  /** Starts accepting groups and hosts. */
+  public synchronized void start() {
+    hosts.start();
+    running = true;
+  }
+
+  /** Stops all views, then closes the links. */
+  public Mono<Void> stop() {
+    return Flux.defer(() -> Flux.fromIterable(close()))
+        .flatMap(view -> view.stop().onErrorComplete(), Integer.MAX_VALUE)
+        .then(hosts.stop());
+  }
+
+  private synchronized List<GroupView> close() {
+    running = false;
+    return List.copyOf(views.values());
+  }
+
+  /** Returns the factory of a group's views. */
+  public TransportFactory factory(long group) {
+    return new TransportFactory() {
+      @Override
+      public RaftTransport create(TransportFactory.Context context) {
+        if (config.maxMessageBytes() < context.maxMessageBytes()) {
+          throw new IllegalArgumentException(
+              "maxMessageBytes: %s (expected: at least %s, the size of the group's largest message)"
+                  .formatted(config.maxMessageBytes(), context.maxMessageBytes()));
+        }
+        if (context.id().value() == 0) {
+          throw new IllegalArgumentException("member id: 0 (expected: any other)");
+        }
+        return new GroupView(Groups.this, group, context, inboxBudget);
+      }
+
+      @Override
+      public Mono<ByteString> request(PeerUrl url, ByteString request) {
+        return Mono.defer(
+            () ->
+                running
+                    ? calls.request(group, url, request)
+                    : Mono.error(new TransportStoppedException("control request")));
+      }
+    };
+  }
+
+  RaftHttpConfig config() {
+    return config;
+  }
+
+  Hosts hosts() {
+    return hosts;
+  }
+
+  synchronized void register(GroupView view) {
+    if (!running) {
+      throw new TransportStoppedException("start group " + Long.toUnsignedString(view.group()));
+    }
+    if (views.putIfAbsent(view.group(), view) != null) {
+      throw new IllegalStateException(
+          "group "
+              + Long.toUnsignedString(view.group())
+              + ": running (expected: stopped, to start it again)");
+    }
+  }
+
+  void unregister(GroupView view) {
+    views.remove(view.group(), view);
+  }
+
+  /** Returns the running view of the receiving member, or null. */
+  @Nullable GroupView find(Address address) {
+    GroupView view = views.get(address.group());
+    return view != null && view.isRunning() && view.id().value() == address.to() ? view : null;
+  }
+
+  /**
+   * Sends a snapshot if a permit is free. It does not wait, since Raft retries with a newer one.
+   */
+  Mono<Void> sendSnapshot(Host host, String path, Function<SnapshotSender, Mono<Void>> transfer) {
+    return Mono.using(
+        snapshotPermits::tryAcquire,
+        permitted ->
+            permitted
+                ? transfer.apply(
+                    new SnapshotSender(host.member(), host.clients(), snapshotLimiter, path))
+                : Mono.error(
+                    new LinkException(
+                        host.member().id(),
+                        LinkFailure.of(
+                            PeerChannel.SNAPSHOT,
+                            "post",
+                            Reason.LOCAL,
+                            "already sending " + MAX_OUTGOING_SNAPSHOTS + " snapshots at once"))),
+        permitted -> snapshotPermits.release(permitted ? 1 : 0));
+  }
+
+  // ---- received records -------------------------------------------------------------------------
+
+  /**
+   * Passes a record to its group, on a stream's event loop. Never throws.
+   *
+   * @param afterIo continues a long delivery after the event loop has served its connections
+   */
+  void receive(Host host, PeerChannel channel, GroupRecord record, int size, Executor afterIo) {
+    if (record instanceof Control control) {
+      calls.receive(host, control, views.get(control.group()));
+      return;
+    }
+    Address address =
+        record instanceof Notice notice ? notice.address() : ((RaftMessage) record).address();
+    try {
+      if (record instanceof RaftMessage raft) {
+        DropReason reason = deliver(host, channel, raft, size, afterIo);
+        if (reason != null) {
+          host.member()
+              .recorder()
+              .dropped(channel, MessageClass.of(raft.message()), reason, 1, size);
+          failed(host, channel, address.group(), reason.label());
+        }
+      } else if (record instanceof Notice notice) {
+        notice(host, address, notice.status());
+      }
+    } catch (RuntimeException e) {
+      // The group's predicate for removed members.
+      failed(host, channel, address.group(), e.toString());
+    }
+  }
+
+  /** Counts and logs a record that did not reach its group. */
+  void failed(Host host, PeerChannel channel, long group, String reason) {
+    host.member().recorder().receiveFailed(channel);
+    dropped.log(config.id(), Long.toUnsignedString(group), host.member().id(), reason);
+  }
+
+  private @Nullable DropReason deliver(
+      Host host, PeerChannel channel, RaftMessage raft, int size, Executor afterIo) {
+    Address address = raft.address();
+    GroupView view = find(address);
+    if (view == null) {
+      respondAbsent(host, address);
+      return views.containsKey(address.group())
+          ? DropReason.WRONG_ADDRESS
+          : DropReason.UNKNOWN_GROUP;
+    }
+    Status status = view.check(address);
+    if (status == Status.PRESENT) {
+      return view.deliver(host, channel, raft, size, afterIo);
+    }
+    view.respond(host, address, status);
+    return status == Status.REMOVED ? DropReason.REMOVED : DropReason.WRONG_ADDRESS;
+  }
+
+  private void notice(Host host, Address address, Status status) {
+    GroupView view = find(address);
+    if (view != null) {
+      view.onNotice(host, address, status);
+    } else if (status == Status.HELLO) {
+      respondAbsent(host, address);
+    }
+  }
+
+  private void respondAbsent(Host host, Address address) {
+    host.control().offer(address.reversed(), Status.ABSENT);
+    // This may have replaced the greeting of a view that has started in the meantime.
+    GroupView view = find(address);
+    if (view != null) {
+      view.respond(host, address, Status.HELLO);
+    }
+  }
+}

@@ -1,0 +1,246 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.http.group;
+
+import io.netty.channel.Channel;
+import io.raftwire.LinkFailure;
+import io.raftwire.LinkFailure.Reason;
+import io.raftwire.PeerChannel;
+import io.raftwire.PeerRecorder.Direction;
+import io.raftwire.PeerUrl;
+import io.raftwire.PeerUrls;
+import io.raftwire.http.exchange.Failures;
+import io.raftwire.http.exchange.HttpClients;
+import io.raftwire.http.exchange.PeerHeaders;
+import io.raftwire.http.exchange.PeerPipeline;
+import io.raftwire.http.member.Member;
+import io.raftwire.http.stream.Redialer;
+import io.raftwire.http.stream.StreamDial;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Mono;
+import reactor.netty.http.client.HttpClient;
+
+/**
+ * Another host and the link to it, which is up while all four streams are open. The link's state is
+ * confined to the {@linkplain Hosts#execute worker}.
+ */
+final class Host {
+
+  private static final Logger log = LoggerFactory.getLogger(Host.class);
+
+  private static final int STREAMS = 4;
+
+  private record Slot(PeerChannel channel, Direction direction) {}
+
+  private record OpenStream(Object handler, long sinceNanos) {}
+
+  private final Hosts hosts;
+  private final Member member;
+  private final HttpClients clients;
+  private final FairLane control;
+  private final FairLane data;
+  private final Redialer controlDialer = new Redialer();
+  private final Redialer dataDialer = new Redialer();
+
+  private final Map<Slot, OpenStream> streams = new HashMap<>();
+  private final List<Route> routes = new ArrayList<>();
+  private boolean idle;
+  private boolean closed;
+  private volatile boolean up;
+
+  // Whether this host has had a use for the link, rather than only the other one.
+  private volatile boolean wanted;
+
+  Host(Hosts hosts, Member member, HttpClients clients) {
+    this.hosts = hosts;
+    this.member = member;
+    this.clients = clients;
+    this.control =
+        new FairLane(PeerChannel.MESSAGE, member.config().laneBytes(), member.recorder());
+    this.data = new FairLane(PeerChannel.MSGAPP, member.config().laneBytes(), member.recorder());
+  }
+
+  Member member() {
+    return member;
+  }
+
+  HttpClients clients() {
+    return clients;
+  }
+
+  /** Returns the lane for heartbeats, votes, responses and notices. */
+  FairLane control() {
+    return control;
+  }
+
+  /** Returns the lane for appends, proposals and control requests. */
+  FairLane data() {
+    return data;
+  }
+
+  boolean isUp() {
+    return up;
+  }
+
+  // ---- dialling ---------------------------------------------------------------------------------
+
+  void start() {
+    controlDialer.start(() -> dial(control.channel(), GroupEndpoints.CONTROL_STREAM));
+    dataDialer.start(() -> dial(data.channel(), GroupEndpoints.DATA_STREAM));
+  }
+
+  /** Cuts the backoff short, because the host has shown activity. */
+  void wake() {
+    controlDialer.wake();
+    dataDialer.wake();
+  }
+
+  private Mono<Boolean> dial(PeerChannel kind, String path) {
+    PeerUrl url = member.urls().pick();
+    HttpClient client = clients.dedicated(url);
+    AtomicBoolean wellFormed = new AtomicBoolean();
+    return StreamDial.open(
+            member,
+            // Otherwise two hosts could keep a link only because each is dialled by the other.
+            wanted ? client : client.headers(PeerHeaders::omitPeerUrls),
+            kind,
+            path,
+            channel ->
+                read(kind, channel)
+                    .doOnNext(cause -> wellFormed.set(cause.reason() != Reason.PROTOCOL))
+                    .then())
+        .onErrorResume(
+            cause -> {
+              member.urls().failed(url);
+              hosts.execute(() -> failed(Failures.of(kind, "dial", cause)));
+              return Mono.empty();
+            })
+        .then(Mono.fromSupplier(wellFormed::get));
+  }
+
+  private Mono<LinkFailure> read(PeerChannel kind, Channel channel) {
+    return Mono.create(
+        outcome -> {
+          IncomingFrames stream = new IncomingFrames(this, kind, hosts.groups(), channel, outcome);
+          PeerPipeline.stream(channel, stream);
+          hosts.loops().move(channel, stream::start);
+        });
+  }
+
+  // ---- the link ---------------------------------------------------------------------------------
+
+  /** Called by a stream, on any thread. */
+  void streamOpened(Object handler, PeerChannel channel, Direction direction) {
+    hosts.execute(
+        () -> {
+          if (closed) {
+            return;
+          }
+          Slot slot = new Slot(channel, direction);
+          end(
+              slot,
+              LinkFailure.of(channel, "write", Reason.REPLACED, "the peer opened a new stream"));
+          streams.put(slot, new OpenStream(handler, System.nanoTime()));
+          member.recorder().streamOpened(channel, direction);
+          if (streams.size() == STREAMS) {
+            up = true;
+            member.status().streamUp(control.channel(), Direction.RECEIVE);
+            routes.forEach(route -> route.linkUp(this));
+          }
+        });
+  }
+
+  /** Called by a stream, on any thread, even if it was never opened. */
+  void streamClosed(Object handler, Direction direction, LinkFailure cause) {
+    hosts.execute(
+        () -> {
+          Slot slot = new Slot(cause.channel(), direction);
+          OpenStream current = streams.get(slot);
+          boolean isCurrent = current != null && current.handler().equals(handler);
+          // A link that goes down logs the cause by itself.
+          if (cause.reason() == Reason.PROTOCOL && !(isCurrent && up)) {
+            log.warn("{}: closed a stream of host {} ({})", member.local(), member.id(), cause);
+          }
+          if (isCurrent) {
+            end(slot, cause);
+          }
+        });
+  }
+
+  private void end(Slot slot, LinkFailure cause) {
+    OpenStream ended = streams.remove(slot);
+    if (ended == null) {
+      return;
+    }
+    Duration age = Duration.ofNanos(System.nanoTime() - ended.sinceNanos());
+    member.recorder().streamClosed(slot.channel(), slot.direction(), cause.reason(), age);
+    if (up) {
+      up = false;
+      member.status().streamDown(Direction.RECEIVE, cause);
+      routes.forEach(route -> route.linkDown(cause));
+    }
+  }
+
+  private void failed(LinkFailure cause) {
+    if (!closed) {
+      member.status().failed(cause);
+    }
+  }
+
+  // ---- references -------------------------------------------------------------------------------
+
+  void add(Route route) {
+    wanted = true;
+    routes.add(0, route);
+    dialRoutes();
+  }
+
+  void remove(Route route) {
+    routes.remove(route);
+    dialRoutes();
+  }
+
+  private void dialRoutes() {
+    if (!routes.isEmpty()) {
+      member
+          .urls()
+          .update(
+              PeerUrls.of(
+                  routes.stream()
+                      .flatMap(route -> route.urls().urls().stream())
+                      .toArray(PeerUrl[]::new)));
+      wake();
+    }
+  }
+
+  boolean isWanted() {
+    return wanted;
+  }
+
+  /** Called periodically. Returns whether the last route is gone, or the host no longer dials. */
+  boolean hasExpired() {
+    boolean wasIdle = idle;
+    idle = streams.keySet().stream().noneMatch(slot -> slot.direction() == Direction.SEND);
+    return routes.isEmpty() && (wanted || (wasIdle && idle));
+  }
+
+  void close() {
+    closed = true;
+    LinkFailure cause =
+        LinkFailure.of(control.channel(), "read", Reason.LOCAL, "the link was closed locally");
+    List.copyOf(streams.keySet()).forEach(slot -> end(slot, cause));
+    controlDialer.stop();
+    dataDialer.stop();
+    control.close();
+    data.close();
+    member.recorder().close();
+    clients.close().onErrorComplete().subscribe();
+  }
+}

@@ -1,0 +1,270 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.http.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.raftwire.LinkFailure.Reason;
+import io.raftwire.MemberId;
+import io.raftwire.PeerChannel;
+import io.raftwire.PeerRecorder.Direction;
+import io.raftwire.PeerUrls;
+import io.raftwire.RaftTransport;
+import io.raftwire.SnapshotStore;
+import io.raftwire.TransportEvent;
+import io.raftwire.raftpb.Message;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
+
+/** A host against hand-written handshakes and frames. */
+@Timeout(60)
+class MultiplexHostileTest {
+
+  private static final String PREFIX = "/raftwire/groups/v1/";
+  private static final String LINK_HEARTBEAT = "0000000000000000";
+
+  // Group 7, cluster c1, from 2 to 1.
+  private static final String ADDRESS = "07 00000000000000c1 02 01";
+
+  private final TestHost host = new TestHost(1);
+  private final Logger logger = (Logger) LoggerFactory.getLogger("io.raftwire");
+  private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
+  private final CompletableFuture<RawHttp> control = new CompletableFuture<>();
+  private final CountDownLatch finished = new CountDownLatch(1);
+  private final RawServer other = new RawServer(head -> this::serve);
+
+  @BeforeEach
+  void captureLog() {
+    logged.list = new CopyOnWriteArrayList<>();
+    logged.start();
+    logger.addAppender(logged);
+  }
+
+  @AfterEach
+  void stop() {
+    logger.detachAppender(logged);
+    finished.countDown();
+    other.close();
+    host.close();
+  }
+
+  private void serve(RawHttp connection, RawHttp.Head head) throws InterruptedException {
+    connection.send(RawServer.accepted()).sendChunk(hex(LINK_HEARTBEAT));
+    if (head.path().endsWith("control")) {
+      control.complete(connection);
+    }
+    finished.await();
+  }
+
+  private static byte[] hex(String text) {
+    return HexFormat.of().parseHex(text.replace(" ", ""));
+  }
+
+  private static byte[] frame(String records) {
+    return hex(HexFormat.of().toHexDigits((long) hex(records).length) + records);
+  }
+
+  private RawHttp request(String method, String path, String header, String value) {
+    Map<String, String> headers = new HashMap<>();
+    headers.put("Host", "x");
+    headers.put("X-Server-From", "a2");
+    headers.put("X-Raft-To", "a1");
+    headers.put("X-Server-Version", "3.7.0");
+    headers.put("X-Etcd-Cluster-ID", TestHost.HOSTS.toString());
+    headers.put("X-PeerURLs", other.url());
+    headers.compute(header, (name, old) -> value);
+    StringBuilder head = new StringBuilder(method + " " + path + " HTTP/1.1\r\n");
+    headers.forEach((name, text) -> head.append(name + ": " + text + "\r\n"));
+    return RawHttp.connect(host.url().port()).send(head + "\r\n");
+  }
+
+  private RawHttp stream(String kind) {
+    RawHttp stream = request("GET", PREFIX + "stream/" + kind, "Host", "x");
+    assertThat(stream.head().first()).startsWith("HTTP/1.1 200");
+    assertThat(stream.chunk()).isEqualTo(hex(LINK_HEARTBEAT));
+    return stream;
+  }
+
+  private List<String> warnings() {
+    return logged.list.stream()
+        .filter(event -> event.getLevel().isGreaterOrEqual(Level.WARN))
+        .map(ILoggingEvent::getFormattedMessage)
+        .toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "POST, stream/control, Host, x, 405",
+    "GET, stream/control, X-Etcd-Cluster-ID, 1, 412",
+    "GET, stream/control, X-Server-Version, 2.0.0, 412",
+    "GET, stream/control, X-Raft-To, a3, 412",
+    "GET, stream/control, X-Server-From, , 400",
+    "GET, stream/control, X-Server-From, 0, 400",
+    "GET, stream/control, X-Server-From, a1, 400",
+    "GET, stream/data, X-PeerURLs, ftp://x, 400",
+    "GET, stream/data, X-PeerURLs, , 404",
+    "GET, stream/data, Host, , 400",
+    "GET, stream/other, Host, x, 404",
+    "GET, host, X-Etcd-Cluster-ID, , 412",
+    "POST, snapshot/7/c1/2/1, X-Etcd-Cluster-ID, 1, 412",
+    "POST, snapshot/7/c1/2/11111111111111111, Host, x, 404",
+    "POST, snapshot/8/c1/2/1, Host, x, 404",
+    "POST, snapshot/7/c1/2/3, Host, x, 404",
+    "POST, snapshot/7/c2/2/1, Host, x, 409",
+    "POST, snapshot/7/c1/9/1, Host, x, 410",
+    "POST, snapshot/7/c1/2/1, Content-Length, 0, 400",
+    "POST, /raft, Host, x, 404"
+  })
+  void aBadRequestIsRefusedAndAddsNoHost(
+      String method, String path, String header, String value, int status) {
+    host.view(7).removedMembers(MemberId.of(9)::equals);
+    try (RawHttp client =
+        request(method, path.startsWith("/") ? path : PREFIX + path, header, value)) {
+      assertThat(client.head().first()).startsWith("HTTP/1.1 " + status);
+    }
+    assertThat(other.heads()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "7fffffffffffffff, frame length",
+    "0000000000000001 00, record kind 0",
+    "0000000000000001 0c, record kind 12",
+    "0000000000000003 020700, truncated",
+    "0000000000000011 01 " + ADDRESS + " ffffffff07, truncated"
+  })
+  void aMalformedFrameClosesItsConnectionWithOneLogLine(String bytes, String text)
+      throws Exception {
+    try (RawHttp controlIn = stream("control");
+        RawHttp dataIn = stream("data")) {
+      Await.until("the link is up", () -> host.recorder.peer(0xa2).connected());
+
+      assertThat(control.get().sendChunk(hex(bytes)).closedWithin(10_000)).isTrue();
+
+      Await.until(
+          "it is dialled again",
+          () -> host.recorder.peer(0xa2).opened(PeerChannel.MESSAGE, Direction.RECEIVE) == 2);
+      assertThat(warnings()).singleElement().asString().contains(text);
+      assertThat(controlIn.closedWithin(1)).isFalse();
+      assertThat(dataIn.closedWithin(1)).isFalse();
+    }
+  }
+
+  @Test
+  void aBadRecordOfOneGroupIsDroppedAndTheFrameContinues() throws Exception {
+    Collection<Message> received = TestHost.collect(host.view(7).inbound());
+    try (RawHttp notices = stream("control")) {
+      control
+          .get()
+          .sendChunk(
+              frame(
+                  String.join(
+                      " ",
+                      "01 " + ADDRESS + " 02 ffff", // not protobuf
+                      "01 " + ADDRESS + " 06 0800 1001 1802", // MsgHup
+                      "01 " + ADDRESS + " 06 0804 1001 1803", // from another member
+                      "02 07 00000000000000c1 01 01 05 06", // from the receiver itself
+                      "0a 07 01 00", // a response without a request
+                      "02 08 00000000000000c1 02 01 05 06", // an unknown group
+                      "02 " + ADDRESS + " 05 06")));
+
+      Await.until("the last one arrives", () -> received.size() == 1);
+      assertThat(received.iterator().next().getCommit()).isEqualTo(6);
+      assertThat(nextFrame(notices)).isEqualTo(frame("06 08 00000000000000c1 01 02"));
+      control.get().sendChunk(frame("02 07 00000000000000c2 02 01 05 06"));
+      assertThat(nextFrame(notices)).isEqualTo(frame("08 07 00000000000000c1 01 02"));
+      assertThat(received).hasSize(1);
+      assertThat(host.recorder.peer(0xa2).closed).isEmpty();
+      assertThat(warnings()).hasSize(1);
+    }
+  }
+
+  private static byte[] nextFrame(RawHttp stream) {
+    byte[] frame = stream.chunk();
+    return frame.length == Long.BYTES ? nextFrame(stream) : frame;
+  }
+
+  @Test
+  void bytesAfterTheRequestCloseTheStream() {
+    try (RawHttp stream = stream("data")) {
+      assertThat(stream.send("x").closedWithin(10_000)).isTrue();
+    }
+  }
+
+  @Test
+  void aSilentStreamIsClosed() throws Exception {
+    try (TestHost impatient =
+            new TestHost(3, config -> config.linkTimeout(Duration.ofMillis(300)));
+        RawServer silent =
+            new RawServer(
+                head ->
+                    head.path().endsWith("host")
+                        ? (connection, request) ->
+                            connection.send("HTTP/1.1 204 No Content\r\nX-Server-From: a2\r\n\r\n")
+                        : this::serve)) {
+      impatient.view(7).addPeer(MemberId.of(2), PeerUrls.of(silent.url()));
+
+      assertThat(control.get().closedWithin(10_000)).isTrue();
+
+      Await.until(
+          "it is recorded",
+          () ->
+              impatient
+                  .recorder
+                  .peer(0xa2)
+                  .closedFor(PeerChannel.MESSAGE, Direction.RECEIVE)
+                  .contains(Reason.READ_IDLE));
+    }
+  }
+
+  @Test
+  void aHostOfAnotherClusterIsReportedToEachGroupAndLoggedOnce() {
+    try (RawServer refusing =
+        new RawServer(
+            head ->
+                (connection, request) ->
+                    connection.send(RawServer.refusal(412, "cluster ID mismatch")))) {
+      List<Collection<TransportEvent>> events = new ArrayList<>();
+      for (int group = 0; group < 20; group++) {
+        RaftTransport view =
+            host.transport
+                .group(group)
+                .create(
+                    TestHost.context(
+                        host.member, TestHost.CLUSTER, SnapshotStore.refusing(), null));
+        events.add(TestHost.collect(view.events()));
+        view.addPeer(MemberId.of(2), PeerUrls.of(refusing.url()));
+        view.start().block(TestHost.BOUND);
+      }
+
+      Await.until(
+          "all are notified",
+          () ->
+              events.stream()
+                  .allMatch(
+                      each ->
+                          each.stream()
+                              .anyMatch(TransportEvent.ClusterIdMismatch.class::isInstance)));
+      assertThat(warnings()).singleElement().asString().contains(RaftwirePeer.CLUSTER.toString());
+    }
+  }
+}
