@@ -110,7 +110,7 @@ final class GroupPeer implements Peer, Route.Listener, FairLane.Owner {
 
   synchronized void connect() {
     PeerUrls next = urls;
-    if (next != null && !next.equals(subscribed)) {
+    if (next != null && !Objects.equals(next, subscribed)) {
       unsubscribe();
       subscribed = next;
       view.groups().hosts().subscribe(next, this);

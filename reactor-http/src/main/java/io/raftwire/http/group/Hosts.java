@@ -96,7 +96,7 @@ final class Hosts implements Callers {
         route.close();
       }
     }
-    for (Host host : hosts.values()) {
+    for (Host host : List.copyOf(hosts.values())) {
       if (all || host.hasExpired()) {
         hosts.remove(host.member().id());
         host.close();
