@@ -2,6 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
+import static io.raftwire.raft.node.Arguments.atLeast;
+import static io.raftwire.raft.node.Arguments.check;
+import static io.raftwire.raft.node.Arguments.checkDuration;
+import static io.raftwire.raft.node.Arguments.required;
+
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
@@ -118,18 +123,7 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
    * @param members such as {@code 1=http://a:2380,2=http://b:2380}, with hexadecimal ids
    */
   public RaftNodeBuilder<C, R, S> initialMembers(String members) {
-    Map<MemberId, PeerUrls> parsed = new TreeMap<>();
-    for (String member : members.split(",", -1)) {
-      String[] parts = member.trim().split("=", 2);
-      check(
-          parts.length == 2,
-          "initial member",
-          '"' + member + '"',
-          "id=url, such as 1=http://a:2380");
-      boolean isNew = parsed.put(MemberId.parse(parts[0]), PeerUrls.of(parts[1])) == null;
-      check(isNew, "initial member", '"' + member + '"', "each id once");
-    }
-    return initialMembers(parsed);
+    return initialMembers(Arguments.parseMembers(members));
   }
 
   /**
@@ -195,8 +189,7 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
 
   /** Sets the maximum size of an encoded command, up to 512 MiB, on all members. Default 4 MiB. */
   public RaftNodeBuilder<C, R, S> maxCommandBytes(int bytes) {
-    check(bytes >= 1 && bytes <= 512 << 20, "maxCommandBytes", bytes, "1 to " + (512 << 20));
-    this.maxCommandBytes = bytes;
+    this.maxCommandBytes = Arguments.checkCommandBytes(bytes);
     return this;
   }
 
@@ -289,12 +282,7 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
 
   /** Builds a node that is not started. Opens nothing and does not block. */
   public RaftNode<C, R, S> build() {
-    long ticks = electionTimeout.dividedBy(heartbeatInterval);
-    check(
-        ticks >= 2 && heartbeatInterval.multipliedBy(ticks).equals(electionTimeout),
-        "electionTimeout",
-        electionTimeout,
-        "a multiple of the heartbeat interval " + heartbeatInterval + ", at least twice");
+    Arguments.checkTicks(heartbeatInterval, electionTimeout);
     check(
         initialMembers.isEmpty() || initialMembers.containsKey(id),
         "member id",
@@ -338,31 +326,5 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
   private static MemberId checkId(MemberId id) {
     check(id.value() > 0 || id.value() < -2, "member id", id, "1 to fffffffffffffffd");
     return id;
-  }
-
-  private static <T> T required(String name, @Nullable T value) {
-    if (value == null) {
-      throw new IllegalArgumentException(
-          name + ": not set (expected: a value, there is no default)");
-    }
-    return value;
-  }
-
-  private static Duration checkDuration(String name, Duration value) {
-    boolean valid =
-        value.compareTo(Duration.ofMillis(1)) >= 0 && value.compareTo(Duration.ofDays(1)) <= 0;
-    check(valid, name, value, "1 ms to 1 day");
-    return value;
-  }
-
-  private static long atLeast(long min, String name, long value) {
-    check(value >= min, name, value, "at least " + min);
-    return value;
-  }
-
-  private static void check(boolean valid, String name, Object value, String expected) {
-    if (!valid) {
-      throw new IllegalArgumentException(name + ": " + value + " (expected: " + expected + ")");
-    }
   }
 }

@@ -56,7 +56,7 @@ final class Lifecycle<C, R extends @Nullable Object> {
   private final Sinks.Empty<Void> started = Sinks.empty();
   private final Sinks.Empty<Void> terminated = Sinks.empty();
   private final Disposable.Composite subscriptions = Disposables.composite();
-  private volatile @Nullable RaftHost host;
+  private volatile @Nullable LogWriter host;
   private volatile @Nullable SnapshotDirectory snapshots;
   private volatile @Nullable RaftTransport transport;
   private volatile boolean running;
@@ -120,7 +120,7 @@ final class Lifecycle<C, R extends @Nullable Object> {
   }
 
   private Recovery.Recovered recover(boolean force) throws Exception {
-    RaftHost opening = new RaftHost(config, this::fail);
+    LogWriter opening = new LogWriter(config, this::fail);
     host = opening;
     Recovery.Recovered recovered = Recovery.recover(config, opening.directory(), applier, force);
     snapshots = recovered.snapshots();

@@ -32,7 +32,7 @@ final class LogAppender {
   }
 
   private final NodeConfig config;
-  private final RaftHost host;
+  private final LogWriter host;
   private final GroupLog log;
   private final Executor raftThread;
   private final ArrayDeque<Pending> pending = new ArrayDeque<>();
@@ -41,7 +41,7 @@ final class LogAppender {
   private long pendingBytes;
   private long lastProgress;
 
-  LogAppender(NodeConfig config, RaftHost host, GroupLog log, Executor raftThread) {
+  LogAppender(NodeConfig config, LogWriter host, GroupLog log, Executor raftThread) {
     this.config = config;
     this.host = host;
     this.log = log;
@@ -122,7 +122,7 @@ final class LogAppender {
     return changed;
   }
 
-  private void submit(RaftHost.Write write, int entries, boolean sync) {
+  private void submit(LogWriter.Write write, int entries, boolean sync) {
     if (pending.isEmpty()) {
       lastProgress = config.now();
     }

@@ -46,7 +46,7 @@ final class ReadyLoop {
   /** What a started node consists of. The failure callback may be called from any thread. */
   record Parts(
       NodeConfig config,
-      RaftHost host,
+      LogWriter host,
       Recovery.Recovered recovered,
       Applier<?, ?> applier,
       Peers peers,

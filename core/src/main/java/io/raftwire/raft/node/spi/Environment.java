@@ -6,7 +6,7 @@ import java.util.random.RandomGenerator;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * A node's only source of threads, time and randomness, which a simulation replaces. The file
+ * A node's or host's only source of threads, time and randomness, which a simulation replaces. The file
  * system is that of the node's directory. Methods may be called from any thread.
  */
 public interface Environment {
@@ -32,6 +32,16 @@ public interface Environment {
    * never rejects a task, even after {@link #release}.
    */
   Scheduler scheduler(Pool pool);
+
+  /**
+   * Returns one of a pool's workers, each like {@link #scheduler(Pool)}, which is worker 0. A host
+   * uses a fixed number of workers per pool; they may be the same scheduler.
+   *
+   * @param worker 0 to 255
+   */
+  default Scheduler scheduler(Pool pool, int worker) {
+    return scheduler(pool);
+  }
 
   /** Returns a monotonic time in nanoseconds, with an arbitrary origin. */
   long nanoTime();

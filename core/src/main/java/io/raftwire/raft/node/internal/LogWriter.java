@@ -18,7 +18,7 @@ import reactor.core.publisher.Mono;
  * Owns what the groups of a process can share: the locked directory, the write-ahead log, and the
  * thread that writes it with one fsync per batch. A {@link RaftNode} is a host with one group.
  */
-final class RaftHost {
+final class LogWriter {
 
   private static final int MAX_SEGMENT_BYTES = 32 << 20;
 
@@ -39,7 +39,7 @@ final class RaftHost {
   private boolean stopped;
 
   /** Opens and locks the directory; blocks. */
-  RaftHost(NodeConfig config, Consumer<Throwable> onFailure) throws IOException {
+  LogWriter(NodeConfig config, Consumer<Throwable> onFailure) throws IOException {
     int segmentBytes = (int) Math.max(1024, Math.min(MAX_SEGMENT_BYTES, config.maxLogBytes() / 16));
     DirectoryLock lock = config.lock();
     this.directory =

@@ -1,0 +1,160 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node;
+
+import io.raftwire.MemberId;
+import io.raftwire.MemberRemovedException;
+import io.raftwire.PeerUrls;
+import io.raftwire.RaftwireException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * Runs replicas of many Raft groups with one port, one write-ahead log, a fixed number of threads
+ * and one memory budget. Each replica is an ordinary {@link RaftNode} with its own members.
+ *
+ * <pre>{@code
+ * RaftHost<Long, Long, Sum> host =
+ *     RaftHost.builder(MemberId.of(1), group -> new Sum(), Codec.LONG, Codec.LONG)
+ *         .directory(Path.of("host-1"))
+ *         .urls(PeerUrls.of("http://a:2380"))
+ *         .transport(RaftHttpTransport::multiplex)
+ *         .build();
+ * host.start()
+ *     .then(host.createGroup(7, "1=http://a:2380,2=http://b:2380,3=http://c:2380"))
+ *     .flatMap(node -> node.propose(5L))
+ *     .block();
+ * }</pre>
+ *
+ * <p><b>Ids.</b> A group id is 0 to {@link Long#MAX_VALUE}. A replica's member id has its host's id
+ * in the low 48 bits, see {@link #hostOf}. The high 16 bits are 0 unless the host joins a group
+ * from which it was removed before.
+ *
+ * <p><b>Threads.</b> As for {@link RaftNode}: methods may be called from any thread and do not
+ * block, and publishers are cold. The operations on one group run one after the other, in the order
+ * of their subscriptions, and cannot be cancelled. They fail with a {@link RequestException} unless
+ * the host is running.
+ *
+ * <p><b>Errors.</b> A failure of the log or the transport stops the host. A failure of a state
+ * machine stops its group only, which {@link #startGroup} can start again. A replica that learns of
+ * its removal from its group is removed as by {@link #removeGroup}.
+ *
+ * @param <C> the command type
+ * @param <R> the result type
+ * @param <S> the state machines' type
+ */
+public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<C, R>> {
+
+  /** The maximum host id, which is also the mask of the host id in a member id. */
+  long MAX_ID = (1L << 48) - 1;
+
+  /**
+   * Returns a builder of a host.
+   *
+   * @param id this host's id, 1 to {@link #MAX_ID}
+   * @param stateMachines returns a new instance in its initial state for a group id. Called on an
+   *     apply thread at each start of a group, concurrently for different groups.
+   * @param commands encodes commands for the log
+   * @param results encodes the results that are stored for retried proposals
+   */
+  static <C, R extends @Nullable Object, S extends StateMachine<C, R>>
+      RaftHostBuilder<C, R, S> builder(
+          MemberId id, LongFunction<S> stateMachines, Codec<C> commands, Codec<R> results) {
+    return new RaftHostBuilder<>(id, stateMachines, commands, results);
+  }
+
+  /** Returns the id of the host on which a member of a group runs. */
+  static MemberId hostOf(MemberId member) {
+    return MemberId.of(member.value() & MAX_ID);
+  }
+
+  /** Returns this host's id. */
+  MemberId id();
+
+  /**
+   * Opens the directory, starts the transport, and starts every stored group, also those that were
+   * stopped. A group that fails to start is logged and stays stopped. Does not wait for leaders, or
+   * for groups whose join was interrupted. Runs once, and a host cannot be restarted.
+   *
+   * @return fails with a {@link RaftwireException} if the directory is in use, is damaged or
+   *     belongs to another host. Nothing is left open then.
+   */
+  Mono<Void> start();
+
+  /**
+   * Creates and starts this host's replica of a new group. Call it on each initial host, with the
+   * same members. If the group is stored here already, it is started if necessary, and the members
+   * are ignored. Does not wait for a leader or for absent hosts; requests do.
+   *
+   * @param hosts the ids and URLs of the initial hosts, this one included
+   * @return the running node. Fails with a {@link MemberRemovedException} if the group was removed
+   *     from this host, and like {@link RaftNode#start}.
+   */
+  Mono<RaftNode<C, R, S>> createGroup(long group, Map<MemberId, PeerUrls> hosts);
+
+  /**
+   * Creates a group like {@link #createGroup(long, Map)}.
+   *
+   * @param hosts such as {@code 1=http://a:2380,2=http://b:2380}, with hexadecimal ids
+   */
+  default Mono<RaftNode<C, R, S>> createGroup(long group, String hosts) {
+    return Mono.defer(() -> createGroup(group, Arguments.parseMembers(hosts)));
+  }
+
+  /**
+   * Adds a replica on this host to a running group, as {@link RaftNodeBuilder#join} does. If the
+   * group is stored here already, it is started if necessary. If it was removed from this host, the
+   * replica is a new member, and the former one must have left the group's {@link Membership}.
+   *
+   * @param url the URL of any host of the group, or several, comma-separated
+   * @return the running node, which is a learner until it has caught up. After a failure the group
+   *     is stored but stopped: join again, or remove it.
+   */
+  Mono<RaftNode<C, R, S>> joinGroup(long group, String url);
+
+  /**
+   * Starts a stored group with a new state machine, unless it is running.
+   *
+   * @return the running node. Fails with an {@link IllegalArgumentException} if the group is not
+   *     stored here, and like {@link RaftNode#start}.
+   */
+  Mono<RaftNode<C, R, S>> startGroup(long group);
+
+  /** Stops a group like {@link RaftNode#stop}, if it is running, and keeps its data. */
+  Mono<Void> stopGroup(long group);
+
+  /**
+   * Stops a group, if it is stored here, and deletes this host's replica for good: no message,
+   * restart or {@link #createGroup} brings it back. It does not change the group's members; call
+   * {@link Membership#remove} first, unless the whole group is being deleted.
+   */
+  Mono<Void> removeGroup(long group);
+
+  /** Returns a group's node if it is running. */
+  Optional<RaftNode<C, R, S>> group(long group);
+
+  /** Returns an immutable copy of the running groups, ordered by id. */
+  Map<Long, RaftNode<C, R, S>> groups();
+
+  /** Returns an immutable, ordered copy of the ids of the stored groups, running or not. */
+  Set<Long> storedGroups();
+
+  /**
+   * Transfers the leaderships to other hosts, stops all groups, and closes the transport and the
+   * directory. Otherwise like {@link RaftNode#stop}.
+   */
+  Mono<Void> stop();
+
+  /** Stops like a crash, for tests: without leadership transfers and without syncing. */
+  Mono<Void> kill();
+
+  /**
+   * Terminates once the host has released its resources: normally after {@link #stop}, otherwise
+   * with the fatal error, such as a full disk.
+   */
+  Mono<Void> onTermination();
+}
