@@ -1,0 +1,51 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node.spi;
+
+import io.raftwire.TransportRecorder;
+import java.time.Duration;
+
+/**
+ * Receives the measurements of a host and its groups. Methods are called concurrently on the host's
+ * threads; they must be quick and must not throw.
+ */
+public interface HostRecorder {
+
+  /** A recorder that does nothing. */
+  HostRecorder NONE = new HostRecorder() {};
+
+  /**
+   * Returns the recorder for the host's transport. It receives the totals of all groups per pair of
+   * hosts, with host ids in the place of member ids. Called once.
+   */
+  default TransportRecorder transport() {
+    return TransportRecorder.noop();
+  }
+
+  /**
+   * Returns the recorder for this host's replica of a group. Called at each start of the group,
+   * before it is opened; {@link #groupStopped} follows even if the start fails. The recorder's
+   * {@link NodeRecorder#transport()} receives the bytes that this group sends and receives.
+   */
+  default NodeRecorder group(long group) {
+    return NodeRecorder.NONE;
+  }
+
+  /**
+   * Records that an error stops a group or prevents its start. Called before {@link #groupStopped}.
+   * The group counts as failed until it is started again or removed.
+   */
+  default void groupFailed(long group) {}
+
+  /** Records that a group has stopped, for whatever reason, and its recorder is no longer used. */
+  default void groupStopped(long group) {}
+
+  /** Records that this host's replica of a group was removed, after it has stopped. */
+  default void groupRemoved(long group) {}
+
+  /** Records an fsync of the shared write-ahead log, and the number of entries that it covered. */
+  default void synced(Duration duration, int entries) {}
+
+  /** Records that a running group became quiescent or woke up. A group starts awake. */
+  default void quiescent(long group, boolean quiescent) {}
+}
