@@ -70,4 +70,48 @@ public interface MultiplexTransport {
    * @param id any unsigned 64-bit number, the same on all hosts
    */
   TransportFactory group(long id);
+
+  /** Creates the transport of a host. */
+  @FunctionalInterface
+  interface Factory {
+
+    /**
+     * Creates a transport that is not started. The caller starts and stops it. May block.
+     *
+     * @throws IllegalArgumentException if the transport cannot meet the context's requirements
+     */
+    MultiplexTransport create(Context context);
+  }
+
+  /**
+   * What a transport gets from its host.
+   *
+   * @param hostId differs from the id of every other host; not 0
+   * @param urls the URLs at which other hosts reach this one; by default also those to listen on
+   * @param recorder receives the totals of all groups, with hosts in the place of members
+   * @param maxMessageBytes the size of the largest message, which the transport must accept
+   * @param memoryBytes the budget for the queued messages of all groups, sent and received
+   * @param maxConcurrentSnapshots the limit of snapshot transfers in each direction
+   */
+  record Context(
+      MemberId hostId,
+      PeerUrls urls,
+      TransportRecorder recorder,
+      long maxMessageBytes,
+      long memoryBytes,
+      int maxConcurrentSnapshots) {
+
+    /** Checks that the limits are positive. */
+    public Context {
+      positive("maxMessageBytes", maxMessageBytes);
+      positive("memoryBytes", memoryBytes);
+      positive("maxConcurrentSnapshots", maxConcurrentSnapshots);
+    }
+
+    private static void positive(String name, long value) {
+      if (value < 1) {
+        throw new IllegalArgumentException(name + ": " + value + " (expected: > 0)");
+      }
+    }
+  }
 }

@@ -12,6 +12,7 @@ import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
 import io.raftwire.MemberId;
+import io.raftwire.MultiplexTransport;
 import io.raftwire.Peer;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerUrl;
@@ -21,6 +22,7 @@ import io.raftwire.RaftwireException;
 import io.raftwire.SendOutcome;
 import io.raftwire.TransportEvent;
 import io.raftwire.TransportFactory;
+import io.raftwire.TransportStoppedException;
 import io.raftwire.UnknownPeerException;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
@@ -28,9 +30,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -50,25 +55,33 @@ import reactor.core.scheduler.Schedulers;
  * <pre>{@code
  * MemoryNetwork network = new MemoryNetwork();
  * RaftNode.builder(...).initialMembers("1=http://a:1,2=http://b:1").transport(network)
+ * RaftHost.builder(...).transport(network::multiplex)
  * }</pre>
  */
 public final class MemoryNetwork implements TransportFactory {
 
   private final Map<PeerUrl, MemoryTransport> listening = new ConcurrentHashMap<>();
+  private final Map<PeerUrl, MemoryHost> hosts = new ConcurrentHashMap<>();
+  private final Set<Set<MemberId>> cuts = ConcurrentHashMap.newKeySet();
 
   /** Creates a network without members. */
   public MemoryNetwork() {}
 
   @Override
   public RaftTransport create(Context context) {
-    return new MemoryTransport(context);
+    return new MemoryTransport(context, null, 0);
   }
 
   @Override
   public Mono<ByteString> request(PeerUrl url, ByteString request) {
+    return request(url, request, listening::get);
+  }
+
+  private static Mono<ByteString> request(
+      PeerUrl url, ByteString request, Function<PeerUrl, @Nullable MemoryTransport> lookup) {
     return Mono.defer(
         () -> {
-          MemoryTransport target = listening.get(url);
+          MemoryTransport target = lookup.apply(url);
           Function<ByteString, Mono<ByteString>> handler =
               target == null ? null : target.context.controlHandler();
           if (handler == null) {
@@ -84,9 +97,127 @@ public final class MemoryNetwork implements TransportFactory {
         });
   }
 
+  /**
+   * Creates the transport of a host of many groups; as a method reference, a {@link
+   * MultiplexTransport.Factory}. Its views report peers as active and inactive, but it enforces
+   * none of the context's limits and records nothing.
+   */
+  public MultiplexTransport multiplex(MultiplexTransport.Context context) {
+    return new MemoryHost(context);
+  }
+
+  /** Disconnects a {@linkplain #multiplex host} from all others, until {@link #heal}. */
+  public void cut(MemberId host) {
+    cuts.add(Set.of(host));
+    refreshAll();
+  }
+
+  /** Disconnects two different {@linkplain #multiplex hosts} from each other. */
+  public void cut(MemberId host, MemberId other) {
+    cuts.add(Set.of(host, other));
+    refreshAll();
+  }
+
+  /** Reconnects all hosts. */
+  public void heal() {
+    cuts.clear();
+    refreshAll();
+  }
+
+  private void refreshAll() {
+    hosts.values().forEach(host -> host.views.values().forEach(MemoryTransport::refresh));
+  }
+
+  private void refresh(long group) {
+    for (MemoryHost host : hosts.values()) {
+      MemoryTransport view = host.views.get(group);
+      if (view != null) {
+        view.refresh();
+      }
+    }
+  }
+
+  private static <T> void listen(Map<PeerUrl, T> listeners, PeerUrls urls, T listener) {
+    for (PeerUrl url : urls.urls()) {
+      if (!listeners.computeIfAbsent(url, free -> listener).equals(listener)) {
+        throw new RaftwireException("cannot listen on " + url + ": Address already in use");
+      }
+    }
+  }
+
+  private final class MemoryHost implements MultiplexTransport {
+
+    private final MultiplexTransport.Context context;
+    private final Map<Long, MemoryTransport> views = new ConcurrentHashMap<>();
+    private volatile boolean running;
+
+    MemoryHost(MultiplexTransport.Context context) {
+      this.context = context;
+    }
+
+    /** Returns the host at a URL, if this one is connected to it. */
+    @Nullable MemoryHost reach(PeerUrl url) {
+      MemoryHost other = running ? hosts.get(url) : null;
+      if (other == null || other == this || cuts.isEmpty()) {
+        return other;
+      }
+      Set<MemberId> pair = Set.of(context.hostId(), other.context.hostId());
+      return cuts.stream().anyMatch(pair::containsAll) ? null : other;
+    }
+
+    @Nullable MemoryTransport reach(PeerUrl url, long group) {
+      MemoryHost other = reach(url);
+      return other == null ? null : other.views.get(group);
+    }
+
+    @Override
+    public Mono<Void> start() {
+      return Mono.fromRunnable(
+          () -> {
+            listen(hosts, context.urls(), this);
+            running = true;
+          });
+    }
+
+    @Override
+    public Mono<Void> stop() {
+      return Mono.fromRunnable(
+          () -> {
+            running = false;
+            hosts.values().removeIf(this::equals);
+            views.values().forEach(MemoryTransport::close);
+          });
+    }
+
+    @Override
+    public Optional<PeerUrls> advertisedUrls() {
+      return Optional.of(context.urls());
+    }
+
+    @Override
+    public TransportFactory group(long id) {
+      return new TransportFactory() {
+        @Override
+        public RaftTransport create(TransportFactory.Context view) {
+          return new MemoryTransport(view, MemoryHost.this, id);
+        }
+
+        @Override
+        public Mono<ByteString> request(PeerUrl url, ByteString request) {
+          return MemoryNetwork.request(url, request, target -> reach(target, id));
+        }
+      };
+    }
+  }
+
+  /** The transport of a single member, or a host's view of one group. */
   private final class MemoryTransport implements RaftTransport {
 
     private final Context context;
+    private final @Nullable MemoryHost host;
+    private final long group;
+    private final Map<MemberId, Boolean> reported = new HashMap<>();
+    private volatile boolean running;
     private final Map<MemberId, PeerUrls> peers = new ConcurrentHashMap<>();
     private final Map<MemberId, PeerUrls> remotes = new ConcurrentHashMap<>();
     private final Sinks.Many<Delivery> inbound = Sinks.many().unicast().onBackpressureBuffer();
@@ -95,20 +226,52 @@ public final class MemoryNetwork implements TransportFactory {
     private final Instant since = Instant.now();
     private volatile Predicate<MemberId> removed = member -> false;
 
-    MemoryTransport(Context context) {
+    MemoryTransport(Context context, @Nullable MemoryHost host, long group) {
       this.context = context;
+      this.host = host;
+      this.group = group;
     }
 
     /** Returns the transport of a peer or remote, if it is started at one of its known URLs. */
     private @Nullable MemoryTransport find(MemberId member) {
-      PeerUrls urls = peers.getOrDefault(member, remotes.get(member));
-      for (PeerUrl url : urls == null ? List.<PeerUrl>of() : urls.urls()) {
-        MemoryTransport found = listening.get(url);
+      for (PeerUrl url : urlsOf(member)) {
+        MemoryTransport found = host == null ? listening.get(url) : host.reach(url, group);
         if (found != null && found.id().equals(member) && found.clusterId().equals(clusterId())) {
           return found;
         }
       }
       return null;
+    }
+
+    private List<PeerUrl> urlsOf(MemberId member) {
+      PeerUrls urls = peers.getOrDefault(member, remotes.get(member));
+      return urls == null ? List.of() : urls.urls();
+    }
+
+    private PeerUrls ownUrls() {
+      return host == null ? context.urls() : host.context.urls();
+    }
+
+    /** Reports the peers of a view whose status has changed. */
+    synchronized void refresh() {
+      if (host == null || !running) {
+        return;
+      }
+      reported.keySet().retainAll(peers.keySet());
+      for (MemberId id : peers.keySet()) {
+        MemoryTransport peer = find(id);
+        if (Objects.equals(reported.put(id, peer != null), peer != null)) {
+          continue;
+        }
+        if (peer != null) {
+          emit(new TransportEvent.PeerActive(id, PeerChannel.MESSAGE));
+          dial(peer);
+        } else {
+          LinkFailure cause = failure(Reason.CONNECT, "is not reachable");
+          emit(new TransportEvent.PeerInactive(id, cause));
+          emit(new TransportEvent.PeerUnreachable(id, cause));
+        }
+      }
     }
 
     // ---- outbound -------------------------------------------------------------------------------
@@ -119,7 +282,7 @@ public final class MemoryNetwork implements TransportFactory {
       if (message.getType() == MessageType.MsgSnap) {
         return SendOutcome.SNAPSHOT;
       }
-      if (!listening.containsValue(this)) {
+      if (!running) {
         return SendOutcome.STOPPED;
       }
       if (!peers.containsKey(to) && !remotes.containsKey(to)) {
@@ -129,10 +292,15 @@ public final class MemoryNetwork implements TransportFactory {
         return SendOutcome.TOO_LARGE;
       }
       MemoryTransport peer = find(to);
+      if (peer == null
+          && host != null
+          && urlsOf(to).stream().allMatch(url -> host.reach(url) == null)) {
+        return SendOutcome.FULL;
+      }
       if (peer != null && peer.removed.test(id())) {
         emit(new TransportEvent.MemberRemoved(to, failure(Reason.REMOVED, "was removed")));
       } else if (peer != null) {
-        peer.receive(copy(message), context.urls());
+        peer.receive(copy(message), ownUrls());
       }
       return SendOutcome.QUEUED;
     }
@@ -173,7 +341,7 @@ public final class MemoryNetwork implements TransportFactory {
             return peer.context
                 .snapshotStore()
                 .save(snapshot, Flux.from(body))
-                .doOnNext(bytes -> peer.receive(copy(snapshot), context.urls()))
+                .doOnNext(bytes -> peer.receive(copy(snapshot), ownUrls()))
                 .then();
           });
     }
@@ -231,18 +399,33 @@ public final class MemoryNetwork implements TransportFactory {
 
     @Override
     public Mono<Void> start() {
-      return Mono.fromRunnable(() -> context.urls().urls().forEach(this::listen));
+      return Mono.fromRunnable(this::open);
     }
 
-    private void listen(PeerUrl url) {
-      if (listening.computeIfAbsent(url, free -> this) != this) {
-        throw new RaftwireException("cannot listen on " + url + ": Address already in use");
+    private void open() {
+      if (host == null) {
+        listen(listening, context.urls(), this);
+      } else if (!host.running) {
+        throw new TransportStoppedException("start group " + group);
+      } else if (host.views.computeIfAbsent(group, free -> this) != this) {
+        throw new IllegalStateException("group " + group + ": running (expected: stopped)");
       }
+      running = true;
+      MemoryNetwork.this.refresh(group);
     }
 
     @Override
     public Mono<Void> stop() {
-      return Mono.fromRunnable(() -> listening.values().removeIf(this::equals));
+      return Mono.fromRunnable(this::close);
+    }
+
+    private void close() {
+      running = false;
+      if (host == null) {
+        listening.values().removeIf(this::equals);
+      } else if (host.views.remove(group, this)) {
+        MemoryNetwork.this.refresh(group);
+      }
     }
 
     @Override
@@ -252,6 +435,7 @@ public final class MemoryNetwork implements TransportFactory {
       if (other != null) {
         dial(other);
       }
+      refresh();
       return added;
     }
 
@@ -269,7 +453,9 @@ public final class MemoryNetwork implements TransportFactory {
 
     @Override
     public boolean updatePeer(MemberId peer, PeerUrls urls) {
-      return peers.replace(peer, urls) != null;
+      boolean updated = peers.replace(peer, urls) != null;
+      refresh();
+      return updated;
     }
 
     @Override

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http;
 
+import io.raftwire.ClusterId;
 import io.raftwire.MultiplexTransport;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportFactory;
@@ -18,6 +19,7 @@ import io.raftwire.http.tls.PeerTls;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,10 +56,28 @@ final class HttpMultiplexTransport implements MultiplexTransport {
   private final Mono<Void> start = Mono.defer(this::startOnce).cache();
   private final Mono<Void> stop = Mono.defer(this::stopOnce).cache();
 
-  HttpMultiplexTransport(RaftHttpConfig config) {
-    if (config.listenUrls() == null) {
-      throw new IllegalArgumentException("listen URLs: none (expected: at least one)");
+  static MultiplexTransport create(
+      Context context, ClusterId clusterId, Consumer<RaftHttpConfig.Builder> customizer) {
+    RaftHttpConfig.Builder builder = RaftHttpConfig.builder(context.hostId(), clusterId);
+    builder
+        .maxMessageBytes(Math.max(builder.build().maxMessageBytes(), context.maxMessageBytes()))
+        .listenUrls(context.urls())
+        .recorder(context.recorder());
+    // An ephemeral port is advertised once it is bound.
+    if (context.urls().urls().stream().noneMatch(url -> url.port() == 0)) {
+      builder.advertisedUrls(context.urls());
     }
+    customizer.accept(builder);
+    RaftHttpConfig config = builder.build();
+    if (config.maxMessageBytes() < context.maxMessageBytes()) {
+      throw new IllegalArgumentException(
+          "maxMessageBytes: %s (expected: at least %s, the size of the host's largest message)"
+              .formatted(config.maxMessageBytes(), context.maxMessageBytes()));
+    }
+    return new HttpMultiplexTransport(config);
+  }
+
+  private HttpMultiplexTransport(RaftHttpConfig config) {
     this.config = config;
     this.loops = new EventLoops(config);
     this.headers = new PeerHeaders(config);

@@ -139,17 +139,30 @@ public final class RaftHttpTransport implements RaftTransport {
   }
 
   /**
-   * Creates a transport for many Raft groups, which opens no socket until it is started. It serves
-   * {@code /raftwire/groups/v1/} instead of etcd's endpoints.
-   *
-   * @param config the host's settings. Its id must differ from that of every other host, and its
-   *     cluster id must be the same; both are unrelated to the ids within groups. {@code laneBytes}
-   *     is shared by all groups: once per stream to a host, and once for all received messages. The
-   *     snapshot store is not used, because each group has its own.
-   * @throws IllegalArgumentException if there are no listen URLs
+   * Creates a transport for many Raft groups with the default settings and cluster id 1; as a
+   * method reference, a {@link MultiplexTransport.Factory}. It opens no socket until it is started,
+   * and serves {@code /raftwire/groups/v1/} instead of etcd's endpoints.
    */
-  public static MultiplexTransport multiplex(RaftHttpConfig config) {
-    return new HttpMultiplexTransport(config);
+  public static MultiplexTransport multiplex(MultiplexTransport.Context context) {
+    return multiplexFactory(ClusterId.of(1), builder -> {}).create(context);
+  }
+
+  /**
+   * Returns a factory of transports for many Raft groups. The host supplies the id, URLs, recorder
+   * and limits.
+   *
+   * @param clusterId the same on all hosts that may connect to each other; unrelated to the cluster
+   *     ids of the groups
+   * @param customizer changes other settings, such as TLS or the listen URLs; called once for each
+   *     transport. The snapshot store and {@code laneBytes} are not used. {@link
+   *     MultiplexTransport.Factory#create} fails if it sets {@code maxMessageBytes} below what the
+   *     host needs.
+   */
+  public static MultiplexTransport.Factory multiplexFactory(
+      ClusterId clusterId, Consumer<RaftHttpConfig.Builder> customizer) {
+    Objects.requireNonNull(clusterId, "clusterId");
+    Objects.requireNonNull(customizer, "customizer");
+    return context -> HttpMultiplexTransport.create(context, clusterId, customizer);
   }
 
   /**

@@ -92,12 +92,9 @@ final class RaftwirePeer implements TestPeer, AutoCloseable {
   private RaftwirePeer(
       Spec spec, UnaryOperator<RaftHttpConfig.Builder> change, boolean multiplexed) {
     this.spec = spec;
-    RaftHttpConfig.Builder builder =
-        multiplexed
-            ? RaftHttpConfig.builder(MemberId.of(HOST_IDS.incrementAndGet()), TestHost.HOSTS)
-            : RaftHttpConfig.builder(spec.id(), spec.cluster());
-    RaftHttpConfig config = change.apply(configure(builder, spec)).build();
-    this.host = multiplexed ? RaftHttpTransport.multiplex(config) : null;
+    RaftHttpConfig config =
+        change.apply(configure(RaftHttpConfig.builder(spec.id(), spec.cluster()), spec)).build();
+    this.host = multiplexed ? newHost(spec) : null;
     this.transport =
         host == null
             ? RaftHttpTransport.create(config)
@@ -107,6 +104,14 @@ final class RaftwirePeer implements TestPeer, AutoCloseable {
     transport.removedMembers(removed::contains);
     transport.inbound().subscribe(reader);
     this.proposals = transport.proposals().subscribe(this::add);
+  }
+
+  private MultiplexTransport newHost(Spec spec) {
+    MemberId id = MemberId.of(HOST_IDS.incrementAndGet());
+    return RaftHttpTransport.multiplexFactory(TestHost.HOSTS, config -> configure(config, spec))
+        .create(
+            new MultiplexTransport.Context(
+                id, PeerUrls.of(spec.listenUrl()), recorder, 1024, 128 << 20, 4));
   }
 
   private RaftHttpConfig.Builder configure(RaftHttpConfig.Builder config, Spec spec) {

@@ -41,14 +41,17 @@ final class TestHost implements AutoCloseable {
   }
 
   TestHost(long member, Consumer<RaftHttpConfig.Builder> customizer) {
+    this(member, 128 << 20, customizer);
+  }
+
+  TestHost(long member, long memoryBytes, Consumer<RaftHttpConfig.Builder> customizer) {
     this.member = MemberId.of(member);
     this.id = MemberId.of(0xa0 + member);
-    RaftHttpConfig.Builder config =
-        RaftHttpConfig.builder(id, HOSTS)
-            .listenUrls(PeerUrls.of("http://127.0.0.1:0"))
-            .recorder(recorder);
-    customizer.accept(config);
-    this.transport = RaftHttpTransport.multiplex(config.build());
+    this.transport =
+        RaftHttpTransport.multiplexFactory(HOSTS, customizer)
+            .create(
+                new MultiplexTransport.Context(
+                    id, PeerUrls.of("http://127.0.0.1:0"), recorder, 1024, memoryBytes, 4));
     transport.start().block(BOUND);
   }
 
