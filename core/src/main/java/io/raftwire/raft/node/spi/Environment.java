@@ -6,8 +6,8 @@ import java.util.random.RandomGenerator;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * A node's or host's only source of threads, time and randomness, which a simulation replaces. The file
- * system is that of the node's directory. Methods may be called from any thread.
+ * A node's or host's only source of threads, time and randomness, which a simulation replaces. The
+ * file system is that of the node's directory. Methods may be called from any thread.
  */
 public interface Environment {
 
