@@ -25,17 +25,21 @@ import reactor.core.publisher.Mono;
  * <ul>
  *   <li>Connections are always read. Without demand, received messages wait in a bounded inbox; on
  *       overflow they are dropped, counted and reported to the receiving view as {@link
- *       TransportEvent.MessagesDropped}. The sender is neither slowed down nor notified.
+ *       TransportEvent.MessagesDropped}. The sender is not slowed down.
  *   <li>Nothing is queued for a host that is not connected: {@link RaftTransport#send} returns
  *       {@link SendOutcome#FULL}, and {@link Peer#send(Publisher)} waits.
  *   <li>A peer is active while its host is connected and runs that member in the same cluster.
  *       Remotes use the same connections as peers. New URLs take effect at once.
+ *   <li>Appends and proposals to a peer keep their order, and so do all other messages. A heartbeat
+ *       without a context may be replaced by such a heartbeat that directly follows it. Any other
+ *       loss of a queued message results in a {@link TransportEvent.PeerUnreachable} at the sender.
  *   <li>Only the sender of a snapshot learns the result of a {@link Delivery}. A removed member is
  *       notified as soon as it matches {@link RaftTransport#removedMembers} and makes contact.
- *   <li>A snapshot fails at once if either host is at its limit of concurrent transfers, or if the
- *       receiving host has never been connected.
- *   <li>The {@linkplain TransportFactory.Context context's} URLs and recorder are not used: the
- *       host listens, and records all groups together. There are no probes and no clock events.
+ *   <li>A snapshot fails without a read of its body if the receiving host is unreachable, or with
+ *       {@link LinkFailure.Reason#BUSY} if either host is at its limit of concurrent transfers.
+ *   <li>The {@linkplain TransportFactory.Context context's} URLs are not used. Its recorder gets
+ *       only {@link PeerRecorder#sent}, when a message is queued, and {@link
+ *       PeerRecorder#received}; both exclude snapshots. There are no probes and no clock events.
  * </ul>
  *
  * <p>Inbound messages of all groups are emitted on the same event loops, so a subscriber that

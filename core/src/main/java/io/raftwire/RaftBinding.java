@@ -176,7 +176,14 @@ public final class RaftBinding implements Disposable {
     transfer.subscribe(
         ignored -> {},
         cause -> {
-          log.warn("{}: snapshot for {} failed: {}", transport.id(), peer, cause.getMessage());
+          String format = "{}: snapshot for {} failed: {}";
+          // Thousands of groups may retry at every heartbeat while they wait for their turn.
+          if (cause instanceof LinkException link
+              && link.failure().reason() == LinkFailure.Reason.BUSY) {
+            log.debug(format, transport.id(), peer, cause.getMessage());
+          } else {
+            log.warn(format, transport.id(), peer, cause.getMessage());
+          }
           report(() -> raft.reportSnapshot(peer, SnapshotStatus.FAILURE));
         },
         () -> report(() -> raft.reportSnapshot(peer, SnapshotStatus.FINISH)));

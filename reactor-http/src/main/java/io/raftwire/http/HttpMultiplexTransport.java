@@ -74,15 +74,15 @@ final class HttpMultiplexTransport implements MultiplexTransport {
           "maxMessageBytes: %s (expected: at least %s, the size of the host's largest message)"
               .formatted(config.maxMessageBytes(), context.maxMessageBytes()));
     }
-    return new HttpMultiplexTransport(config);
+    return new HttpMultiplexTransport(config, context);
   }
 
-  private HttpMultiplexTransport(RaftHttpConfig config) {
+  private HttpMultiplexTransport(RaftHttpConfig config, Context context) {
     this.config = config;
     this.loops = new EventLoops(config);
     this.headers = new PeerHeaders(config);
     this.connector = new Connector(config, headers, loops.requests());
-    this.groups = new Groups(config, connector, new StreamLoops(loops::nextForStream));
+    this.groups = new Groups(config, context, connector, new StreamLoops(loops::nextForStream));
     RequestGuard guard = new RequestGuard(config, groups.callers(), connector);
     this.endpoints = new GroupEndpoints(config, headers, guard, groups);
     this.gate = new RequestGate(config, headers, guard);

@@ -26,12 +26,12 @@ import java.util.function.Consumer;
  * an empty one is a link heartbeat. A record is a byte for its kind, then:
  *
  * <pre>
- * kind    record            fields
- * 1       message           address, length, Message
- * 2       MsgHeartbeat      address, term, commit
- * 3       MsgHeartbeatResp  address, term
- * 4 to 8  notice            address
- * 9 to 11 control           group, call, length, body
+ * kind     record            fields
+ * 1        message           address, length, Message
+ * 2        MsgHeartbeat      address, term, commit
+ * 3        MsgHeartbeatResp  address, term
+ * 4 to 9   notice            address
+ * 10 to 13 control           group, call, length, body
  * </pre>
  *
  * An address is the group, the cluster id in 8 big-endian bytes, the sender and the receiver. All
@@ -46,7 +46,7 @@ public final class GroupFrames {
   static final int HEARTBEAT = 2;
   static final int HEARTBEAT_RESPONSE = 3;
   static final int FIRST_NOTICE = 4;
-  static final int FIRST_CONTROL = 9;
+  static final int FIRST_CONTROL = 10;
   static final List<Status> STATUSES = List.of(Status.values());
   static final List<Step> STEPS = List.of(Step.values());
 

@@ -46,7 +46,9 @@ public sealed interface GroupRecord {
     /** The receiver was removed from the group. */
     REMOVED,
     /** The sender belongs to another cluster, whose id is in the address. */
-    OTHER_CLUSTER
+    OTHER_CLUSTER,
+    /** The sender has dropped a message from the receiver. */
+    DROPPED
   }
 
   /** The parts of a control request's exchange. The order is that of the wire format. */
@@ -56,6 +58,8 @@ public sealed interface GroupRecord {
     /** The body is the response. */
     RESPONSE,
     /** The body is an error text in UTF-8. */
-    FAILURE
+    FAILURE,
+    /** Asks whether the host would accept a snapshot now. An empty response means that it would. */
+    SNAPSHOT_REQUEST
   }
 }

@@ -2,71 +2,119 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.group;
 
-import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Memory that the queues of many groups share. A queue may grow only while it is smaller than what
- * is left of the budget, so n flooded queues settle at 1/(n+1) of it each and leave as much to the
- * others (Choudhury and Hahne's dynamic threshold). Thread-safe.
+ * is left, so n flooded queues that drain settle at 1/(n+1) of the budget each and leave as much to
+ * the others (Choudhury and Hahne's dynamic threshold). The same rule applies to a {@linkplain
+ * #part part} as a whole, so that all queues to a host that does not read take no more than one
+ * would.
+ *
+ * <p>Thread-safe. Nothing is called under the lock, which the parts share.
  */
 final class Budget {
 
-  // Per queue, as in a lane of a single group.
-  private static final int MAX_MESSAGES = 4096;
+  // The largest record that an exhausted budget may still accept.
+  private static final int SMALL_BYTES = 1024;
 
   // Roughly the heap that a queued message takes besides its payload.
   private static final int OVERHEAD_BYTES = 128;
 
-  // What a full queue still accepts of votes, heartbeats and their responses.
-  private static final int URGENT_MESSAGES = 16;
-  private static final int MAX_URGENT_BYTES = 1024;
-
-  private final AtomicLong free;
+  private final Budget root;
+  private final long total;
+  private long used;
 
   Budget(long bytes) {
-    this.free = new AtomicLong(bytes);
+    this(null, bytes);
+  }
+
+  private Budget(@Nullable Budget root, long total) {
+    this.root = root == null ? this : root;
+    this.total = total;
+  }
+
+  /** Returns a budget that draws on this one. */
+  Budget part() {
+    return new Budget(this, total);
+  }
+
+  /** Returns the account of a group's queue, whose limits are those of a single group's lane. */
+  Share share() {
+    return new Share(4096, 16);
+  }
+
+  // Capped, or a message that is larger than the budget could never pass.
+  private long charge(long size) {
+    return Math.min(size, total / 8) + OVERHEAD_BYTES;
+  }
+
+  private void add(long bytes) {
+    used += bytes;
+    if (root != this) {
+      root.used += bytes;
+    }
   }
 
   /** The account of one queue. */
   final class Share {
 
-    private int messages;
-    private long bytes;
+    private final int maxRecords;
+    private final int maxOverdraft;
+    private int records;
     private int overdraft;
+    private long bytes;
     private boolean closed;
 
-    /** Charges a message if it fits. An empty queue accepts any, so that no group is starved. */
-    synchronized boolean tryAdd(long size, boolean urgent) {
-      long charge = size + OVERHEAD_BYTES;
-      if (closed) {
-        return false;
-      }
-      if (messages > 0 && (messages >= MAX_MESSAGES || bytes + charge > free.get())) {
-        if (!urgent || size > MAX_URGENT_BYTES || overdraft == URGENT_MESSAGES) {
-          return false;
-        }
-        overdraft++;
-      }
-      messages++;
-      bytes += charge;
-      free.addAndGet(-charge);
-      return true;
+    /**
+     * Creates an empty account.
+     *
+     * @param maxOverdraft the number of small, urgent records that are accepted beyond the limits
+     */
+    Share(int maxRecords, int maxOverdraft) {
+      this.maxRecords = maxRecords;
+      this.maxOverdraft = maxOverdraft;
     }
 
-    synchronized void remove(long size) {
-      if (!closed) {
-        messages--;
-        overdraft = Math.max(0, overdraft - 1);
-        bytes -= size + OVERHEAD_BYTES;
-        free.addAndGet(size + OVERHEAD_BYTES);
+    /** Charges a record if it fits. The first record of a queue counts as urgent. */
+    boolean tryAdd(long size, boolean urgent) {
+      long charge = charge(size);
+      synchronized (root) {
+        if (closed) {
+          return false;
+        }
+        long left = total - (root.used + charge) - (root == Budget.this ? 0 : used + charge);
+        if (records >= maxRecords || bytes + charge > left) {
+          if (!(urgent || records == 0) || size > SMALL_BYTES || overdraft == maxOverdraft) {
+            return false;
+          }
+          overdraft++;
+        }
+        records++;
+        bytes += charge;
+        add(charge);
+        return true;
+      }
+    }
+
+    void remove(long size) {
+      synchronized (root) {
+        if (!closed) {
+          records--;
+          overdraft = Math.max(0, overdraft - 1);
+          bytes -= charge(size);
+          add(-charge(size));
+        }
       }
     }
 
     /** Returns everything to the budget, and accepts nothing more. */
-    synchronized void close() {
-      closed = true;
-      free.addAndGet(bytes);
-      bytes = 0;
+    void close() {
+      synchronized (root) {
+        closed = true;
+        add(-bytes);
+        bytes = 0;
+      }
     }
   }
 }

@@ -6,7 +6,7 @@ import static io.raftwire.TransportFactory.MAX_CONTROL_BYTES;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.LinkFailure;
-import io.raftwire.PeerUrl;
+import io.raftwire.LinkFailure.Reason;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.http.codec.GroupRecord.Control;
@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,8 +28,7 @@ import reactor.core.publisher.MonoSink;
  */
 final class ControlCalls {
 
-  private static final int MAX_REQUESTS_PER_GROUP = 64;
-  private static final int MAX_ERROR_BYTES = 1024;
+  private static final int MAX_ERROR_BYTES = 512;
 
   // In link timeouts. A handler is not notified when the requester cancels, so it needs a limit.
   private static final int HANDLER_TIMEOUT_FACTOR = 12;
@@ -47,21 +45,20 @@ final class ControlCalls {
     this.handlerTimeout = linkTimeout.multipliedBy(HANDLER_TIMEOUT_FACTOR);
   }
 
-  Mono<ByteString> request(long group, PeerUrl url, ByteString body) {
+  /** Sends a {@code REQUEST} or {@code SNAPSHOT_REQUEST}. The result has no timeout. */
+  Mono<ByteString> request(Step step, long group, PeerUrls urls, ByteString body) {
     if (body.size() > MAX_CONTROL_BYTES) {
       return Mono.error(new IllegalArgumentException(tooLarge("control request")));
     }
     return Mono.create(
         sink -> {
           Call call =
-              new Call(
-                  new Control(Step.REQUEST, group, lastCall.incrementAndGet(), body), url, sink);
-          PeerUrls urls = PeerUrls.of(url);
+              new Call(new Control(step, group, lastCall.incrementAndGet(), body), urls, sink);
           pending.put(call.request.call(), call);
           hosts.subscribe(urls, call);
           sink.onDispose(
               () -> {
-                pending.remove(call.request.call());
+                call.finish();
                 hosts.unsubscribe(urls, call);
               });
         });
@@ -73,16 +70,15 @@ final class ControlCalls {
    * @param view the view of the record's group, if there is one
    */
   void receive(Host host, Control control, @Nullable GroupView view) {
-    if (control.step() == Step.REQUEST) {
-      handle(control.body(), view)
+    if (control.step() == Step.REQUEST || control.step() == Step.SNAPSHOT_REQUEST) {
+      handle(control, view)
           .subscribe(
-              body -> respond(host, control, Step.RESPONSE, body),
-              cause ->
-                  respond(
-                      host,
-                      control,
-                      Step.FAILURE,
-                      truncated(ByteString.copyFromUtf8(Failures.text(cause)))));
+              body -> {
+                if (!respond(host, control, Step.RESPONSE, body)) {
+                  refuse(host, control, "no memory for a response of " + body.size() + " bytes");
+                }
+              },
+              cause -> refuse(host, control, Failures.text(cause)));
       return;
     }
     Call call = pending.get(control.call());
@@ -96,32 +92,40 @@ final class ControlCalls {
     }
   }
 
-  private Mono<ByteString> handle(ByteString request, @Nullable GroupView view) {
-    Function<ByteString, Mono<ByteString>> handler =
-        view == null || !view.isRunning() ? null : view.context().controlHandler();
-    if (view == null || handler == null) {
-      return Mono.error(
-          new RaftwireException("the group is not running there, or accepts no control requests"));
+  private Mono<ByteString> handle(Control request, @Nullable GroupView view) {
+    if (view == null || !view.isRunning()) {
+      return Mono.error(new Refused("the group is not running there"));
+    }
+    if (request.step() == Step.SNAPSHOT_REQUEST) {
+      return Mono.just(view.groups().snapshots().responseToRequest());
+    }
+    Function<ByteString, Mono<ByteString>> handler = view.context().controlHandler();
+    if (handler == null) {
+      return Mono.error(new Refused("the group accepts no control requests"));
+    }
+    int size = request.body().size();
+    if (!view.controlRequests().tryAdd(size, true)) {
+      return Mono.error(new Refused("the group is handling too many requests"));
     }
     return Mono.using(
-            view.controlRequests()::incrementAndGet,
-            count ->
-                count > MAX_REQUESTS_PER_GROUP
-                    ? Mono.error(
-                        new RaftwireException(
-                            "already handling " + MAX_REQUESTS_PER_GROUP + " requests"))
-                    : handler.apply(request),
-            count -> view.controlRequests().decrementAndGet())
+            view::controlRequests,
+            share -> handler.apply(request.body()),
+            share -> share.remove(size))
         .defaultIfEmpty(ByteString.EMPTY)
         .filter(response -> response.size() <= MAX_CONTROL_BYTES)
-        .switchIfEmpty(Mono.error(() -> new RaftwireException(tooLarge("control response"))))
-        .timeout(handlerTimeout, Mono.error(() -> new TimeoutException("the handler timed out")));
+        .switchIfEmpty(Mono.error(() -> new Refused(tooLarge("control response"))))
+        .timeout(handlerTimeout, Mono.error(() -> new Refused("the handler timed out")));
   }
 
-  // If the lane refuses, the link is down, which fails the call.
-  private static void respond(Host host, Control request, Step step, ByteString body) {
-    host.data().new Queue(FairLane.Owner.NONE)
-        .offer(new Control(step, request.group(), request.call(), body));
+  private static boolean respond(Host host, Control request, Step step, ByteString body) {
+    return host.responses().offer(new Control(step, request.group(), request.call(), body));
+  }
+
+  private static void refuse(Host host, Control request, String text) {
+    if (!respond(host, request, Step.FAILURE, truncated(ByteString.copyFromUtf8(text)))) {
+      // Losing the link fails the call.
+      host.data().abort(Reason.WRITE_STALLED, "the host does not read its control responses");
+    }
   }
 
   private static ByteString truncated(ByteString text) {
@@ -132,17 +136,30 @@ final class ControlCalls {
     return name + ": too large (expected: at most " + MAX_CONTROL_BYTES + " bytes)";
   }
 
+  /** Has no stack trace, because another host can provoke any number of them. */
+  private static final class Refused extends RuntimeException {
+
+    private static final long serialVersionUID = 1L;
+
+    Refused(String message) {
+      super(message, null, false, false);
+    }
+  }
+
   /** An outgoing request, which is sent when the link is up and fails when it is not. */
   private final class Call implements Route.Listener {
 
     private final Control request;
-    private final PeerUrl url;
+    private final PeerUrls urls;
     private final MonoSink<ByteString> sink;
     private volatile @Nullable Host receiver;
 
-    Call(Control request, PeerUrl url, MonoSink<ByteString> sink) {
+    // Confined to the worker.
+    private FairLane.@Nullable Queue queue;
+
+    Call(Control request, PeerUrls urls, MonoSink<ByteString> sink) {
       this.request = request;
-      this.url = url;
+      this.urls = urls;
       this.sink = sink;
     }
 
@@ -150,14 +167,19 @@ final class ControlCalls {
     public void linkUp(Host host) {
       if (receiver == null && pending.containsKey(request.call())) {
         receiver = host;
-        if (!host.data().new Queue(FairLane.Owner.NONE).offer(request)) {
+        queue = host.data().newUnchargedQueue();
+        if (!queue.offer(request)) {
           fail("the link is down", null);
         }
       }
     }
 
+    /** Also follows a cancellation, after which the request must not stay in the lane. */
     @Override
     public void linkDown(LinkFailure cause) {
+      if (queue != null) {
+        queue.close();
+      }
       fail(cause.detail(), cause.cause());
     }
 
@@ -168,7 +190,7 @@ final class ControlCalls {
     void fail(String detail, @Nullable Throwable cause) {
       if (finish()) {
         sink.error(
-            new RaftwireException("control request to " + url + " failed: " + detail, cause));
+            new RaftwireException("control request to " + urls + " failed: " + detail, cause));
       }
     }
   }

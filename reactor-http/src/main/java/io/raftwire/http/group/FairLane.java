@@ -18,21 +18,25 @@ import io.raftwire.raftpb.MessageType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What waits for one stream to one host: a queue per sender, served by deficit round-robin, and
- * notices. It holds nothing while no stream is attached. Thread-safe; owners and the stream are
+ * What waits for one stream to one host: a queue per sender, and notices. Queues are served by
+ * deficit round-robin, but as in FQ-CoDel, one that was empty gets its first quantum ahead of the
+ * backlogged ones. So a small message waits for one frame, however many groups send large ones.
+ *
+ * <p>The lane holds nothing while no stream is attached. Thread-safe; owners and the stream are
  * called without the lock.
  */
 final class FairLane implements PeerRecorder.Lane {
 
   // What a queue may send per round.
-  private static final int QUANTUM_BYTES = 4096;
+  private static final int QUANTUM_BYTES = GroupFrames.BATCH_BYTES / 4;
 
+  // Any host can provoke notices about members that do not exist.
   private static final int MAX_NOTICES = 1 << 16;
 
   /** The sender behind a queue. Its methods must be brief. */
@@ -62,17 +66,18 @@ final class FairLane implements PeerRecorder.Lane {
   private final PeerRecorder recorder;
 
   // Guarded by this, like the state of the queues.
-  private final ArrayDeque<Queue> ring = new ArrayDeque<>();
-  private final Map<Address, Status> notices = new LinkedHashMap<>();
+  private final ArrayDeque<Queue> fresh = new ArrayDeque<>();
+  private final ArrayDeque<Queue> backlogged = new ArrayDeque<>();
+  private final Set<Notice> notices = new LinkedHashSet<>();
   private @Nullable Stream stream;
   private boolean streamIdle;
   private boolean closed;
   private long messages;
   private long bytes;
 
-  FairLane(PeerChannel channel, long budgetBytes, PeerRecorder recorder) {
+  FairLane(PeerChannel channel, Budget budget, PeerRecorder recorder) {
     this.channel = channel;
-    this.budget = new Budget(budgetBytes);
+    this.budget = budget.part();
     this.recorder = recorder;
     recorder.lane(channel, this);
   }
@@ -91,11 +96,31 @@ final class FairLane implements PeerRecorder.Lane {
     return bytes;
   }
 
-  /** Queues a notice, which replaces an earlier one with the same address. */
-  void offer(Address address, Status status) {
+  /** Returns a queue for the messages of one peer. */
+  Queue newQueue(Owner owner) {
+    return new Queue(owner, budget.share());
+  }
+
+  /** Returns a queue for control records, whose small ones may exceed the budget up to a count. */
+  Queue newControlQueue(int maxOverdraft) {
+    return new Queue(Owner.NONE, budget.new Share(Integer.MAX_VALUE, maxOverdraft));
+  }
+
+  /** Returns a queue for a record whose memory belongs to a caller that waits for the response. */
+  Queue newUnchargedQueue() {
+    return new Queue(Owner.NONE, new Budget(Long.MAX_VALUE).share());
+  }
+
+  /**
+   * Queues a notice, ahead of all messages. If an equal one is queued, that moves to the end.
+   *
+   * @param known whether the receiver is a member of a running view, which bounds such notices
+   */
+  void offer(Address address, Status status, boolean known) {
+    Notice notice = new Notice(address, status);
     synchronized (this) {
-      if (stream != null && notices.size() < MAX_NOTICES) {
-        notices.put(address, status);
+      if (stream != null && (notices.remove(notice) || known || notices.size() < MAX_NOTICES)) {
+        notices.add(notice);
       }
     }
     signal();
@@ -132,75 +157,97 @@ final class FairLane implements PeerRecorder.Lane {
 
   /** Drops everything, unless the stream has been replaced. */
   void detach(Stream ended) {
-    List<Queue> waiting;
+    List<Runnable> reports = new ArrayList<>();
     synchronized (this) {
       if (!ended.equals(stream)) {
         return;
       }
       stream = null;
       notices.clear();
-      waiting = List.copyOf(ring);
+      for (ArrayDeque<Queue> round : List.of(fresh, backlogged)) {
+        for (Queue queue = round.poll(); queue != null; queue = round.poll()) {
+          queue.scheduled = false;
+          reports.add(queue.clear(DropReason.STREAM_LOST));
+        }
+      }
     }
-    waiting.forEach(queue -> queue.clear(DropReason.STREAM_LOST));
+    reports.forEach(Runnable::run);
   }
 
   /** Closes the current stream, and refuses further ones. */
   void close() {
-    Stream last;
     synchronized (this) {
       closed = true;
-      last = stream;
     }
-    if (last != null) {
-      last.close(Reason.LOCAL, "the stream was closed locally");
+    abort(Reason.LOCAL, "the stream was closed locally");
+  }
+
+  /** Closes the current stream, if there is one. */
+  void abort(Reason reason, String detail) {
+    Stream current;
+    synchronized (this) {
+      current = stream;
+    }
+    if (current != null) {
+      current.close(reason, detail);
     }
   }
 
   /** Removes the records of the next frame: those that are there, without waiting for more. */
   List<GroupRecord> poll(Stream caller) {
-    List<GroupRecord> batch = new ArrayList<>();
-    List<Owner> watching = new ArrayList<>();
+    Batch batch = new Batch();
     synchronized (this) {
-      if (!caller.equals(stream)) {
-        return batch;
+      if (caller.equals(stream)) {
+        // Each class leaves space for the next, so that none can starve another.
+        batch.addNotices(QUANTUM_BYTES);
+        batch.addRecords(fresh, GroupFrames.BATCH_BYTES - QUANTUM_BYTES);
+        batch.addRecords(backlogged, GroupFrames.BATCH_BYTES);
+        streamIdle = batch.records.isEmpty();
       }
-      long batchBytes = pollNotices(batch);
-      while (batchBytes < GroupFrames.BATCH_BYTES && !ring.isEmpty()) {
-        Queue queue = ring.element();
-        Node head = queue.head;
-        if (head == null) {
-          ring.remove().inRing = false;
-        } else if (head.size > queue.deficit) {
-          queue.deficit += QUANTUM_BYTES;
-          ring.add(ring.remove());
-        } else {
-          queue.deficit -= head.size;
-          batchBytes += head.size;
-          batch.add(queue.remove(head));
-          if (queue.watched) {
-            queue.watched = false;
-            watching.add(queue.owner);
-          }
-        }
-      }
-      streamIdle = batch.isEmpty();
     }
-    watching.forEach(Owner::onCapacity);
-    return batch;
+    batch.watching.forEach(Owner::onCapacity);
+    return batch.records;
   }
 
-  // At most half a frame, so that the notices after a reconnect do not hold up heartbeats.
-  private long pollNotices(List<GroupRecord> batch) {
-    long batchBytes = 0;
-    Iterator<Map.Entry<Address, Status>> oldest = notices.entrySet().iterator();
-    while (oldest.hasNext() && batchBytes < GroupFrames.BATCH_BYTES / 2) {
-      Map.Entry<Address, Status> entry = oldest.next();
-      Notice notice = new Notice(entry.getKey(), entry.getValue());
-      oldest.remove();
-      batch.add(notice);
-      batchBytes += GroupFrames.size(notice);
+  /** The next frame. Filled under the lane's lock. */
+  private final class Batch {
+
+    private final List<GroupRecord> records = new ArrayList<>();
+    private final List<Owner> watching = new ArrayList<>();
+    private long size;
+
+    void addNotices(int limit) {
+      for (Iterator<Notice> oldest = notices.iterator(); oldest.hasNext() && size < limit; ) {
+        Notice notice = oldest.next();
+        oldest.remove();
+        records.add(notice);
+        size += GroupFrames.size(notice);
+      }
     }
-    return batchBytes;
+
+    void addRecords(ArrayDeque<Queue> round, int limit) {
+      while (size < limit && !round.isEmpty()) {
+        Queue queue = round.element();
+        Node head = queue.head;
+        if (head != null && head.size > queue.deficit) {
+          queue.deficit += QUANTUM_BYTES;
+          backlogged.add(round.remove());
+          continue;
+        }
+        if (head != null) {
+          queue.deficit -= head.size;
+          size += head.size;
+          records.add(queue.remove(head));
+        }
+        if (queue.watched) {
+          queue.watched = false;
+          watching.add(queue.owner);
+        }
+        if (queue.head == null) {
+          round.remove().scheduled = false;
+        }
+      }
+    }
   }
 
   // ---- the queues -------------------------------------------------------------------------------
@@ -221,55 +268,50 @@ final class FairLane implements PeerRecorder.Lane {
   final class Queue {
 
     private final Owner owner;
-    private final Budget.Share share = budget.new Share();
+    private final Budget.Share share;
     private @Nullable Node head;
     private @Nullable Node tail;
-    private @Nullable Node heartbeat;
     private long deficit;
-    private boolean inRing;
+    private boolean scheduled;
     private boolean watched;
 
-    Queue(Owner owner) {
+    private Queue(Owner owner, Budget.Share share) {
       this.owner = owner;
+      this.share = share;
     }
 
     /** Returns false if the queue is full or closed, or no stream is attached. */
     boolean offer(GroupRecord record) {
       long size = GroupFrames.size(record);
-      Message message = record instanceof RaftMessage raft ? raft.message() : null;
-      boolean isHeartbeat = message != null && message.getType() == MessageType.MsgHeartbeat;
+      boolean urgent =
+          !(record instanceof RaftMessage raft) || MessageClass.of(raft.message()).urgent();
       synchronized (FairLane.this) {
         if (stream == null) {
           return false;
         }
-        if (isHeartbeat && supersede((RaftMessage) record, size)) {
+        if (supersede(record, size)) {
           return true;
         }
-        if (!share.tryAdd(size, message != null && MessageClass.of(message).urgent())) {
+        if (!share.tryAdd(size, urgent)) {
           watched = true;
           return false;
         }
-        Node node = new Node(record, size);
-        append(node);
-        heartbeat = isHeartbeat ? node : heartbeat;
+        append(new Node(record, size));
       }
       signal();
       return true;
     }
 
-    // As in a single group's lane, a heartbeat without a ReadIndex context replaces none with one.
-    // It must not be larger either, which keeps the accounts and the frame's limit valid.
-    private boolean supersede(RaftMessage newer, long size) {
-      Node queued = heartbeat;
-      if (queued == null || size > queued.size) {
+    // Only the last record, which keeps the order. The newer one must not be larger, which keeps
+    // the accounts valid.
+    private boolean supersede(GroupRecord record, long size) {
+      Node last = tail;
+      Message older = last == null || size > last.size ? null : plainHeartbeat(last.record);
+      Message newer = plainHeartbeat(record);
+      if (last == null || older == null || newer == null || older.getTerm() != newer.getTerm()) {
         return false;
       }
-      Message older = ((RaftMessage) queued.record).message();
-      if (Long.compareUnsigned(newer.message().getTerm(), older.getTerm()) < 0
-          || (newer.message().getContext().isEmpty() && !older.getContext().isEmpty())) {
-        return false;
-      }
-      queued.record = newer;
+      last.record = record;
       recorder.dropped(
           channel, MessageClass.HEARTBEAT, DropReason.SUPERSEDED, 1, older.getSerializedSize());
       return true;
@@ -284,17 +326,16 @@ final class FairLane implements PeerRecorder.Lane {
       tail = node;
       messages++;
       bytes += node.size;
-      if (!inRing) {
-        inRing = true;
+      if (!scheduled) {
+        scheduled = true;
         deficit = QUANTUM_BYTES;
-        ring.add(this);
+        fresh.add(this);
       }
     }
 
     private GroupRecord remove(Node first) {
       head = first.next;
       tail = head == null ? null : tail;
-      heartbeat = first == heartbeat ? null : heartbeat;
       messages--;
       bytes -= first.size;
       share.remove(first.size);
@@ -311,27 +352,45 @@ final class FairLane implements PeerRecorder.Lane {
 
     /** Drops the queued records and refuses further ones. */
     void close() {
-      share.close();
-      clear(DropReason.REMOVED);
+      Runnable report;
+      synchronized (FairLane.this) {
+        share.close();
+        report = clear(DropReason.REMOVED);
+      }
+      report.run();
     }
 
-    private void clear(DropReason reason) {
+    /** Drops the queued records, and returns the report to run without the lock. */
+    private Runnable clear(DropReason reason) {
       long count = 0;
       long total = 0;
-      synchronized (FairLane.this) {
-        for (Node first = head; first != null; first = head) {
-          if (remove(first) instanceof RaftMessage raft) {
-            int size = raft.message().getSerializedSize();
-            recorder.dropped(channel, MessageClass.of(raft.message()), reason, 1, size);
-            count++;
-            total += size;
-          }
+      for (Node first = head; first != null; first = head) {
+        if (remove(first) instanceof RaftMessage raft) {
+          int size = raft.message().getSerializedSize();
+          recorder.dropped(channel, MessageClass.of(raft.message()), reason, 1, size);
+          count++;
+          total += size;
         }
       }
-      if (count > 0) {
-        owner.onDropped(channel, reason, count, total);
-        owner.onCapacity();
-      }
+      return report(reason, count, total);
     }
+
+    private Runnable report(DropReason reason, long count, long total) {
+      return () -> {
+        if (count > 0) {
+          owner.onDropped(channel, reason, count, total);
+          owner.onCapacity();
+        }
+      };
+    }
+  }
+
+  /** Returns the record's message if it is a heartbeat that a later one makes redundant. */
+  private static @Nullable Message plainHeartbeat(GroupRecord record) {
+    return record instanceof RaftMessage raft
+            && raft.message().getType() == MessageType.MsgHeartbeat
+            && raft.message().getContext().isEmpty()
+        ? raft.message()
+        : null;
   }
 }

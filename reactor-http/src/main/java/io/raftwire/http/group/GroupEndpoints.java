@@ -64,7 +64,12 @@ public final class GroupEndpoints {
     this.groups = groups;
     this.snapshots =
         new SnapshotHandler(
-            config, guard, groups.callers(), (request, caller) -> recipient(request));
+            config,
+            guard,
+            groups.callers(),
+            (request, caller) -> recipient(request),
+            groups.snapshots().incoming(),
+            true);
   }
 
   static String snapshotPath(Address address, boolean inline) {
@@ -162,6 +167,7 @@ public final class GroupEndpoints {
   private SnapshotHandler.Recipient recipient(HttpServerRequest request) {
     Matcher path = matchSnapshot(request);
     Address address = new Address(hex(path, 2), hex(path, 3), hex(path, 4), hex(path, 5));
+    groups.snapshots().onArrival();
     GroupView view = groups.find(address);
     if (view == null) {
       throw new Refusal(HttpResponseStatus.NOT_FOUND, "unknown group or member");
@@ -174,7 +180,7 @@ public final class GroupEndpoints {
           new SnapshotHandler.Recipient(
               view.id(),
               MemberId.of(address.from()),
-              path.group(1).equals("snapshot") ? view.context().snapshotStore() : NO_BODY,
+              path.group(1).equals("snapshot") ? view::save : NO_BODY,
               view.inbox());
     };
   }

@@ -3,22 +3,22 @@
 package io.raftwire.http.group;
 
 import io.raftwire.DropReason;
-import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
 import io.raftwire.MemberId;
 import io.raftwire.MessageClass;
 import io.raftwire.Peer;
 import io.raftwire.PeerChannel;
+import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrls;
 import io.raftwire.SendOutcome;
 import io.raftwire.TransportEvent;
-import io.raftwire.TransportStoppedException;
+import io.raftwire.TransportRecorder;
+import io.raftwire.UnknownPeerException;
 import io.raftwire.http.codec.GroupRecord.Address;
 import io.raftwire.http.codec.GroupRecord.RaftMessage;
 import io.raftwire.http.codec.GroupRecord.Status;
 import io.raftwire.http.exchange.Admission;
-import io.raftwire.http.member.RateLimiter;
 import io.raftwire.http.snapshot.SnapshotSender;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
@@ -26,16 +26,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * A peer or remote of one group: its two queues in the lanes of its host, and its status.
@@ -43,21 +38,13 @@ import reactor.core.scheduler.Schedulers;
  */
 final class GroupPeer implements Peer, Route.Listener, FairLane.Owner {
 
-  // The number of messages requested from a publisher ahead of free capacity.
-  private static final int PREFETCH = 32;
-
-  // A synchronous publisher that never has to wait yields its thread after this many messages.
-  private static final int MESSAGES_PER_TURN = 1024;
-
-  // Conditions that every dial or message would detect again are reported once per interval.
-  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
-
   private record Link(Host host, FairLane.Queue control, FairLane.Queue data) {}
 
   private final GroupView view;
   private final MemberId id;
   private final Address address;
-  private final Sinks.Empty<Void> closing = Sinks.empty();
+  private final PeerRecorder recorder;
+  private final PeerSink sink = new PeerSink(this);
 
   // Changed under the lock.
   private volatile @Nullable PeerUrls urls;
@@ -67,9 +54,7 @@ final class GroupPeer implements Peer, Route.Listener, FairLane.Owner {
   private volatile @Nullable Instant activeSince;
   private volatile boolean closed;
   private @Nullable PeerUrls subscribed;
-  private Sinks.@Nullable Empty<Void> change;
-  private @Nullable RateLimiter refusalLimiter;
-  private boolean everInactive;
+  private @Nullable Reason inactiveFor;
   private boolean removalReported;
 
   GroupPeer(GroupView view, MemberId id) {
@@ -77,6 +62,7 @@ final class GroupPeer implements Peer, Route.Listener, FairLane.Owner {
     this.id = id;
     this.address =
         new Address(view.group(), view.clusterId().value(), view.id().value(), id.value());
+    this.recorder = TransportRecorder.safe(view.context().recorder()).peer(view.id(), id);
   }
 
   @Override
@@ -98,9 +84,26 @@ final class GroupPeer implements Peer, Route.Listener, FairLane.Owner {
     return peer;
   }
 
+  /** Returns whether the member is known only from its messages. */
+  boolean isLearned() {
+    return urls == null;
+  }
+
+  boolean isLinkUp() {
+    return linkUp;
+  }
+
+  boolean isActiveAtOtherThan(Host host) {
+    return activeSince != null && !isLearned() && !isAt(host);
+  }
+
   // ---- lifecycle --------------------------------------------------------------------------------
 
   synchronized void configure(PeerUrls urls, boolean peer) {
+    if (isLearned()) {
+      // Its status was not kept up to date, because it has had no route.
+      activeSince = null;
+    }
     this.urls = urls;
     this.peer = peer;
     if (view.isRunning()) {
@@ -126,7 +129,7 @@ final class GroupPeer implements Peer, Route.Listener, FairLane.Owner {
 
   /** Completes when the queues are empty, or after the timeout. */
   Mono<Void> drain(Duration timeout) {
-    return until(
+    return sink.until(
             () -> {
               Link current = link;
               return current == null || !(current.control().watch() || current.data().watch());
@@ -143,10 +146,11 @@ final class GroupPeer implements Peer, Route.Listener, FairLane.Owner {
       closeQueues();
       Link last = link;
       if (last != null && notice != null) {
-        last.host().control().offer(address, notice);
+        last.host().control().offer(address, notice, true);
       }
     }
-    closing.tryEmitEmpty();
+    recorder.close();
+    sink.close();
   }
 
   // ---- status -----------------------------------------------------------------------------------
@@ -155,14 +159,23 @@ final class GroupPeer implements Peer, Route.Listener, FairLane.Owner {
   public synchronized void linkUp(Host host) {
     if (!closed) {
       bind(host);
-      host.control().offer(address, Status.HELLO);
+      greet();
+      sink.onChange();
+    }
+  }
+
+  /** Requests the member's status from its host, unless it is active. */
+  synchronized void greet() {
+    Link current = link;
+    if (current != null && activeSince == null && !closed) {
+      current.host().control().offer(address, Status.HELLO, true);
     }
   }
 
   private void bind(Host host) {
     if (!isAt(host)) {
       closeQueues();
-      link = new Link(host, host.control().new Queue(this), host.data().new Queue(this));
+      link = new Link(host, host.control().newQueue(this), host.data().newQueue(this));
     }
     linkUp = true;
   }
@@ -187,20 +200,32 @@ final class GroupPeer implements Peer, Route.Listener, FairLane.Owner {
     deactivate(cause, wasUp);
   }
 
-  /** Notes that the member has sent something from a host. */
-  void onContact(Host host, PeerChannel channel) {
-    if (activeSince != null && isAt(host)) {
-      return;
+  /** Notes that a message from the member is about to be delivered. */
+  void onMessage(Host host, PeerChannel channel, int size) {
+    recorder.received(channel, 1, size, size);
+    // A message on the data stream may be older than a notice that the member has stopped.
+    if ((channel == PeerChannel.MESSAGE || isLearned()) && (activeSince == null || !isAt(host))) {
+      onContact(host);
     }
-    synchronized (this) {
-      if (!closed && urls == null) {
-        bind(host);
-      }
-      if (!closed && linkUp && isAt(host) && activeSince == null) {
-        activeSince = Instant.now();
-        view.publish(new TransportEvent.PeerActive(id, channel));
-        onCapacity();
-      }
+  }
+
+  /** Notes that the member is running on a host. */
+  synchronized void onContact(Host host) {
+    if (!closed && isLearned()) {
+      bind(host);
+    }
+    if (!closed && linkUp && isAt(host) && activeSince == null) {
+      activeSince = Instant.now();
+      inactiveFor = null;
+      view.publish(new TransportEvent.PeerActive(id, PeerChannel.MESSAGE));
+      sink.onChange();
+    }
+  }
+
+  /** Notes that the member is running, but has dropped a message. */
+  void onLoss(Host host, LinkFailure cause) {
+    if (isAt(host)) {
+      view.publish(new TransportEvent.PeerUnreachable(id, cause));
     }
   }
 
@@ -216,29 +241,28 @@ final class GroupPeer implements Peer, Route.Listener, FairLane.Owner {
     if (closed) {
       return;
     }
-    if (activeSince != null || !everInactive) {
+    if (inactiveFor == null) {
       activeSince = null;
-      everInactive = true;
       view.publish(new TransportEvent.PeerInactive(id, cause));
     }
+    boolean isNew = cause.reason() != inactiveFor;
+    inactiveFor = cause.reason();
     if (mayHaveLost) {
       view.publish(new TransportEvent.PeerUnreachable(id, cause));
     }
     if (cause.reason() == Reason.REMOVED && !removalReported) {
       removalReported = true;
       view.publish(new TransportEvent.MemberRemoved(id, cause));
-    } else if (cause.cause() instanceof Route.OtherCluster other && mayReport()) {
+    } else if (cause.cause() instanceof Route.OtherCluster other && isNew) {
       view.publish(new TransportEvent.ClusterIdMismatch(id, view.clusterId(), other.id));
-    } else if (cause.reason() == Reason.VERSION && mayReport()) {
+    } else if (cause.reason() == Reason.VERSION && isNew) {
       view.publish(new TransportEvent.IncompatibleVersion(id, cause.detail()));
     }
   }
 
-  private boolean mayReport() {
-    if (refusalLimiter == null) {
-      refusalLimiter = new RateLimiter(REPORT_INTERVAL);
-    }
-    return refusalLimiter.tryAcquire();
+  @Override
+  public void onCapacity() {
+    sink.onChange();
   }
 
   @Override
@@ -254,23 +278,23 @@ final class GroupPeer implements Peer, Route.Listener, FairLane.Owner {
     SendOutcome outcome = enqueue(message);
     Link current = link;
     if (outcome == SendOutcome.FULL && current != null && current.host().isUp()) {
-      PeerChannel channel = isData(message) ? PeerChannel.MSGAPP : PeerChannel.MESSAGE;
       current
           .host()
           .member()
-          .refused(channel, MessageClass.of(message), message.getSerializedSize());
+          .refused(channel(message), MessageClass.of(message), message.getSerializedSize());
     }
     return outcome;
   }
 
-  private void checkAddress(Message message) {
+  void checkAddress(Message message) {
     if (message.getTo() != id.value()) {
       throw new IllegalArgumentException(
           "message to " + MemberId.of(message.getTo()) + " (expected: to " + id + ")");
     }
   }
 
-  private SendOutcome enqueue(Message original) {
+  /** Like {@link #send(Message)}, but a full queue does not count as a drop. */
+  SendOutcome enqueue(Message original) {
     if (closed || !view.isRunning()) {
       return SendOutcome.STOPPED;
     }
@@ -291,99 +315,37 @@ final class GroupPeer implements Peer, Route.Listener, FairLane.Owner {
       return SendOutcome.TOO_LARGE;
     }
     Link current = link;
-    return current != null
-            && linkUp
-            && (isData(message) ? current.data() : current.control())
-                .offer(new RaftMessage(address, message))
-        ? SendOutcome.QUEUED
-        : SendOutcome.FULL;
+    PeerChannel channel = channel(message);
+    if (current == null
+        || !linkUp
+        || !(channel == PeerChannel.MSGAPP ? current.data() : current.control())
+            .offer(new RaftMessage(address, message))) {
+      return SendOutcome.FULL;
+    }
+    recorder.sent(channel, 1, size, size);
+    return SendOutcome.QUEUED;
   }
 
-  private static boolean isData(Message message) {
-    return message.getType() == MessageType.MsgApp || message.getType() == MessageType.MsgProp;
+  private static PeerChannel channel(Message message) {
+    return message.getType() == MessageType.MsgApp || message.getType() == MessageType.MsgProp
+        ? PeerChannel.MSGAPP
+        : PeerChannel.MESSAGE;
   }
 
   @Override
   public Mono<Void> send(Publisher<Message> messages) {
-    Mono<Void> sending =
-        Flux.from(messages)
-            .index()
-            .concatMap(next -> sendWhenCapacity(next.getT2(), next.getT1() + 1), PREFETCH)
-            .then();
-    // The stop signal first, because subscribing to the publisher may already send messages.
-    return Mono.firstWithSignal(
-        failWhenClosed(() -> new TransportStoppedException("send to peer " + id)), sending);
-  }
-
-  private Mono<Void> sendWhenCapacity(Message message, long number) {
-    checkAddress(message);
-    if (!tryToSend(message)) {
-      return until(() -> tryToSend(message));
-    }
-    return number % MESSAGES_PER_TURN == 0
-        ? Mono.<Void>empty().subscribeOn(Schedulers.parallel())
-        : Mono.empty();
-  }
-
-  private boolean tryToSend(Message message) {
-    if (activeSince == null) {
-      return false;
-    }
-    SendOutcome outcome = enqueue(message);
-    if (outcome != SendOutcome.QUEUED
-        && outcome != SendOutcome.FULL
-        && outcome != SendOutcome.STOPPED) {
-      throw new IllegalArgumentException(
-          message.getType() + " is " + outcome + " (expected: a message that may be sent)");
-    }
-    return outcome.queued();
-  }
-
-  /** Repeats an attempt after each change of capacity or status, off the shared event loops. */
-  private Mono<Void> until(BooleanSupplier attempt) {
-    AtomicBoolean done = new AtomicBoolean();
-    return Mono.defer(
-            () -> {
-              Mono<Void> changed = nextChange();
-              done.set(attempt.getAsBoolean());
-              return done.get() ? Mono.<Void>empty() : changed.publishOn(Schedulers.parallel());
-            })
-        .repeat(() -> !done.get())
-        .then();
-  }
-
-  private synchronized Mono<Void> nextChange() {
-    if (change == null) {
-      change = Sinks.empty();
-    }
-    return change.asMono();
-  }
-
-  @Override
-  public synchronized void onCapacity() {
-    if (change != null) {
-      change.tryEmitEmpty();
-      change = null;
-    }
+    return sink.send(messages);
   }
 
   Mono<Void> sendSnapshot(boolean inline, Function<SnapshotSender, Mono<Void>> transfer) {
-    Link current = link;
-    if (current == null) {
-      return Mono.error(snapshotFailure(Reason.CONNECT, "its host has not been reached yet"));
+    PeerUrls target = urls;
+    if (target == null) {
+      return Mono.error(new UnknownPeerException(id));
     }
-    return Mono.firstWithSignal(
-        failWhenClosed(() -> snapshotFailure(Reason.LOCAL, "the peer was removed")),
-        view.groups()
-            .sendSnapshot(current.host(), GroupEndpoints.snapshotPath(address, inline), transfer)
-            .onErrorMap(LinkException.class, ofHost -> new LinkException(id, ofHost.failure())));
-  }
-
-  private LinkException snapshotFailure(Reason reason, String detail) {
-    return new LinkException(id, LinkFailure.of(PeerChannel.SNAPSHOT, "post", reason, detail));
-  }
-
-  private Mono<Void> failWhenClosed(Supplier<RuntimeException> failure) {
-    return closing.asMono().then(Mono.error(failure));
+    // The route has bound this peer by the time that the host responds.
+    Supplier<Host> host = () -> Objects.requireNonNull(link).host();
+    return sink.unlessClosed(
+        view.groups().snapshots().send(host, target, address, inline, transfer),
+        () -> Snapshots.failure(address, Reason.LOCAL, "the peer was removed"));
   }
 }

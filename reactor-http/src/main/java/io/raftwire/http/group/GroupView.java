@@ -38,19 +38,23 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /** One group's view of the host's transport. It has no thread, timer or connection of its own. */
 final class GroupView implements RaftTransport {
 
   // Bounded, because any host can name members that this one does not know.
-  private static final int MAX_MEMBERS_TO_LEARN = 128;
+  private static final int MAX_LEARNED_MEMBERS = 8;
+
+  // Together, the number of control requests that a group may handle at once.
+  private static final int MAX_REQUESTS = 48;
+  private static final int MAX_FURTHER_SMALL_REQUESTS = 16;
 
   private enum State {
     NEW,
@@ -65,7 +69,8 @@ final class GroupView implements RaftTransport {
   private final Account messageAccount;
   private final Account proposalAccount;
   private final EventBus events = new EventBus();
-  private final AtomicInteger controlRequests = new AtomicInteger();
+  private final Budget.Share controlRequests;
+  private final Sinks.Empty<Void> stopped = Sinks.empty();
   private final Mono<Void> start = Mono.defer(this::startOnce).cache();
   private final Mono<Void> stop = Mono.defer(this::stopOnce).cache();
 
@@ -87,8 +92,9 @@ final class GroupView implements RaftTransport {
     this.groups = groups;
     this.group = group;
     this.context = context;
-    this.messageAccount = new Account(inboxBudget.new Share());
-    this.proposalAccount = new Account(inboxBudget.new Share());
+    this.messageAccount = new Account(inboxBudget.share());
+    this.proposalAccount = new Account(inboxBudget.share());
+    this.controlRequests = inboxBudget.new Share(MAX_REQUESTS, MAX_FURTHER_SMALL_REQUESTS);
   }
 
   Groups groups() {
@@ -107,8 +113,8 @@ final class GroupView implements RaftTransport {
     return inbox;
   }
 
-  /** Returns the number of control requests that the group is handling. */
-  AtomicInteger controlRequests() {
+  /** Returns the account of the control requests that the group is handling. */
+  Budget.Share controlRequests() {
     return controlRequests;
   }
 
@@ -167,6 +173,7 @@ final class GroupView implements RaftTransport {
 
   private void release(List<GroupPeer> all) {
     all.forEach(member -> member.close(Status.ABSENT));
+    stopped.tryEmitEmpty();
     messageAccount.share().close();
     proposalAccount.share().close();
     groups.unregister(this);
@@ -186,8 +193,9 @@ final class GroupView implements RaftTransport {
 
   /** Sends a notice to the sender of a record. */
   void respond(Host host, Address received, Status status) {
-    host.control()
-        .offer(new Address(group, clusterId().value(), id().value(), received.from()), status);
+    Address address = new Address(group, clusterId().value(), id().value(), received.from());
+    GroupPeer member = members.get(MemberId.of(received.from()));
+    host.control().offer(address, status, member != null && !member.isLearned());
   }
 
   void onNotice(Host host, Address address, Status status) {
@@ -199,14 +207,16 @@ final class GroupView implements RaftTransport {
     if (member == null) {
       return;
     }
-    if (sender == Status.OTHER_CLUSTER) {
-      member.onRefusal(host, Route.otherCluster(ClusterId.of(address.cluster()).toString()));
-    } else if (status == Status.HELLO || status == Status.PRESENT) {
-      member.onContact(host, PeerChannel.MESSAGE);
-    } else if (status == Status.REMOVED) {
-      member.onRefusal(host, refusal(Reason.REMOVED, "this member was removed from the cluster"));
-    } else {
-      member.onRefusal(host, refusal(Reason.REFUSED, "the member is not running on its host"));
+    switch (sender == Status.OTHER_CLUSTER ? sender : status) {
+      case HELLO, PRESENT -> member.onContact(host);
+      case DROPPED -> member.onLoss(host, refusal(Reason.REFUSED, "the member dropped a message"));
+      case ABSENT ->
+          member.onRefusal(host, refusal(Reason.REFUSED, "the member is not running on its host"));
+      case REMOVED ->
+          member.onRefusal(
+              host, refusal(Reason.REMOVED, "this member was removed from the cluster"));
+      case OTHER_CLUSTER ->
+          member.onRefusal(host, Route.otherCluster(ClusterId.of(address.cluster()).toString()));
     }
   }
 
@@ -219,13 +229,20 @@ final class GroupView implements RaftTransport {
       Host host, PeerChannel channel, RaftMessage raft, int size, Executor afterIo) {
     Message message = raft.message();
     MemberId sender = MemberId.of(raft.address().from());
+    GroupPeer member = members.get(sender);
+    if (!isOther(sender) || (member != null && member.isActiveAtOtherThan(host))) {
+      return DropReason.WRONG_ADDRESS;
+    }
+    InboundQueue queue = inbox.queue(message);
+    // Only a message that has to wait is charged, so that stuck groups cannot block the others.
+    boolean waits = !queue.hasDemand();
     Account account = message.getType() == MessageType.MsgProp ? proposalAccount : messageAccount;
-    DropReason reason =
-        isOther(sender) ? Admission.refuse(message, id(), sender) : DropReason.WRONG_ADDRESS;
-    if (reason == null && !account.share().tryAdd(size, MessageClass.of(message).urgent())) {
+    DropReason reason = Admission.refuse(message, id(), sender);
+    if (reason == null
+        && waits
+        && !account.share().tryAdd(size, MessageClass.of(message).urgent())) {
       reason = DropReason.FULL;
     }
-    GroupPeer member = members.get(sender);
     if (reason != null) {
       if (member != null) {
         member.onDropped(channel, reason, 1, size);
@@ -234,11 +251,11 @@ final class GroupView implements RaftTransport {
     }
     member = member == null ? learn(sender) : member;
     if (member != null) {
-      member.onContact(host, channel);
+      member.onMessage(host, channel, size);
     }
-    InboundQueue queue = inbox.queue(message);
-    if (!queue.offer(new InboundMessage(message, size, account))) {
-      account.emitted(size);
+    InboundMessage.Source source = waits ? account : InboundMessage.Source.NOOP;
+    if (!queue.offer(new InboundMessage(message, size, source))) {
+      source.emitted(size);
       return DropReason.FULL;
     }
     queue.drain(afterIo);
@@ -247,9 +264,20 @@ final class GroupView implements RaftTransport {
 
   /** Adds a remote without URLs, so that a lagging member can respond to a leader that is new. */
   private synchronized @Nullable GroupPeer learn(MemberId id) {
-    return isRunning() && members.size() < MAX_MEMBERS_TO_LEARN
-        ? members.computeIfAbsent(id, key -> new GroupPeer(this, id))
-        : null;
+    List<GroupPeer> learned = members.values().stream().filter(GroupPeer::isLearned).toList();
+    if (learned.size() == MAX_LEARNED_MEMBERS) {
+      // Nothing waits for them, so closing runs no subscriber's code.
+      learned.forEach(member -> member.close(null));
+      members.values().removeAll(learned);
+    }
+    return isRunning() ? members.computeIfAbsent(id, key -> new GroupPeer(this, id)) : null;
+  }
+
+  /** Saves a snapshot unless the view stops first, after which its directory may be deleted. */
+  Mono<Long> save(Message snapshot, Flux<ByteBuf> body) {
+    return Mono.firstWithSignal(
+        stopped.asMono().then(Mono.error(() -> new TransportStoppedException("save a snapshot"))),
+        Mono.defer(() -> context.snapshotStore().save(snapshot, body)));
   }
 
   @Override

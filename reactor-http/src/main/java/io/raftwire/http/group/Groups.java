@@ -4,12 +4,11 @@ package io.raftwire.http.group;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.DropReason;
-import io.raftwire.LinkException;
-import io.raftwire.LinkFailure;
-import io.raftwire.LinkFailure.Reason;
 import io.raftwire.MessageClass;
+import io.raftwire.MultiplexTransport;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerUrl;
+import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.TransportFactory;
 import io.raftwire.TransportStoppedException;
@@ -19,19 +18,16 @@ import io.raftwire.http.codec.GroupRecord.Control;
 import io.raftwire.http.codec.GroupRecord.Notice;
 import io.raftwire.http.codec.GroupRecord.RaftMessage;
 import io.raftwire.http.codec.GroupRecord.Status;
+import io.raftwire.http.codec.GroupRecord.Step;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.exchange.Callers;
 import io.raftwire.http.exchange.Connector;
 import io.raftwire.http.member.RateLimitedLogger;
-import io.raftwire.http.snapshot.BandwidthLimiter;
-import io.raftwire.http.snapshot.SnapshotSender;
 import io.raftwire.http.stream.StreamLoops;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,15 +39,11 @@ public final class Groups {
 
   private static final Logger log = LoggerFactory.getLogger(Groups.class);
 
-  // As many as a host receives.
-  private static final int MAX_OUTGOING_SNAPSHOTS = 4;
-
   private final RaftHttpConfig config;
   private final Hosts hosts;
   private final ControlCalls calls;
   private final Budget inboxBudget;
-  private final BandwidthLimiter snapshotLimiter;
-  private final Semaphore snapshotPermits = new Semaphore(MAX_OUTGOING_SNAPSHOTS);
+  private final Snapshots snapshots;
   private final Map<Long, GroupView> views = new ConcurrentHashMap<>();
 
   // Shared, so that the number of log lines does not grow with the number of groups.
@@ -62,12 +54,17 @@ public final class Groups {
   private volatile boolean running;
 
   /** Creates a host's registry, which accepts no group until it is started. */
-  public Groups(RaftHttpConfig config, Connector connector, StreamLoops loops) {
+  public Groups(
+      RaftHttpConfig config,
+      MultiplexTransport.Context limits,
+      Connector connector,
+      StreamLoops loops) {
     this.config = config;
-    this.hosts = new Hosts(config, connector, loops, this);
+    // In halves, so that groups that do not read cannot keep the others from sending.
+    this.hosts = new Hosts(config, connector, loops, this, new Budget(limits.memoryBytes() / 2));
+    this.inboxBudget = new Budget(limits.memoryBytes() / 2);
     this.calls = new ControlCalls(hosts, config.linkTimeout());
-    this.inboxBudget = new Budget(config.laneBytes());
-    this.snapshotLimiter = new BandwidthLimiter(config);
+    this.snapshots = new Snapshots(config, calls, limits.maxConcurrentSnapshots());
   }
 
   /** Returns the other hosts, as the request guard needs them. */
@@ -114,7 +111,7 @@ public final class Groups {
         return Mono.defer(
             () ->
                 running
-                    ? calls.request(group, url, request)
+                    ? calls.request(Step.REQUEST, group, PeerUrls.of(url), request)
                     : Mono.error(new TransportStoppedException("control request")));
       }
     };
@@ -128,15 +125,17 @@ public final class Groups {
     return hosts;
   }
 
+  Snapshots snapshots() {
+    return snapshots;
+  }
+
   synchronized void register(GroupView view) {
     if (!running) {
-      throw new TransportStoppedException("start group " + Long.toUnsignedString(view.group()));
+      throw new TransportStoppedException("start group " + view.group());
     }
     if (views.putIfAbsent(view.group(), view) != null) {
       throw new IllegalStateException(
-          "group "
-              + Long.toUnsignedString(view.group())
-              + ": running (expected: stopped, to start it again)");
+          "group " + view.group() + ": running (expected: stopped, to start it again)");
     }
   }
 
@@ -148,27 +147,6 @@ public final class Groups {
   @Nullable GroupView find(Address address) {
     GroupView view = views.get(address.group());
     return view != null && view.isRunning() && view.id().value() == address.to() ? view : null;
-  }
-
-  /**
-   * Sends a snapshot if a permit is free. It does not wait, since Raft retries with a newer one.
-   */
-  Mono<Void> sendSnapshot(Host host, String path, Function<SnapshotSender, Mono<Void>> transfer) {
-    return Mono.using(
-        snapshotPermits::tryAcquire,
-        permitted ->
-            permitted
-                ? transfer.apply(
-                    new SnapshotSender(host.member(), host.clients(), snapshotLimiter, path))
-                : Mono.error(
-                    new LinkException(
-                        host.member().id(),
-                        LinkFailure.of(
-                            PeerChannel.SNAPSHOT,
-                            "post",
-                            Reason.LOCAL,
-                            "already sending " + MAX_OUTGOING_SNAPSHOTS + " snapshots at once"))),
-        permitted -> snapshotPermits.release(permitted ? 1 : 0));
   }
 
   // ---- received records -------------------------------------------------------------------------
@@ -198,15 +176,24 @@ public final class Groups {
         notice(host, address, notice.status());
       }
     } catch (RuntimeException e) {
-      // The group's predicate for removed members.
-      failed(host, channel, address.group(), e.toString());
+      // From the group's predicate for removed members. A notice in return could provoke another.
+      if (record instanceof RaftMessage) {
+        invalid(host, channel, address, e.toString());
+      } else {
+        failed(host, channel, address.group(), e.toString());
+      }
     }
   }
 
-  /** Counts and logs a record that did not reach its group. */
-  void failed(Host host, PeerChannel channel, long group, String reason) {
+  /** Counts and logs a record that its group cannot process, and notifies the sender. */
+  void invalid(Host host, PeerChannel channel, Address address, String reason) {
+    host.control().offer(address.reversed(), Status.DROPPED, false);
+    failed(host, channel, address.group(), reason);
+  }
+
+  private void failed(Host host, PeerChannel channel, long group, String reason) {
     host.member().recorder().receiveFailed(channel);
-    dropped.log(config.id(), Long.toUnsignedString(group), host.member().id(), reason);
+    dropped.log(config.id(), group, host.member().id(), reason);
   }
 
   private @Nullable DropReason deliver(
@@ -221,7 +208,11 @@ public final class Groups {
     }
     Status status = view.check(address);
     if (status == Status.PRESENT) {
-      return view.deliver(host, channel, raft, size, afterIo);
+      DropReason reason = view.deliver(host, channel, raft, size, afterIo);
+      if (reason != null) {
+        view.respond(host, address, Status.DROPPED);
+      }
+      return reason;
     }
     view.respond(host, address, status);
     return status == Status.REMOVED ? DropReason.REMOVED : DropReason.WRONG_ADDRESS;
@@ -237,8 +228,8 @@ public final class Groups {
   }
 
   private void respondAbsent(Host host, Address address) {
-    host.control().offer(address.reversed(), Status.ABSENT);
-    // This may have replaced the greeting of a view that has started in the meantime.
+    host.control().offer(address.reversed(), Status.ABSENT, false);
+    // This may have come after the greeting of a view that has started in the meantime.
     GroupView view = find(address);
     if (view != null) {
       view.respond(host, address, Status.HELLO);

@@ -22,6 +22,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
@@ -37,6 +39,9 @@ final class Host {
 
   private static final int STREAMS = 4;
 
+  // Enough for a request from each group at once.
+  private static final int MAX_SMALL_RESPONSES = 1 << 17;
+
   private record Slot(PeerChannel channel, Direction direction) {}
 
   private record OpenStream(Object handler, long sinceNanos) {}
@@ -46,11 +51,13 @@ final class Host {
   private final HttpClients clients;
   private final FairLane control;
   private final FairLane data;
+  private final FairLane.Queue responses;
   private final Redialer controlDialer = new Redialer();
   private final Redialer dataDialer = new Redialer();
 
   private final Map<Slot, OpenStream> streams = new HashMap<>();
   private final List<Route> routes = new ArrayList<>();
+  private @Nullable PeerUrls advertised;
   private boolean idle;
   private boolean closed;
   private volatile boolean up;
@@ -58,13 +65,13 @@ final class Host {
   // Whether this host has had a use for the link, rather than only the other one.
   private volatile boolean wanted;
 
-  Host(Hosts hosts, Member member, HttpClients clients) {
+  Host(Hosts hosts, Member member, HttpClients clients, Budget budget) {
     this.hosts = hosts;
     this.member = member;
     this.clients = clients;
-    this.control =
-        new FairLane(PeerChannel.MESSAGE, member.config().laneBytes(), member.recorder());
-    this.data = new FairLane(PeerChannel.MSGAPP, member.config().laneBytes(), member.recorder());
+    this.control = new FairLane(PeerChannel.MESSAGE, budget, member.recorder());
+    this.data = new FairLane(PeerChannel.MSGAPP, budget, member.recorder());
+    this.responses = data.newControlQueue(MAX_SMALL_RESPONSES);
   }
 
   Member member() {
@@ -83,6 +90,11 @@ final class Host {
   /** Returns the lane for appends, proposals and control requests. */
   FairLane data() {
     return data;
+  }
+
+  /** Returns the queue of responses to the host's control requests. */
+  FairLane.Queue responses() {
+    return responses;
   }
 
   boolean isUp() {
@@ -199,25 +211,30 @@ final class Host {
   void add(Route route) {
     wanted = true;
     routes.add(0, route);
-    dialRoutes();
+    updateUrls();
   }
 
   void remove(Route route) {
     routes.remove(route);
-    dialRoutes();
+    updateUrls();
   }
 
-  private void dialRoutes() {
-    if (!routes.isEmpty()) {
-      member
-          .urls()
-          .update(
-              PeerUrls.of(
-                  routes.stream()
-                      .flatMap(route -> route.urls().urls().stream())
-                      .toArray(PeerUrl[]::new)));
-      wake();
+  /** Notes that the host has requested a stream. */
+  void onDialled(@Nullable PeerUrls urls) {
+    advertised = urls == null ? advertised : urls;
+    updateUrls();
+  }
+
+  // Its own URLs come last. Without them, a host that has moved could not even report that.
+  private void updateUrls() {
+    PeerUrl[] urls =
+        Stream.concat(routes.stream().map(Route::urls), Stream.ofNullable(advertised))
+            .flatMap(each -> each.urls().stream())
+            .toArray(PeerUrl[]::new);
+    if (urls.length > 0 && !PeerUrls.of(urls).equals(member.urls().urls())) {
+      member.urls().update(PeerUrls.of(urls));
     }
+    wake();
   }
 
   boolean isWanted() {

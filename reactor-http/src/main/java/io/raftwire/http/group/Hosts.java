@@ -36,6 +36,7 @@ final class Hosts implements Callers {
   private final Connector connector;
   private final StreamLoops loops;
   private final Groups groups;
+  private final Budget budget;
   private final PeerRecorder unknownPeers;
   private final Scheduler.Worker worker = Schedulers.parallel().createWorker();
   private final Disposable.Swap sweeping = Disposables.swap();
@@ -48,7 +49,9 @@ final class Hosts implements Callers {
   private final Map<PeerUrls, Route> routes = new HashMap<>();
   private boolean running;
 
-  Hosts(RaftHttpConfig config, Connector connector, StreamLoops loops, Groups groups) {
+  Hosts(
+      RaftHttpConfig config, Connector connector, StreamLoops loops, Groups groups, Budget budget) {
+    this.budget = budget;
     this.config = config;
     this.connector = connector;
     this.loops = loops;
@@ -165,10 +168,7 @@ final class Hosts implements Callers {
                     sink.success();
                     return;
                   }
-                  if (urls != null && !host.isWanted()) {
-                    host.member().urls().update(urls);
-                  }
-                  host.wake();
+                  host.onDialled(urls);
                   routes.values().forEach(Route::wake);
                   sink.success(host);
                 }));
@@ -179,7 +179,7 @@ final class Hosts implements Callers {
   }
 
   private Host newHost(MemberId id, PeerUrls urls) {
-    return new Host(this, new Member(config, id, urls, hostEvents), connector.newClients());
+    return new Host(this, new Member(config, id, urls, hostEvents), connector.newClients(), budget);
   }
 
   // ---- callers ----------------------------------------------------------------------------------

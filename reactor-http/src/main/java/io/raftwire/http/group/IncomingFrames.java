@@ -109,7 +109,7 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter implements Group
 
   @Override
   public void onInvalidMessage(Address address, String reason) {
-    groups.failed(host, kind, address.group(), reason);
+    groups.invalid(host, kind, address, reason);
   }
 
   @Override

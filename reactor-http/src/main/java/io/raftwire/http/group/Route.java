@@ -41,7 +41,10 @@ final class Route {
 
     void linkUp(Host host);
 
-    /** Called when the link is lost, and again for each failed attempt to reach the URLs. */
+    /**
+     * Called when the link is lost, when the listener's first attempt to reach the URLs has failed,
+     * and when an attempt fails for a new reason.
+     */
     void linkDown(LinkFailure cause);
   }
 
@@ -52,9 +55,12 @@ final class Route {
   private final Redialer redialer = new Redialer();
   private final Set<Listener> listeners = new LinkedHashSet<>();
 
+  // Those to notify of the next failure, so that a dial does not cost a call per group.
+  private final Set<Listener> uninformed = new LinkedHashSet<>();
+
   private volatile @Nullable Host host;
   private volatile boolean identified;
-  private @Nullable Reason loggedReason;
+  private @Nullable Reason lastReason;
   private boolean unused;
   private boolean closed;
 
@@ -92,17 +98,20 @@ final class Route {
     if (current != null) {
       listener.linkUp(current);
     } else {
+      uninformed.add(listener);
       wake();
     }
   }
 
   void remove(Listener listener) {
+    uninformed.remove(listener);
     if (listeners.remove(listener)) {
       listener.linkDown(local("the URLs are no longer used"));
     }
   }
 
   void linkUp(Host current) {
+    uninformed.clear();
     listeners.forEach(listener -> listener.linkUp(current));
   }
 
@@ -196,7 +205,7 @@ final class Route {
       }
     }
     identified = true;
-    loggedReason = null;
+    lastReason = null;
     current.wake();
   }
 
@@ -205,9 +214,10 @@ final class Route {
     if (closed || upHost() != null) {
       return;
     }
+    boolean isNew = cause.reason() != lastReason;
+    lastReason = cause.reason();
     // Once there is a host, its status logs that it is unreachable.
-    if (cause.reason() != loggedReason && (host == null || cause.reason() != Reason.CONNECT)) {
-      loggedReason = cause.reason();
+    if (isNew && (host == null || cause.reason() != Reason.CONNECT)) {
       String format = "{}: cannot reach the host at {} ({})";
       if (cause.reason() == Reason.CONNECT) {
         log.info(format, config.id(), url, cause); // Hosts start at different times.
@@ -215,7 +225,8 @@ final class Route {
         log.warn(format, config.id(), url, cause);
       }
     }
-    listeners.forEach(listener -> listener.linkDown(cause));
+    (isNew ? listeners : uninformed).forEach(listener -> listener.linkDown(cause));
+    uninformed.clear();
   }
 
   private static LinkFailure refusal(Reason reason, String detail) {

@@ -95,6 +95,12 @@ public final class InboundQueue {
     return true;
   }
 
+  /** Returns whether the next message would be emitted without waiting for a request. */
+  public boolean hasDemand() {
+    InboundSubscription out = subscription.get();
+    return out != null && !out.cancelled && out.requested > 0 && messages.get() == 0;
+  }
+
   /** Emits queued messages on the calling thread while there is demand. */
   public void drain() {
     drain(null);

@@ -26,8 +26,8 @@ import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,7 +41,7 @@ import reactor.netty.http.server.HttpServerResponse;
 /** Receives snapshots (rafthttp's {@code snapshotHandler}). */
 public final class SnapshotHandler {
 
-  private static final Logger log = LoggerFactory.getLogger(SnapshotHandler.class);
+  private static final Logger logger = LoggerFactory.getLogger(SnapshotHandler.class);
   private static final PeerChannel CHANNEL = PeerChannel.SNAPSHOT;
 
   // Same as etcd's snapshotLimitByte in rafthttp/http.go.
@@ -53,7 +53,9 @@ public final class SnapshotHandler {
   private final RequestGuard guard;
   private final Callers callers;
   private final BiFunction<HttpServerRequest, Caller, Recipient> recipients;
-  private final AtomicInteger inFlight = new AtomicInteger();
+  private final Semaphore permits;
+  private final int maxTransfers;
+  private final SnapshotLog log;
 
   /** Creates the handler of the local member. */
   public SnapshotHandler(RaftHttpConfig config, RequestGuard guard, Callers callers, Inbox inbox) {
@@ -61,24 +63,32 @@ public final class SnapshotHandler {
         config,
         guard,
         callers,
-        (request, caller) ->
-            new Recipient(config.id(), caller.id(), config.snapshotStore(), inbox));
+        (request, caller) -> new Recipient(config.id(), caller.id(), config.snapshotStore(), inbox),
+        new Semaphore(MAX_CONCURRENT_TRANSFERS),
+        false);
   }
 
   /**
-   * Creates a handler for several recipients, which share the limit on concurrent transfers.
+   * Creates a handler for several recipients.
    *
    * @param recipients selects the recipient before the body is read, or throws a {@link Refusal}
+   * @param permits one for each concurrent transfer, all of them available
+   * @param quiet whether transfers are logged at debug level
    */
   public SnapshotHandler(
       RaftHttpConfig config,
       RequestGuard guard,
       Callers callers,
-      BiFunction<HttpServerRequest, Caller, Recipient> recipients) {
+      BiFunction<HttpServerRequest, Caller, Recipient> recipients,
+      Semaphore permits,
+      boolean quiet) {
     this.config = config;
     this.guard = guard;
     this.callers = callers;
     this.recipients = recipients;
+    this.permits = permits;
+    this.maxTransfers = permits.availablePermits();
+    this.log = new SnapshotLog(logger, quiet);
   }
 
   /**
@@ -93,17 +103,16 @@ public final class SnapshotHandler {
   public Mono<Void> handle(HttpServerRequest request, HttpServerResponse response) {
     Caller caller = guard.checkPost(request);
     Recipient recipient = recipients.apply(request, caller);
-    if (inFlight.incrementAndGet() > MAX_CONCURRENT_TRANSFERS) {
-      inFlight.decrementAndGet();
+    if (!permits.tryAcquire()) {
       throw new Refusal(
           HttpResponseStatus.SERVICE_UNAVAILABLE,
-          "already receiving " + MAX_CONCURRENT_TRANSFERS + " snapshots at once");
+          "already receiving " + maxTransfers + " snapshots at once");
     }
-    // Decrement before responding: the next snapshot may follow immediately on this connection.
+    // Release before responding: the next snapshot may follow immediately on this connection.
     return Mono.using(
             () -> new Transfer(caller, recipient),
             transfer -> transfer.receive(request.receive()),
-            transfer -> inFlight.decrementAndGet())
+            transfer -> permits.release())
         .then(response.status(HttpResponseStatus.NO_CONTENT).send());
   }
 

@@ -44,7 +44,7 @@ import reactor.netty.NettyOutbound;
 /** Sends snapshots to one peer, each over a dedicated connection. */
 public final class SnapshotSender {
 
-  private static final Logger log = LoggerFactory.getLogger(SnapshotSender.class);
+  private static final Logger logger = LoggerFactory.getLogger(SnapshotSender.class);
   private static final PeerChannel CHANNEL = PeerChannel.SNAPSHOT;
   private static final String PATH = "/raft/snapshot";
 
@@ -52,6 +52,7 @@ public final class SnapshotSender {
   private final HttpClients clients;
   private final BandwidthLimiter limiter;
   private final String path;
+  private final SnapshotLog log;
   private final Sinks.Empty<Void> stopped = Sinks.empty();
 
   /** Creates the sender for a peer. */
@@ -59,9 +60,10 @@ public final class SnapshotSender {
     this(member, clients, limiter, PATH);
   }
 
-  /** Creates a sender that posts to another path than etcd's. */
+  /** Creates a sender for one of many groups, which has a path of its own and logs quietly. */
   public SnapshotSender(Member member, HttpClients clients, BandwidthLimiter limiter, String path) {
     this.path = path;
+    this.log = new SnapshotLog(logger, !path.equals(PATH));
     this.member = member;
     this.clients = clients;
     this.limiter = limiter;

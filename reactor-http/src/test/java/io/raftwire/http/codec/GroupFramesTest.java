@@ -88,9 +88,11 @@ class GroupFramesTest {
         golden(new Notice(ADDRESS, Status.ABSENT), "06" + ADDRESS_HEX),
         golden(new Notice(ADDRESS, Status.REMOVED), "07" + ADDRESS_HEX),
         golden(new Notice(ADDRESS, Status.OTHER_CLUSTER), "08" + ADDRESS_HEX),
-        golden(new Control(Step.REQUEST, -1, 3, OK), "09 ffffffffffffffffff01 03 02 6f6b"),
-        golden(new Control(Step.RESPONSE, 0, 3, ByteString.EMPTY), "0a 00 03 00"),
-        golden(new Control(Step.FAILURE, 7, 3, OK), "0b 07 03 02 6f6b"));
+        golden(new Notice(ADDRESS, Status.DROPPED), "09" + ADDRESS_HEX),
+        golden(new Control(Step.REQUEST, -1, 3, OK), "0a ffffffffffffffffff01 03 02 6f6b"),
+        golden(new Control(Step.RESPONSE, 0, 3, ByteString.EMPTY), "0b 00 03 00"),
+        golden(new Control(Step.FAILURE, 7, 3, OK), "0c 07 03 02 6f6b"),
+        golden(new Control(Step.SNAPSHOT_REQUEST, 7, 3, ByteString.EMPTY), "0d 07 03 00"));
   }
 
   /** Returns the content of the chunk, after checking its framing. */

@@ -3,20 +3,27 @@
 package io.raftwire.http.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.google.protobuf.ByteString;
 import io.raftwire.LinkFailure.Reason;
 import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
+import io.raftwire.RaftwireException;
 import io.raftwire.SnapshotStore;
 import io.raftwire.TransportEvent;
+import io.raftwire.TransportFactory;
+import io.raftwire.http.tls.PeerTls;
 import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.MessageType;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,13 +34,16 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Mono;
 
 /** A host against hand-written handshakes and frames. */
 @Timeout(60)
@@ -49,6 +59,7 @@ class MultiplexHostileTest {
   private final Logger logger = (Logger) LoggerFactory.getLogger("io.raftwire");
   private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
   private final CompletableFuture<RawHttp> control = new CompletableFuture<>();
+  private final CompletableFuture<RawHttp> data = new CompletableFuture<>();
   private final CountDownLatch finished = new CountDownLatch(1);
   private final RawServer other = new RawServer(head -> this::serve);
 
@@ -69,9 +80,7 @@ class MultiplexHostileTest {
 
   private void serve(RawHttp connection, RawHttp.Head head) throws InterruptedException {
     connection.send(RawServer.accepted()).sendChunk(hex(LINK_HEARTBEAT));
-    if (head.path().endsWith("control")) {
-      control.complete(connection);
-    }
+    (head.path().endsWith("control") ? control : data).complete(connection);
     finished.await();
   }
 
@@ -148,8 +157,10 @@ class MultiplexHostileTest {
   @CsvSource({
     "7fffffffffffffff, frame length",
     "0000000000000001 00, record kind 0",
-    "0000000000000001 0c, record kind 12",
+    "0000000000000001 0e, record kind 14",
+    "ffffffffffffffff, frame length",
     "0000000000000003 020700, truncated",
+    "0000000000000008 0a0701ffffffff0f, truncated",
     "0000000000000011 01 " + ADDRESS + " ffffffff07, truncated"
   })
   void aMalformedFrameClosesItsConnectionWithOneLogLine(String bytes, String text)
@@ -183,13 +194,15 @@ class MultiplexHostileTest {
                       "01 " + ADDRESS + " 06 0800 1001 1802", // MsgHup
                       "01 " + ADDRESS + " 06 0804 1001 1803", // from another member
                       "02 07 00000000000000c1 01 01 05 06", // from the receiver itself
-                      "0a 07 01 00", // a response without a request
+                      "0b 07 01 00", // a response without a request
                       "02 08 00000000000000c1 02 01 05 06", // an unknown group
                       "02 " + ADDRESS + " 05 06")));
 
       Await.until("the last one arrives", () -> received.size() == 1);
       assertThat(received.iterator().next().getCommit()).isEqualTo(6);
-      assertThat(nextFrame(notices)).isEqualTo(frame("06 08 00000000000000c1 01 02"));
+      assertThat(HexFormat.of().formatHex(nextFrame(notices)))
+          .contains("090700000000000000c10102") // dropped
+          .endsWith("060800000000000000c10102"); // absent
       control.get().sendChunk(frame("02 07 00000000000000c2 02 01 05 06"));
       assertThat(nextFrame(notices)).isEqualTo(frame("08 07 00000000000000c1 01 02"));
       assertThat(received).hasSize(1);
@@ -201,6 +214,96 @@ class MultiplexHostileTest {
   private static byte[] nextFrame(RawHttp stream) {
     byte[] frame = stream.chunk();
     return frame.length == Long.BYTES ? nextFrame(stream) : frame;
+  }
+
+  @Test
+  void aHostThatFloodsRequestsAndReadsNoResponsesTakesBoundedMemoryAndThenLosesItsStream()
+      throws Exception {
+    ByteString large = ByteString.copyFrom(new byte[TransportFactory.MAX_CONTROL_BYTES]);
+    RaftTransport view = host.view(7, SnapshotStore.refusing(), request -> Mono.just(large));
+    Collection<Message> received = TestHost.collect(view.inbound());
+    try (RawHttp controlIn = stream("control");
+        RawHttp unread = stream("data")) {
+      TestRecorder.PeerRecords records = host.recorder.peer(0xa2);
+      byte[] requests = frame("0a 07 01 00".repeat(10_000));
+      data.get().sendChunk(requests).sendChunk(frame("02 " + ADDRESS + " 05 06"));
+      Await.until("all are handled", () -> received.size() == 1);
+      assertThat(records.lanes.get(PeerChannel.MSGAPP).bytes()).isBetween(1L << 20, 32L << 20);
+
+      // The control stream is not held up.
+      view.send(
+          TestMessages.message(MessageType.MsgHeartbeatResp, host.member, MemberId.of(2))
+              .setTerm(5)
+              .build());
+      assertThat(nextFrame(controlIn)).isEqualTo(frame("03 07 00000000000000c1 01 02 05"));
+
+      for (int i = 0; i < 14; i++) {
+        data.get().sendChunk(requests);
+      }
+      Await.until("the stream is closed", () -> !records.closed.isEmpty());
+      assertThat(records.closedFor(PeerChannel.MSGAPP, Direction.SEND))
+          .containsExactly(Reason.WRITE_STALLED);
+      assertThat(unread.closedWithin(10_000)).isTrue();
+      assertThat(records.lanes.get(PeerChannel.MSGAPP).bytes()).isZero();
+    }
+  }
+
+  @Test
+  void inventedMembersDoNotAccumulateOrDisplaceARealOne() throws Exception {
+    RaftTransport view = host.view(7);
+    Collection<Message> received = TestHost.collect(view.inbound());
+    try (RawHttp controlIn = stream("control")) {
+      for (int from = 2; from < 102; from++) {
+        control.get().sendChunk(frame("02 07 00000000000000c1 %02x 01 05 06".formatted(from)));
+      }
+      Await.until("all arrive", () -> received.size() == 100);
+
+      List<Integer> reachable =
+          IntStream.range(2, 102)
+              .filter(
+                  to -> view.send(TestMessages.numbered(host.member, MemberId.of(to), 1)).queued())
+              .boxed()
+              .toList();
+      assertThat(reachable).hasSizeLessThanOrEqualTo(8).contains(101);
+      assertThat(controlIn.closedWithin(1)).isFalse();
+    }
+  }
+
+  @Test
+  void onlyAHostWithAnAllowedCertificateIsConnected(@TempDir Path directory) throws Exception {
+    TestPeer.Tls files = new Certificates(directory).issue(true);
+    TestPeer.Tls foreign = new Certificates(directory).issue(true);
+    try (TestHost server = secure(4, files, files, "member");
+        TestHost allowed = secure(5, files, files, "member");
+        TestHost otherName = secure(6, files, files, "other");
+        TestHost otherCa = secure(7, foreign, files, "member")) {
+      server.view(7, SnapshotStore.refusing(), Mono::just);
+      otherName.view(7, SnapshotStore.refusing(), Mono::just);
+
+      assertThat(ping(allowed, server).block(TestHost.BOUND)).isEmpty();
+      for (Mono<ByteString> refused :
+          List.of(ping(allowed, otherName), ping(otherCa, server), ping(host, server))) {
+        assertThatThrownBy(() -> refused.block(TestHost.BOUND))
+            .isInstanceOf(RaftwireException.class);
+      }
+      assertThat(server.recorder.peer(otherCa.id).opened).isEmpty();
+      assertThat(otherName.recorder.peer(allowed.id).opened).isEmpty();
+    }
+  }
+
+  private static TestHost secure(long member, TestPeer.Tls own, TestPeer.Tls trusted, String name) {
+    PeerTls tls =
+        PeerTls.fromPem(own.certificate(), own.key())
+            .trustedCa(trusted.ca())
+            .clientAuth(true)
+            .allowedCommonNames(name)
+            .build();
+    return new TestHost(
+        member, config -> config.tls(tls).listenUrls(PeerUrls.of("https://127.0.0.1:0")));
+  }
+
+  private static Mono<ByteString> ping(TestHost from, TestHost to) {
+    return from.transport.group(7).request(to.url(), ByteString.EMPTY);
   }
 
   @Test

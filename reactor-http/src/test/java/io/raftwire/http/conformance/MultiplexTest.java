@@ -12,6 +12,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.DropReason;
+import io.raftwire.LinkException;
+import io.raftwire.LinkFailure;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
@@ -22,15 +24,18 @@ import io.raftwire.SendOutcome;
 import io.raftwire.SnapshotStore;
 import io.raftwire.TransportEvent;
 import io.raftwire.TransportFactory;
+import io.raftwire.TransportRecorder;
 import io.raftwire.TransportStoppedException;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
+import java.io.File;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -101,55 +106,66 @@ class MultiplexTest {
   // ---- resources --------------------------------------------------------------------------------
 
   @Test
-  void threadsAndSocketsAreTheSameFor10And2000Groups() {
+  void threadsAndSocketsAreTheSameFor10And10000GroupsThatAllSendAtOnce() {
     List<RaftTransport> senders = new ArrayList<>();
-    Map<Long, Long> commits = new ConcurrentHashMap<>();
-    Set<String> threads = null;
-    for (int groups : new int[] {10, 2000}) {
+    Map<Long, Long> terms = new ConcurrentHashMap<>();
+    Set<String> pools = null;
+    long descriptors = 0;
+    for (int groups : new int[] {10, 10_000}) {
       for (long group = senders.size(); group < groups; group++) {
         long id = group;
         senders.add(a.view(id, b));
         b.view(id, SnapshotStore.refusing(), Mono::just, a)
             .inbound()
-            .subscribe(message -> commits.put(id, message.getCommit()));
+            .subscribe(message -> terms.put(id, message.getTerm()));
       }
       awaitActive(senders.toArray(RaftTransport[]::new));
-      commits.clear();
-      IntStream.range(0, groups).forEach(group -> senders.get(group).send(heartbeat(group)));
-      Await.until("every group has a heartbeat", () -> commits.size() == groups);
-      commits.forEach((group, commit) -> assertThat(commit).isEqualTo(group));
+      terms.clear();
+      for (int group = 0; group < groups; group++) {
+        Message.Builder vote = TestMessages.message(MessageType.MsgVote, a.member, b.member);
+        assertThat(senders.get(group).send(vote.setTerm(group).build()).queued()).isTrue();
+      }
+      Await.until("every group has a vote request", () -> terms.size() == groups);
+      assertThat(terms.keySet()).allMatch(group -> terms.get(group).equals(group));
       assertThat(
               Flux.range(0, groups)
-                  .flatMap(group -> a.transport.group(group).request(b.url(), PING), groups)
-                  .collectList()
+                  .flatMap(group -> request(group, b.url()), groups)
+                  .filter(PING::equals)
+                  .count()
                   .block(BOUND))
-          .hasSize(groups)
-          .containsOnly(PING);
+          .isEqualTo(groups);
 
       Await.until("two connections each way", () -> sockets(a) == 2 && sockets(b) == 2);
-      // Event loops start with their first connection, so this covers transient connections too.
-      threads = threads == null ? threads() : threads;
-      assertThat(threads()).isNotEmpty().isEqualTo(threads);
+      pools = pools == null ? threadPools() : pools;
+      assertThat(threadPools()).isNotEmpty().isEqualTo(pools);
+      descriptors = descriptors == 0 ? descriptors() : descriptors;
+      // The JVM opens some files by itself.
+      assertThat(descriptors()).isLessThan(descriptors + 20);
     }
+    TestRecorder.PeerRecords records = a.recorder.peer(b.id);
     Await.until(
         "all are recorded for the host",
-        () -> a.recorder.peer(b.id).sent.get(PeerChannel.MESSAGE).get() == 2010);
+        () -> records.sent.get(PeerChannel.MESSAGE).get() == 10_010);
+    assertThat(records.opened.values().stream().mapToInt(AtomicInteger::get).sum()).isEqualTo(4);
+  }
+
+  private static long descriptors() {
+    return Objects.requireNonNull(new File("/proc/self/fd").list()).length;
   }
 
   private static long sockets(TestHost host) {
     return Sockets.established(host.url().port());
   }
 
-  // Without their numbers, since Reactor Netty starts the loops of a pool one by one.
-  private static Set<String> threads() {
-    List<String> names =
+  // A pool starts its threads one by one, so each is compared with its limit instead of a count.
+  private static Set<String> threadPools() {
+    Map<String, Long> pools =
         Thread.getAllStackTraces().keySet().stream()
-            .map(Thread::getName)
-            .filter(name -> name.startsWith("raftwire-a"))
-            .toList();
-    assertThat(names)
-        .hasSizeLessThanOrEqualTo(2 * (Runtime.getRuntime().availableProcessors() + 2));
-    return names.stream().map(name -> name.replaceAll("-\\d+$", "")).collect(Collectors.toSet());
+            .map(thread -> thread.getName().replaceAll("-\\d+$", ""))
+            .filter(name -> name.startsWith("raftwire-a") || name.equals("parallel"))
+            .collect(Collectors.groupingBy(name -> name, Collectors.counting()));
+    assertThat(pools.values()).allMatch(size -> size <= Runtime.getRuntime().availableProcessors());
+    return pools.keySet();
   }
 
   @Test
@@ -202,6 +218,8 @@ class MultiplexTest {
     RaftTransport from = a.view(1, b);
     RaftTransport stuck = b.view(1, a);
     Collection<TransportEvent> events = collect(stuck.events());
+    awaitActive(from);
+    Collection<TransportEvent> senderEvents = collect(from.events());
     Message large = append(1 << 20);
     from.peer(b.member).send(Flux.range(0, 40).map(i -> large)).block(BOUND);
     TestRecorder.PeerRecords records = b.recorder.peer(a.id);
@@ -209,9 +227,12 @@ class MultiplexTest {
 
     anotherGroupIsUnaffected();
 
-    // Half of the 64 MiB that all inboxes share.
-    assertThat(records.dropped(DropReason.FULL)).isEqualTo(8);
-    assertThat(collect(stuck.inbound())).hasSize(32);
+    // Just under half of the 64 MiB that all inboxes share.
+    assertThat(records.dropped(DropReason.FULL)).isEqualTo(9);
+    assertThat(collect(stuck.inbound())).hasSize(31);
+    Await.until(
+        "the sender is notified",
+        () -> senderEvents.stream().anyMatch(TransportEvent.PeerUnreachable.class::isInstance));
     Await.until(
         "it is reported",
         () -> events.stream().anyMatch(TransportEvent.MessagesDropped.class::isInstance));
@@ -297,10 +318,9 @@ class MultiplexTest {
       awaitActive(fifth, other);
       Message fromOther = snapshot().toBuilder().setFrom(c.member.value()).build();
 
-      assertThatThrownBy(() -> fifth.sendSnapshot(snapshot(), Flux.never()).block(BOUND))
-          .hasMessageContaining("already sending 4");
-      assertThatThrownBy(() -> other.sendSnapshot(fromOther, Flux.never()).block(BOUND))
-          .hasMessageContaining("status 503");
+      Flux<ByteBuf> body = Flux.<ByteBuf>never().doOnSubscribe(read -> saving.incrementAndGet());
+      assertBusy(fifth.sendSnapshot(snapshot(), body), "already sending 4");
+      assertBusy(other.sendSnapshot(fromOther, body), "receiving other snapshots");
       assertThat(saving).hasValue(4);
       anotherGroupIsUnaffected();
 
@@ -308,6 +328,85 @@ class MultiplexTest {
       transfers.forEach(CompletableFuture::join);
       fifth.sendSnapshot(snapshot(), Flux.empty()).block(BOUND);
     }
+  }
+
+  private static void assertBusy(Mono<Void> transfer, String detail) {
+    assertThatThrownBy(() -> transfer.block(BOUND))
+        .hasMessageContaining(detail)
+        .isInstanceOfSatisfying(
+            LinkException.class,
+            cause -> assertThat(cause.failure().reason()).isEqualTo(LinkFailure.Reason.BUSY));
+  }
+
+  @Test
+  void stuckGroupsThatExhaustTheBudgetDoNotBlockOneWithDemand() {
+    b.close();
+    b = new TestHost(2, 8 << 20, config -> {});
+    Message large = append(100_000);
+    for (int group = 1; group <= 20; group++) {
+      b.view(group, a);
+      a.view(group, b).peer(b.member).send(Mono.just(large).repeat(19)).block(BOUND);
+    }
+    TestRecorder.PeerRecords records = b.recorder.peer(a.id);
+    Await.until("all are read", () -> records.received.get(PeerChannel.MSGAPP).get() == 400);
+    assertThat(400 - records.dropped(DropReason.FULL)).isBetween(30L, 41L);
+
+    Collection<Message> received = collect(b.view(21, a).inbound());
+    a.view(21, b).peer(b.member).send(Mono.just(large).repeat(19)).block(BOUND);
+
+    Await.until("all arrive", () -> received.size() == 20);
+  }
+
+  @Test
+  void publishersThatTogetherExceedTheBudgetAllComplete() {
+    try (TestHost small = new TestHost(3, 4 << 20, config -> {})) {
+      AtomicInteger arrived = new AtomicInteger();
+      Message large = append(100_000).toBuilder().setFrom(small.member.value()).build();
+      List<Mono<Void>> sending = new ArrayList<>();
+      for (int group = 0; group < 50; group++) {
+        b.view(group, small).inbound().subscribe(message -> arrived.incrementAndGet());
+        sending.add(small.view(group, b).peer(b.member).send(Mono.just(large).repeat(3)));
+      }
+
+      Mono.when(sending).block(BOUND);
+
+      Await.until("all arrive", () -> arrived.get() == 200);
+    }
+  }
+
+  @Test
+  void aHostCannotSpeakForAMemberThatIsActiveOnAnother() {
+    RaftTransport to = b.view(1, a);
+    Collection<Message> received = collect(to.inbound());
+    awaitActive(a.view(1, b), to);
+    try (TestHost c = new TestHost(3)) {
+      RaftTransport clone = c.view(1, a.member, TransportRecorder.noop(), b);
+      awaitActive(clone);
+
+      clone.send(heartbeat(1));
+
+      Await.until(
+          "it is dropped", () -> b.recorder.peer(c.id).dropped(DropReason.WRONG_ADDRESS) == 1);
+      clone.stop().block(BOUND);
+    }
+    assertThat(received).isEmpty();
+    assertThat(TestHost.isActive(to)).isTrue();
+  }
+
+  @Test
+  void eachViewRecordsItsOwnMessages() {
+    TestRecorder sender = new TestRecorder();
+    TestRecorder receiver = new TestRecorder();
+    RaftTransport from = a.view(1, a.member, sender, b);
+    Collection<Message> received = collect(b.view(1, b.member, receiver, a).inbound());
+    awaitActive(from);
+    anotherGroupIsUnaffected();
+
+    from.send(append(10));
+
+    Await.until("it arrives", () -> received.size() == 1);
+    assertThat(sender.peer(b.member).sent.get(PeerChannel.MSGAPP)).hasValue(1);
+    assertThat(receiver.peer(a.member).received.get(PeerChannel.MSGAPP)).hasValue(1);
   }
 
   @Test
@@ -322,7 +421,7 @@ class MultiplexTest {
         () -> events.stream().anyMatch(TransportEvent.PeerUnreachable.class::isInstance));
     assertThat(TestHost.isActive(from)).isFalse();
     assertThatThrownBy(() -> from.sendSnapshot(snapshot()).block(BOUND))
-        .hasMessageContaining("status 404");
+        .hasMessageContaining("not running");
 
     anotherGroupIsUnaffected();
     assertThat(collect(b.view(1, a).inbound())).isEmpty();
@@ -388,6 +487,53 @@ class MultiplexTest {
   }
 
   @Test
+  void aHostThatHasMovedReconnectsBeforeAnyGroupUpdatesItsUrls() {
+    RaftTransport from = a.view(1, SnapshotStore.refusing(), Mono::just, b);
+    awaitActive(from, b.view(1, a));
+    TestHost moved = new TestHost(2);
+    b.close();
+    b = moved;
+
+    assertThat(b.transport.group(1).request(a.url(), PING).retry(3).block(BOUND)).isEqualTo(PING);
+    Collection<Message> received = collect(b.view(1, a).inbound());
+    from.updatePeer(b.member, b.urls());
+    Await.until("it arrives", () -> from.send(heartbeat(1)).queued() && !received.isEmpty());
+  }
+
+  @Test
+  void aPublisherFindsALateMemberThatDoesNotKnowItsSender() {
+    RaftTransport leader = a.view(1);
+    Collection<TransportEvent> events = collect(leader.events());
+    leader.addPeer(b.member, b.urls());
+    CompletableFuture<Void> sent = leader.peer(b.member).send(Mono.just(heartbeat(1))).toFuture();
+    Await.until("the member is reported as absent", () -> !events.isEmpty());
+
+    Collection<Message> received = collect(b.view(1).inbound());
+
+    Await.until("it arrives", () -> sent.isDone() && received.contains(heartbeat(1)));
+  }
+
+  @Test
+  void stoppingAViewCancelsTheSnapshotThatItIsSaving() {
+    AtomicInteger saving = new AtomicInteger();
+    SnapshotStore store =
+        (snapshot, body) ->
+            body.doOnNext(ByteBuf::release)
+                .then(Mono.just(0L))
+                .doOnSubscribe(subscription -> saving.incrementAndGet())
+                .doOnCancel(saving::decrementAndGet);
+    RaftTransport to = b.view(1, store, null, a);
+    CompletableFuture<Void> transfer =
+        a.view(1, b).sendSnapshot(snapshot(), Flux.never()).toFuture();
+    Await.until("it is being saved", () -> saving.get() == 1);
+
+    to.stop().block(BOUND);
+
+    Await.until("both ends stop", () -> saving.get() == 0 && transfer.isCompletedExceptionally());
+    anotherGroupIsUnaffected();
+  }
+
+  @Test
   void aMemberRespondsToOneThatItDoesNotKnow() {
     RaftTransport leader = a.view(1, b);
     RaftTransport lagging = b.view(1);
@@ -428,7 +574,7 @@ class MultiplexTest {
         IntStream.range(0, 64).mapToObj(i -> request(1, b.url()).toFuture()).toList();
 
     assertThatThrownBy(() -> request(1, b.url()).block(BOUND))
-        .hasMessageEndingWith("already handling 64 requests");
+        .hasMessageEndingWith("handling too many requests");
     assertThatThrownBy(() -> request(2, b.url()).block(BOUND)).hasMessageEndingWith("failed: busy");
     assertThatThrownBy(() -> request(4, b.url()).block(BOUND)).hasMessageContaining("not running");
     assertThatThrownBy(() -> request(3, PeerUrl.parse(RaftwirePeer.NOWHERE)).block(BOUND))

@@ -88,7 +88,19 @@ final class TestHost implements AutoCloseable {
       SnapshotStore store,
       @Nullable Function<ByteString, Mono<ByteString>> control,
       TestHost... others) {
-    RaftTransport view = transport.group(group).create(context(member, CLUSTER, store, control));
+    return start(group, context(member, CLUSTER, store, control), others);
+  }
+
+  RaftTransport view(long group, MemberId as, TransportRecorder recorder, TestHost... others) {
+    return start(
+        group,
+        new TransportFactory.Context(
+            as, CLUSTER, urls(), SnapshotStore.refusing(), recorder, 1024, null),
+        others);
+  }
+
+  private RaftTransport start(long group, TransportFactory.Context context, TestHost... others) {
+    RaftTransport view = transport.group(group).create(context);
     for (TestHost other : others) {
       view.addPeer(other.member, other.urls());
     }
