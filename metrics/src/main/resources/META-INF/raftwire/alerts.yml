@@ -1,7 +1,7 @@
 # Copyright 2026 The Raftwire Authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# Prometheus alert rules for the meters of MeterNames.RAFTWIRE.
+# Prometheus alert rules for the meters of MeterNames.RAFTWIRE and HostMeter.
 groups:
   - name: raftwire
     rules:
@@ -22,7 +22,7 @@ groups:
           summary: "The {{ $labels.channel }} stream ({{ $labels.direction }}) between {{ $labels.instance }} and peer {{ $labels.peer }} keeps reconnecting"
           description: "{{ $value | humanize }} reconnects in 5 minutes. For the cause, see raftwire_closed_streams_total by reason."
       - alert: RaftwireMessagesDropped
-        expr: sum by (job, instance, peer, channel, class, reason) (rate(raftwire_dropped_messages_total{reason!~"superseded|removed"}[1m])) > 0
+        expr: sum by (job, instance, peer, channel, class, reason) (rate(raftwire_dropped_messages_total{reason!~"superseded|removed|unknown-group"}[1m])) > 0
         for: 1m
         labels:
           severity: warning
@@ -91,3 +91,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot load its changed certificates"
           description: "It keeps using the previous certificates, but would fail to restart. The log names the file and the problem."
+      # Not the number of such groups: among thousands, a different one may be electing at each scrape.
+      - alert: RaftwireGroupsWithoutLeader
+        expr: raftwire_host_leaderless_time_seconds > 30
+        labels:
+          severity: critical
+        annotations:
+          summary: "A group on {{ $labels.instance }} has had no leader for {{ $value | humanizeDuration }}"
+          description: "This host cannot reach a majority of the group's members, so it serves no writes or linearizable reads for it. For the number of such groups, see raftwire_host_leaderless_groups."
+      - alert: RaftwireGroupsFailed
+        expr: raftwire_host_failed_groups > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Errors have stopped {{ $value }} of the groups on {{ $labels.instance }}"
+          description: "Each has one replica fewer until it is started again. The log names the groups and the causes."

@@ -2,20 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.metrics;
 
-import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Timer;
 import io.raftwire.TransportRecorder;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.time.Duration;
-import java.util.EnumMap;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -30,20 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftNodeMetrics implements NodeRecorder {
 
-  // Exponential from 1 ms with factor 2, as in etcd's server/storage/wal/metrics.go.
-  private static final Duration[] SYNC_BUCKETS = new Duration[14];
-
-  static {
-    for (int i = 0; i < SYNC_BUCKETS.length; i++) {
-      SYNC_BUCKETS[i] = Duration.ofMillis(1L << i);
-    }
-  }
-
   private final TransportRecorder transport;
-  private final Map<Event, Counter> events = new EnumMap<>(Event.class);
-  private final Counter leaderChanges;
-  private final Counter failed;
-  private final Timer synced;
+  private final NodeEventMeters events;
   private volatile @Nullable NodeStatus status;
   private volatile int pending;
 
@@ -59,9 +42,7 @@ public final class RaftNodeMetrics implements NodeRecorder {
    */
   public RaftNodeMetrics(MeterRegistry registry, TransportRecorder transport) {
     this.transport = Objects.requireNonNull(transport, "transport");
-    for (Event event : Event.values()) {
-      events.put(event, counter(registry, event));
-    }
+    this.events = new NodeEventMeters(registry);
     gauge(registry, "has.leader", "Whether a leader is known", now -> now.leader().isPresent());
     gauge(registry, "is.leader", "Whether this member is the leader", NodeStatus::isLeader);
     counter(registry, "committed", "Commit index of the log", s -> s.commitIndex());
@@ -69,19 +50,6 @@ public final class RaftNodeMetrics implements NodeRecorder {
     Gauge.builder("etcd.server.proposals.pending", this, node -> node.pending)
         .description("Proposals of this member that are not committed yet")
         .register(registry);
-    this.leaderChanges =
-        Counter.builder("etcd.server.leader.changes.seen")
-            .description("Leader changes seen by this member")
-            .register(registry);
-    this.failed =
-        Counter.builder("etcd.server.proposals.failed")
-            .description("Failed proposals of this member")
-            .register(registry);
-    this.synced =
-        Timer.builder("etcd.disk.wal.fsync.duration")
-            .description("Latency of write-ahead log fsyncs")
-            .serviceLevelObjectives(SYNC_BUCKETS)
-            .register(registry);
   }
 
   private void gauge(MeterRegistry registry, String name, String help, StatusCondition condition) {
@@ -94,13 +62,6 @@ public final class RaftNodeMetrics implements NodeRecorder {
       MeterRegistry registry, String name, String help, ToDoubleFunction<NodeStatus> value) {
     FunctionCounter.builder("etcd.server.proposals." + name, this, node -> node.value(value))
         .description(help)
-        .register(registry);
-  }
-
-  private static Counter counter(MeterRegistry registry, Event event) {
-    return Counter.builder("raftwire.node.events")
-        .description("Infrequent events of the Raft node")
-        .tag("event", event.name().toLowerCase(Locale.ROOT))
         .register(registry);
   }
 
@@ -121,7 +82,7 @@ public final class RaftNodeMetrics implements NodeRecorder {
 
   @Override
   public void event(Event event) {
-    Objects.requireNonNull(events.get(event)).increment();
+    events.count(event);
   }
 
   @Override
@@ -131,7 +92,7 @@ public final class RaftNodeMetrics implements NodeRecorder {
 
   @Override
   public void leaderChanged() {
-    leaderChanges.increment();
+    events.leaderChanges.increment();
   }
 
   @Override
@@ -141,11 +102,11 @@ public final class RaftNodeMetrics implements NodeRecorder {
 
   @Override
   public void failed(RequestException.Reason reason) {
-    failed.increment();
+    events.failedProposals.increment();
   }
 
   @Override
   public void synced(Duration duration, int entries) {
-    synced.record(duration);
+    events.fsyncs.record(duration);
   }
 }

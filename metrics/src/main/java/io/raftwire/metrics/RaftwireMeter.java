@@ -18,7 +18,6 @@ import io.micrometer.common.docs.KeyName;
 import io.micrometer.core.instrument.Meter;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * The meters of the {@link MeterNames#RAFTWIRE} naming scheme. Bytes are serialized protobuf sizes.
@@ -319,13 +318,6 @@ public enum RaftwireMeter implements DocumentedMeter {
   @Override
   public String description() {
     return description;
-  }
-
-  @Override
-  public String prometheusName() {
-    String base = name.replace('.', '_').toLowerCase(Locale.ROOT);
-    String unit = baseUnit.isEmpty() || base.endsWith("_" + baseUnit) ? "" : "_" + baseUnit;
-    return base + unit + (type == COUNTER ? "_total" : "");
   }
 
   @Override

@@ -3,13 +3,16 @@
 package io.raftwire.metrics;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder;
+import java.util.function.LongPredicate;
 
 /**
- * The meters of a Raft node and its transport in one call.
+ * The meters of a Raft node or host and its transport in one call.
  *
  * <pre>{@code
  * RaftNode.builder(...).recorder(RaftwireMetrics.of(registry))
+ * RaftHost.builder(...).recorder(RaftwireMetrics.ofHost(registry))
  * }</pre>
  */
 public final class RaftwireMetrics {
@@ -25,5 +28,26 @@ public final class RaftwireMetrics {
   public static NodeRecorder of(MeterRegistry registry) {
     PooledBufferMetrics.ofDefaultAllocator().bindTo(registry);
     return new RaftNodeMetrics(registry, MicrometerRecorder.builder(registry).build());
+  }
+
+  /**
+   * Registers the meters of {@link RaftHostMetrics}, {@link MicrometerRecorder} and {@link
+   * PooledBufferMetrics}. The number of time series does not depend on the number of groups. Call
+   * it once per registry, and pass the same recorder to a host that replaces a stopped one.
+   */
+  public static HostRecorder ofHost(MeterRegistry registry) {
+    return ofHost(registry, group -> false);
+  }
+
+  /**
+   * Registers the meters of {@link #ofHost(MeterRegistry)}, and ten series for each selected group
+   * while it runs.
+   *
+   * @param selected whether the group with an id gets meters of its own; tested at each start of a
+   *     group, on any thread
+   */
+  public static HostRecorder ofHost(MeterRegistry registry, LongPredicate selected) {
+    PooledBufferMetrics.ofDefaultAllocator().bindTo(registry);
+    return new RaftHostMetrics(registry, MicrometerRecorder.builder(registry).build(), selected);
   }
 }

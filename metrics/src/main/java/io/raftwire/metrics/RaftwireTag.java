@@ -4,7 +4,7 @@ package io.raftwire.metrics;
 
 import io.micrometer.common.docs.KeyName;
 
-/** The tags of {@link RaftwireMeter}. Each has a bounded set of values. */
+/** The tags of {@link RaftwireMeter} and {@link HostMeter}. Each has a bounded set of values. */
 public enum RaftwireTag implements KeyName {
   /** The peer's ID in hexadecimal, or {@code unknown} if it is neither a peer nor a remote. */
   PEER("peer"),
@@ -21,7 +21,11 @@ public enum RaftwireTag implements KeyName {
   /** The name passed to {@link CertificateExpiryMetrics}. */
   CERTIFICATE("certificate"),
   /** {@code success} or {@code failure}. */
-  OUTCOME("outcome");
+  OUTCOME("outcome"),
+  /** The position among a host's busiest groups, from 1 (the busiest) to 10. */
+  RANK("rank"),
+  /** The id of a group that was selected for meters of its own, in decimal. */
+  GROUP("group");
 
   private final String key;
 

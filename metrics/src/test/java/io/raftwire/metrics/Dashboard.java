@@ -24,6 +24,7 @@ public final class Dashboard {
 
   private final Prometheus prometheus;
   private final Map<String, List<String>> panels = new LinkedHashMap<>();
+  private final Map<String, JsonNode> collapsedRows = new HashMap<>();
   private final Map<String, String> variables = new HashMap<>();
   private final Map<String, String> selection = new HashMap<>();
 
@@ -35,11 +36,7 @@ public final class Dashboard {
         MicrometerRecorder.class.getResourceAsStream("/META-INF/raftwire/grafana-dashboard.json")) {
       dashboard = new ObjectMapper().readTree(json);
     }
-    for (JsonNode panel : dashboard.at("/panels")) {
-      if (panel.has("targets")) {
-        panels.put(panel.at("/title").asText(), panel.at("/targets").findValuesAsText("expr"));
-      }
-    }
+    add(dashboard.at("/panels"));
     assertThat(panels).hasSizeGreaterThan(20);
     for (JsonNode variable : dashboard.at("/templating/list")) {
       if (variable.at("/type").asText().equals("query")) {
@@ -49,6 +46,23 @@ public final class Dashboard {
     }
     // Four times the default scrape interval of a Grafana data source.
     selection.put("__rate_interval", "1m");
+  }
+
+  private void add(JsonNode list) {
+    for (JsonNode panel : list) {
+      String title = panel.at("/title").asText();
+      if (panel.has("targets")) {
+        panels.put(title, panel.at("/targets").findValuesAsText("expr"));
+      } else if (panel.at("/collapsed").asBoolean()) {
+        collapsedRows.put(title, panel.at("/panels"));
+      }
+    }
+  }
+
+  /** Expands a collapsed row, whose panels are not evaluated otherwise. */
+  public void expand(String row) {
+    assertThat(collapsedRows).containsKey(row);
+    add(collapsedRows.remove(row));
   }
 
   /** Returns the values that a variable's drop-down offers. */

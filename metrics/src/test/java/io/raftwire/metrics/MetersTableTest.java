@@ -33,20 +33,9 @@ class MetersTableTest {
 
   private static String table() {
     StringBuilder text = new StringBuilder();
-    text.append("<!-- Generated from RaftwireMeter and EtcdMeter by MetersTableTest. -->\n\n");
-    text.append("## Raftwire naming scheme\n\n");
-    text.append(
-        "| Meter | In Prometheus | Type | Unit | Tags | Description |\n|---|---|---|---|---|---|\n");
-    for (RaftwireMeter meter : RaftwireMeter.values()) {
-      text.append(
-          row(
-              code(meter.getName()),
-              code(meter.prometheusName()),
-              type(meter),
-              meter.getBaseUnit(),
-              tags(meter),
-              meter.description()));
-    }
+    text.append("<!-- Generated from the DocumentedMeter enums by MetersTableTest. -->\n");
+    section(text, "Raftwire naming scheme", RaftwireMeter.values());
+    section(text, "Host with many groups", HostMeter.values());
     text.append("\n## etcd naming scheme\n\n");
     text.append("| Meter | Type | Labels | Description |\n|---|---|---|---|\n");
     for (EtcdMeter meter : EtcdMeter.values()) {
@@ -58,6 +47,22 @@ class MetersTableTest {
               meter.description()));
     }
     return text.toString();
+  }
+
+  private static void section(StringBuilder text, String title, DocumentedMeter[] meters) {
+    text.append("\n## ").append(title).append("\n\n");
+    text.append(
+        "| Meter | In Prometheus | Type | Unit | Tags | Description |\n|---|---|---|---|---|---|\n");
+    for (DocumentedMeter meter : meters) {
+      text.append(
+          row(
+              code(meter.getName()),
+              code(meter.prometheusName()),
+              type(meter),
+              meter.getBaseUnit(),
+              tags(meter),
+              meter.description()));
+    }
   }
 
   private static String row(String... cells) {

@@ -80,6 +80,7 @@ class RaftNodeMetricsTest {
                 .matcher(dashboard)
                 .results()
                 .map(MatchResult::group)
+                .filter(name -> !name.startsWith("raftwire_host_"))
                 .filter(name -> !name.equals("raftwire_certificate_expiry_seconds"))
                 .toList());
   }

@@ -1,0 +1,191 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.metrics;
+
+import io.micrometer.core.instrument.Clock;
+import io.raftwire.MemberId;
+import io.raftwire.PeerChannel;
+import io.raftwire.PeerRecorder;
+import io.raftwire.TransportRecorder;
+import io.raftwire.raft.node.NodeStatus;
+import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.node.spi.NodeRecorder;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records one run of a group, its transport view and all its peers. It is a single small object
+ * because a host has thousands. Recording takes no lock and allocates nothing: it writes the
+ * group's own fields, which a scrape reads, and the host's striped counters.
+ */
+final class GroupRecorder implements NodeRecorder, TransportRecorder, PeerRecorder {
+
+  /** What the groups of a host share. */
+  record Host(Clock clock, NodeEventMeters events, LongAdder committed, LongAdder applied) {}
+
+  final long id;
+  final Bytes sent = new Bytes();
+  final Bytes received = new Bytes();
+  private final Host host;
+  private final @Nullable MeterSet meters;
+
+  // Written by one thread at a time.
+  private boolean hasStatus;
+  private volatile long commitIndex;
+  private volatile long appliedIndex;
+  private volatile long leaderlessSinceNanos;
+  private volatile boolean hasLeader;
+  private volatile boolean isLeader;
+  private volatile boolean quiescent;
+  private volatile int pending;
+
+  /**
+   * Creates the recorder of a group that has no leader yet.
+   *
+   * @param meters receives the group's own meters, or null if it has none
+   */
+  GroupRecorder(long id, Host host, @Nullable MeterSet meters) {
+    this.id = id;
+    this.host = host;
+    this.meters = meters;
+    this.leaderlessSinceNanos = host.clock().monotonicTime();
+    if (meters != null) {
+      meters.gauge(HostMeter.GROUP_SENT_BYTES, sent.total::get);
+      meters.gauge(HostMeter.GROUP_RECEIVED_BYTES, received.total::get);
+      meters.gauge(HostMeter.GROUP_HAS_LEADER, () -> hasLeader ? 1 : 0);
+      meters.gauge(HostMeter.GROUP_IS_LEADER, () -> isLeader ? 1 : 0);
+      meters.gauge(HostMeter.GROUP_QUIESCENT, () -> quiescent ? 1 : 0);
+      meters.gauge(HostMeter.GROUP_COMMIT_INDEX, () -> commitIndex);
+      meters.gauge(HostMeter.GROUP_APPLIED_INDEX, () -> appliedIndex);
+      meters.gauge(HostMeter.GROUP_PENDING, () -> pending);
+      meters.counter(HostMeter.GROUP_LEADER_CHANGES);
+      meters.counter(HostMeter.GROUP_FAILED);
+    }
+  }
+
+  boolean hasLeader() {
+    return hasLeader;
+  }
+
+  boolean isLeader() {
+    return isLeader;
+  }
+
+  boolean isQuiescent() {
+    return quiescent;
+  }
+
+  int pendingProposals() {
+    return pending;
+  }
+
+  long leaderlessNanos() {
+    return hasLeader ? 0 : host.clock().monotonicTime() - leaderlessSinceNanos;
+  }
+
+  void quiescent(boolean now) {
+    quiescent = now;
+  }
+
+  /** Removes the group's own meters. Not {@link #close}, which each removed peer calls. */
+  void stopped() {
+    if (meters != null) {
+      meters.close();
+    }
+  }
+
+  // ---- node ------------------------------------------------------------------------------------
+
+  @Override
+  public TransportRecorder transport() {
+    return this;
+  }
+
+  @Override
+  public void status(NodeStatus now) {
+    // The first status is the baseline, so that a recovered log does not count as throughput.
+    if (hasStatus) {
+      addProgress(host.committed(), now.commitIndex() - commitIndex);
+      addProgress(host.applied(), now.appliedIndex() - appliedIndex);
+    }
+    hasStatus = true;
+    commitIndex = now.commitIndex();
+    appliedIndex = now.appliedIndex();
+    if (hasLeader && now.leader().isEmpty()) {
+      leaderlessSinceNanos = host.clock().monotonicTime();
+    }
+    hasLeader = now.leader().isPresent();
+    isLeader = now.isLeader();
+  }
+
+  private static void addProgress(LongAdder total, long entries) {
+    if (entries > 0) {
+      total.add(entries);
+    }
+  }
+
+  @Override
+  public void leaderChanged() {
+    host.events().leaderChanges.increment();
+    count(HostMeter.GROUP_LEADER_CHANGES);
+  }
+
+  @Override
+  public void pending(int proposals) {
+    pending = proposals;
+  }
+
+  @Override
+  public void failed(RequestException.Reason reason) {
+    host.events().failedProposals.increment();
+    count(HostMeter.GROUP_FAILED);
+  }
+
+  @Override
+  public void event(Event event) {
+    host.events().count(event);
+  }
+
+  private void count(HostMeter meter) {
+    if (meters != null) {
+      meters.counter(meter).increment();
+    }
+  }
+
+  // ---- transport view --------------------------------------------------------------------------
+
+  @Override
+  public PeerRecorder peer(MemberId local, MemberId peer) {
+    return this;
+  }
+
+  @Override
+  public PeerRecorder unknownPeers(MemberId local) {
+    return this;
+  }
+
+  @Override
+  public void sent(PeerChannel channel, long messages, long messageBytes, long wireBytes) {
+    sent.total.addAndGet(messageBytes);
+  }
+
+  @Override
+  public void received(PeerChannel channel, long messages, long messageBytes, long wireBytes) {
+    received.total.addAndGet(messageBytes);
+  }
+
+  /** The message bytes of one direction. */
+  static final class Bytes {
+
+    private final AtomicLong total = new AtomicLong();
+    private long taken;
+
+    /** Returns the bytes since the previous call. Calls must not overlap. */
+    long takeRecent() {
+      long before = taken;
+      taken = total.get();
+      return taken - before;
+    }
+  }
+}

@@ -1,0 +1,128 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.metrics;
+
+import io.micrometer.core.instrument.Clock;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.raftwire.PeerRecorder.Direction;
+import io.raftwire.TransportRecorder;
+import io.raftwire.raft.node.spi.HostRecorder;
+import io.raftwire.raft.node.spi.NodeRecorder;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
+
+/**
+ * Publishes the meters of a host with many groups: {@link HostMeter}, and the leader changes,
+ * failed proposals, fsyncs and events of {@link RaftNodeMetrics} as totals of all groups. The
+ * number of time series does not depend on the number of groups, unless groups are selected for
+ * meters of their own. A registry can hold the meters of only one host or node. {@link
+ * RaftwireMetrics#ofHost(MeterRegistry)} also sets up the transport's meters.
+ */
+public final class RaftHostMetrics implements HostRecorder {
+
+  private final TransportRecorder transport;
+  private final LongPredicate selected;
+  private final SharedMeters shared;
+  private final GroupRecorder.Host host;
+  private final Map<Long, GroupRecorder> groups = new ConcurrentHashMap<>();
+  private final Set<Long> failed = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Registers the host's meters in the given registry.
+   *
+   * @param transport the recorder for the host's transport, such as a {@link MicrometerRecorder}
+   * @param selected whether the group with an id gets meters of its own, ten series, until it
+   *     stops; tested at each start of a group, on any thread
+   */
+  public RaftHostMetrics(
+      MeterRegistry registry, TransportRecorder transport, LongPredicate selected) {
+    this.transport = Objects.requireNonNull(transport, "transport");
+    this.selected = Objects.requireNonNull(selected, "selected");
+    this.shared = new SharedMeters(registry);
+    Clock clock = registry.config().clock();
+    MeterSet meters = new MeterSet(shared, Tags.empty(), Map.of());
+    this.host =
+        new GroupRecorder.Host(
+            clock,
+            new NodeEventMeters(registry),
+            meters.count(HostMeter.COMMITTED),
+            meters.count(HostMeter.APPLIED));
+    meters.gauge(HostMeter.GROUPS, groups::size);
+    meters.gauge(HostMeter.FAILED_GROUPS, failed::size);
+    meters.gauge(HostMeter.LEADERS, () -> count(GroupRecorder::isLeader));
+    meters.gauge(HostMeter.IS_LEADER, () -> count(GroupRecorder::isLeader) > 0 ? 1 : 0);
+    meters.gauge(HostMeter.LEADERLESS_GROUPS, () -> count(group -> !group.hasLeader()));
+    meters.gauge(HostMeter.HAS_LEADER, () -> count(group -> !group.hasLeader()) == 0 ? 1 : 0);
+    meters.gauge(
+        HostMeter.LEADERLESS_TIME, () -> values(GroupRecorder::leaderlessNanos).max().orElse(0));
+    meters.gauge(HostMeter.QUIESCENT_GROUPS, () -> count(GroupRecorder::isQuiescent));
+    meters.gauge(HostMeter.PENDING, () -> values(GroupRecorder::pendingProposals).sum());
+    for (Direction direction : Direction.values()) {
+      new BusiestGroups(groups.values(), direction, clock).register(meters);
+    }
+  }
+
+  private long count(Predicate<GroupRecorder> condition) {
+    return groups.values().stream().filter(condition).count();
+  }
+
+  private LongStream values(ToLongFunction<GroupRecorder> value) {
+    return groups.values().stream().mapToLong(value);
+  }
+
+  @Override
+  public TransportRecorder transport() {
+    return transport;
+  }
+
+  @Override
+  public NodeRecorder group(long group) {
+    MeterSet meters =
+        selected.test(group)
+            ? new MeterSet(shared, Tags.empty(), Map.of(RaftwireTag.GROUP, Long.toString(group)))
+            : null;
+    GroupRecorder recorder = new GroupRecorder(group, host, meters);
+    groups.put(group, recorder);
+    failed.remove(group);
+    return recorder;
+  }
+
+  @Override
+  public void groupFailed(long group) {
+    failed.add(group);
+  }
+
+  @Override
+  public void groupStopped(long group) {
+    GroupRecorder recorder = groups.remove(group);
+    if (recorder != null) {
+      recorder.stopped();
+    }
+  }
+
+  @Override
+  public void groupRemoved(long group) {
+    failed.remove(group);
+  }
+
+  @Override
+  public void synced(Duration duration, int entries) {
+    host.events().fsyncs.record(duration);
+  }
+
+  @Override
+  public void quiescent(long group, boolean quiescent) {
+    GroupRecorder recorder = groups.get(group);
+    if (recorder != null) {
+      recorder.quiescent(quiescent);
+    }
+  }
+}

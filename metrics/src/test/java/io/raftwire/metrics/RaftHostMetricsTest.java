@@ -1,0 +1,292 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.metrics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MockClock;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.raftwire.MemberId;
+import io.raftwire.PeerChannel;
+import io.raftwire.PeerRecorder;
+import io.raftwire.raft.RaftRole;
+import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.NodeStatus;
+import io.raftwire.raft.node.RequestException.Reason;
+import io.raftwire.raft.node.spi.HostRecorder;
+import io.raftwire.raft.node.spi.NodeRecorder;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class RaftHostMetricsTest {
+
+  private static final long SELECTED = 1_000_000;
+
+  private final MockClock clock = new MockClock();
+  private final PrometheusMeterRegistry registry =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT, new PrometheusRegistry(), clock);
+  private final HostRecorder host = RaftwireMetrics.ofHost(registry, group -> group == SELECTED);
+
+  @Test
+  void seriesAreTheSameForTenAndTenThousandGroups() {
+    LongStream.range(0, 10).forEach(id -> reportEverything(host.group(id), 5 * id));
+    clock.addSeconds(5);
+    List<String> few = series();
+
+    LongStream.range(10, 10_000).forEach(id -> reportEverything(host.group(id), 5 * id));
+    clock.addSeconds(5);
+
+    assertThat(series()).isEqualTo(few);
+    assertThat(registry.scrape()).contains("raftwire_host_groups 10000.0");
+    assertThat(busiest("send", 1)).isEqualTo("9999: 9999");
+    assertThat(busiest("send", 10)).isEqualTo("9990: 9990");
+  }
+
+  @Test
+  void groupTakesAtMost300BytesAndRecordingAllocatesNothing() {
+    NodeRecorder group = host.group(0);
+    List<NodeStatus> statuses = IntStream.range(0, 10_000).mapToObj(i -> leader(i, i)).toList();
+    reportEverything(group, 1);
+    PeerRecorder peer = peer(group);
+
+    // All that is allocated, and so an upper bound of what is retained.
+    assertThat(allocatedBytes(() -> LongStream.rangeClosed(1, 10_000).forEach(host::group)))
+        .isBetween(10_000L, 10_000L * 300);
+    Runnable record =
+        () ->
+            statuses.forEach(
+                status -> {
+                  group.status(status);
+                  group.pending(1);
+                  group.event(NodeRecorder.Event.LEASE_READ);
+                  peer.sent(PeerChannel.MSGAPP, 1, 100, 110);
+                  peer.received(PeerChannel.MSGAPP, 1, 100, 110);
+                });
+    record.run(); // links the call sites
+    assertThat(allocatedBytes(record)).isLessThan(statuses.size());
+  }
+
+  @Test
+  void gaugesAggregateTheRunningGroups() {
+    NodeRecorder one = host.group(1);
+    NodeRecorder two = host.group(2);
+    host.group(3);
+    one.status(leader(0, 0));
+    one.pending(2);
+    two.status(follower(Optional.of(MemberId.of(2))));
+    two.pending(3);
+    host.quiescent(2, true);
+    assertThat(registry.scrape())
+        .contains(
+            "raftwire_host_groups 3.0",
+            "raftwire_host_leaders 1.0",
+            "raftwire_host_leaderless_groups 1.0",
+            "raftwire_host_quiescent_groups 1.0",
+            "etcd_server_has_leader 0.0",
+            "etcd_server_is_leader 1.0",
+            "etcd_server_proposals_pending 5.0");
+
+    host.groupStopped(1);
+    host.groupStopped(3);
+    host.quiescent(2, false);
+    host.quiescent(3, true); // too late
+    assertThat(registry.scrape())
+        .contains(
+            "raftwire_host_groups 1.0",
+            "raftwire_host_leaders 0.0",
+            "raftwire_host_leaderless_groups 0.0",
+            "raftwire_host_quiescent_groups 0.0",
+            "etcd_server_has_leader 1.0",
+            "etcd_server_is_leader 0.0",
+            "etcd_server_proposals_pending 3.0");
+  }
+
+  @Test
+  void countersNeitherDropNorJumpWhenAGroupRestarts() {
+    NodeRecorder first = host.group(1);
+    first.status(leader(1000, 1000));
+    first.status(leader(1009, 1007));
+    first.leaderChanged();
+    host.groupStopped(1);
+    NodeRecorder second = host.group(1);
+    second.status(leader(1009, 1007));
+    second.status(leader(1010, 1008));
+    second.leaderChanged();
+    second.failed(Reason.TIMEOUT);
+    second.event(NodeRecorder.Event.SNAPSHOT_TAKEN);
+    host.synced(Duration.ofMillis(3), 2);
+
+    assertThat(registry.scrape())
+        .contains(
+            "etcd_server_proposals_committed_total 10.0",
+            "etcd_server_proposals_applied_total 8.0",
+            "etcd_server_leader_changes_seen_total 2.0",
+            "etcd_server_proposals_failed_total 1.0",
+            "raftwire_node_events_total{event=\"snapshot_taken\"} 1.0",
+            "etcd_disk_wal_fsync_duration_seconds_count 1");
+  }
+
+  @Test
+  void leaderlessTimeIsThatOfOneGroupNotOfOverlappingElections() {
+    NodeRecorder one = host.group(1);
+    NodeRecorder two = host.group(2);
+    two.status(leader(0, 0));
+    clock.addSeconds(20);
+    two.status(follower(Optional.empty()));
+    clock.addSeconds(3);
+    two.status(follower(Optional.empty()));
+    assertThat(registry.scrape()).contains("raftwire_host_leaderless_time_seconds 23.0");
+
+    one.status(leader(0, 0));
+    assertThat(registry.scrape()).contains("raftwire_host_leaderless_time_seconds 3.0");
+
+    two.status(leader(0, 0));
+    assertThat(registry.scrape()).contains("raftwire_host_leaderless_time_seconds 0.0");
+  }
+
+  @Test
+  void groupIsFailedUntilItIsStartedAgainOrRemoved() {
+    for (long id = 1; id <= 3; id++) {
+      host.group(id);
+      host.groupFailed(id);
+      host.groupStopped(id);
+    }
+    assertThat(registry.scrape())
+        .contains("raftwire_host_failed_groups 3.0", "raftwire_host_groups 0.0");
+
+    host.group(1);
+    host.groupRemoved(2);
+    assertThat(registry.scrape()).contains("raftwire_host_failed_groups 1.0");
+  }
+
+  @Test
+  void busiestGroupsAreRankedByRecentBytesInEachDirection() {
+    PeerRecorder seven = peer(host.group(7));
+    PeerRecorder eight = peer(host.group(8));
+    seven.sent(PeerChannel.MSGAPP, 1, 50_000, 0);
+    eight.sent(PeerChannel.MSGAPP, 1, 500, 0);
+    eight.received(PeerChannel.MESSAGE, 1, 50, 0);
+    clock.addSeconds(5);
+    assertThat(List.of(busiest("send", 1), busiest("send", 2), busiest("send", 3)))
+        .containsExactly("7: 10000", "8: 100", "-1: 0");
+    assertThat(busiest("receive", 1)).isEqualTo("8: 10");
+
+    eight.sent(PeerChannel.MSGAPP, 1, 300, 0);
+    clock.addSeconds(15);
+    assertThat(List.of(busiest("send", 1), busiest("send", 2))).containsExactly("8: 20", "7: 0");
+
+    host.groupStopped(8);
+    clock.addSeconds(5);
+    assertThat(List.of(busiest("send", 1), busiest("send", 2))).containsExactly("7: 0", "-1: 0");
+  }
+
+  @Test
+  void rankingDoesNotChangeDuringAScrapeUnlessReadsNeverPause() {
+    peer(host.group(7)).sent(PeerChannel.MSGAPP, 1, 800, 0);
+    clock.add(Duration.ofMillis(3900));
+    for (int millis = 3900; millis < 8000; millis += 100) {
+      assertThat(busiest("send", 1)).isEqualTo("-1: 0");
+      clock.add(Duration.ofMillis(100));
+    }
+    assertThat(busiest("send", 1)).isEqualTo("7: 100");
+  }
+
+  @Test
+  void selectedGroupHasItsOwnMetersWhileItRuns() {
+    List<String> before = series();
+    NodeRecorder group = host.group(SELECTED);
+    assertThat(series()).hasSize(before.size() + 10);
+    reportEverything(group, 300);
+    peer(group).close();
+
+    assertThat(registry.scrape().lines().filter(line -> line.startsWith("raftwire_group_")))
+        .map(line -> line.replace("{group=\"1000000\"}", ""))
+        .containsExactlyInAnyOrder(
+            "raftwire_group_sent_bytes_total 300.0",
+            "raftwire_group_received_bytes_total 600.0",
+            "raftwire_group_has_leader 1.0",
+            "raftwire_group_is_leader 1.0",
+            "raftwire_group_quiescent 0.0",
+            "raftwire_group_leader_changes_total 1.0",
+            "raftwire_group_commit_index 9.0",
+            "raftwire_group_applied_index 7.0",
+            "raftwire_group_pending_proposals 3.0",
+            "raftwire_group_failed_proposals_total 1.0");
+
+    host.groupStopped(SELECTED);
+    reportEverything(group, 300); // too late
+    assertThat(series()).isEqualTo(before);
+
+    host.group(SELECTED);
+    assertThat(registry.scrape())
+        .contains("raftwire_group_sent_bytes_total{group=\"1000000\"} 0.0");
+  }
+
+  @Test
+  void metersHaveTheDocumentedNamesAndSurviveGarbageCollection() {
+    host.group(SELECTED);
+    System.gc(); // a registry refers to the state of a gauge weakly
+
+    String text = registry.scrape();
+    for (HostMeter meter : HostMeter.values()) {
+      assertThat(text).contains("# HELP " + meter.prometheusName() + " " + meter.description());
+    }
+    assertThat(text).doesNotContain("NaN");
+  }
+
+  private List<String> series() {
+    return registry
+        .scrape()
+        .lines()
+        .filter(line -> !line.startsWith("#"))
+        .map(line -> line.substring(0, line.lastIndexOf(' ')))
+        .toList();
+  }
+
+  /** Returns the id and the bytes per second at a rank. */
+  private String busiest(String direction, int rank) {
+    String[] tags = {"direction", direction, "rank", Integer.toString(rank)};
+    Gauge id = registry.get(HostMeter.BUSIEST_GROUP.getName()).tags(tags).gauge();
+    Gauge rate = registry.get(HostMeter.BUSIEST_THROUGHPUT.getName()).tags(tags).gauge();
+    return (long) id.value() + ": " + (long) rate.value();
+  }
+
+  private static long allocatedBytes(Runnable action) {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    action.run();
+    return threads.getCurrentThreadAllocatedBytes() - before;
+  }
+
+  private static void reportEverything(NodeRecorder group, long bytes) {
+    group.status(leader(9, 7));
+    group.leaderChanged();
+    group.pending(3);
+    group.failed(Reason.TIMEOUT);
+    group.event(NodeRecorder.Event.STALLED);
+    peer(group).sent(PeerChannel.MSGAPP, 1, bytes, 0);
+    peer(group).received(PeerChannel.MESSAGE, 1, 2 * bytes, 0);
+  }
+
+  private static PeerRecorder peer(NodeRecorder group) {
+    return group.transport().peer(MemberId.of(1), MemberId.of(2));
+  }
+
+  private static NodeStatus leader(long commit, long applied) {
+    return new NodeStatus(
+        RaftRole.LEADER, Optional.of(MemberId.of(1)), 2, commit, applied, true, Members.NONE);
+  }
+
+  private static NodeStatus follower(Optional<MemberId> leader) {
+    return new NodeStatus(RaftRole.FOLLOWER, leader, 2, 0, 0, false, Members.NONE);
+  }
+}
