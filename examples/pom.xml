@@ -20,6 +20,7 @@
     <module>etcd-test</module>
     <module>learner</module>
     <module>ledger</module>
+    <module>shards</module>
   </modules>
 
   <build>

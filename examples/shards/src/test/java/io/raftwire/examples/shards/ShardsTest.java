@@ -1,0 +1,242 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.shards;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the service as a user would, in separate processes. */
+@Timeout(300)
+class ShardsTest {
+
+  private static final ConditionFactory EVENTUALLY =
+      await().atMost(Duration.ofSeconds(60)).ignoreExceptionsInstanceOf(IOException.class);
+
+  private final HttpClient client =
+      HttpClient.newBuilder()
+          .version(HttpClient.Version.HTTP_1_1)
+          .followRedirects(HttpClient.Redirect.NORMAL)
+          .build();
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final Map<String, Process> processes = new HashMap<>();
+  private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+  private final AtomicInteger keys = new AtomicInteger();
+  private final int basePort = freeBasePort();
+  private volatile boolean writing = true;
+
+  /** Has the hosts' logs after a failure. */
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path directory;
+
+  @AfterEach
+  void stop() throws InterruptedException {
+    threads.shutdownNow();
+    for (Process process : processes.values()) {
+      process.destroyForcibly().waitFor();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "5     | ID: 5 (expected: 1 to 4)",
+        "1 x   | BASE_PORT: x (expected: 1024 to 65000)",
+        "1 2 3 | arguments: [1, 2, 3] (expected: ID [BASE_PORT])"
+      })
+  void anInvalidArgumentIsReportedInOneLine(String arguments, String message) throws Exception {
+    assertThat(start("bad", arguments.split(" ")).waitFor()).isEqualTo(2);
+    assertThat(Files.readAllLines(directory.resolve("bad.log")))
+        .endsWith("raftwire-shards: " + message);
+  }
+
+  @Test
+  @Tag("long")
+  void noAcknowledgedWriteIsLostWhileShardsMoveAndAHostIsKilled() throws Exception {
+    for (int host = 1; host <= 3; host++) {
+      startHost(host);
+    }
+    List<Future<?>> writers = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      writers.add(threads.submit(this::write));
+    }
+    awaitWritesToEveryShard();
+
+    startHost(4);
+    EVENTUALLY.until(() -> send(4, "PUT", "/keys/redirected", "yes").statusCode() == 200);
+    assertThat(send(4, "GET", "/keys/redirected", "").previousResponse()).isPresent();
+    assertRefused(4, "/shards/16/from/1", "shard: 16 (expected: 0 to 15)");
+    assertRefused(4, "/keys/a=b", "key: a=b (expected: 1 to 100 letters, digits or _.-)");
+    for (int shard = 0; shard < 4; shard++) {
+      move(shard, 1, 4, "[2, 3, 4]");
+    }
+    awaitShards(1, 4, Shards.SHARDS);
+    assertRefused(1, "/shards/0/from/1", "host: 1 (expected: another host)");
+
+    // Host 1 misses the removal of two more shards, and learns of it after its restart.
+    processes.get("1").destroyForcibly().waitFor();
+    move(4, 1, 4, "[2, 3, 4]");
+    move(5, 1, 4, "[2, 3, 4]");
+    awaitWritesToEveryShard();
+    startHost(1);
+    awaitShards(1, 6, Shards.SHARDS);
+    awaitShards(4, 0, 6);
+
+    // A shard can return to a host that it has left.
+    move(5, 4, 1, "[1, 2, 3]");
+    awaitShards(4, 0, 5);
+    awaitWritesToEveryShard();
+    writing = false;
+    for (Future<?> writer : writers) {
+      writer.get();
+    }
+
+    // Each key is read from a new or restarted replica, without a redirect.
+    for (String key : acknowledged) {
+      HttpResponse<String> read = send(Shards.shardOf(key) < 5 ? 4 : 1, "GET", "/keys/" + key, "");
+      assertThat(read.body()).isEqualTo("value of " + key + "\n");
+      assertThat(read.previousResponse()).isEmpty();
+    }
+    assertThat(send(1, "GET", "/keys/unknown", "").statusCode()).isEqualTo(404);
+    assertThat(send(4, "GET", "/metrics", "").body()).contains("raftwire_");
+  }
+
+  /** Writes new keys through all hosts in turn, whether they run or not. */
+  private Void write() throws InterruptedException {
+    while (writing) {
+      int number = keys.incrementAndGet();
+      String key = "key-" + number;
+      try {
+        if (send(number / 5 % 4 + 1, "PUT", "/keys/" + key, "value of " + key).statusCode()
+            == 200) {
+          acknowledged.add(key);
+        }
+      } catch (IOException e) {
+        // not acknowledged
+      }
+      Thread.sleep(40); // limits the rate, and so the time that reading all keys takes
+    }
+    return null;
+  }
+
+  private void awaitWritesToEveryShard() {
+    Set<String> earlier = Set.copyOf(acknowledged);
+    EVENTUALLY.untilAsserted(
+        () ->
+            assertThat(
+                    acknowledged.stream()
+                        .filter(key -> !earlier.contains(key))
+                        .map(Shards::shardOf)
+                        .collect(Collectors.toSet()))
+                .hasSize(Shards.SHARDS));
+  }
+
+  /** Repeats the request after a failure, as the README advises. */
+  private void move(int shard, int from, int to, String hosts) {
+    String path = "/shards/" + shard + "/from/" + from;
+    EVENTUALLY.untilAsserted(
+        () -> assertThat(send(to, "PUT", path, "").body()).isEqualTo(hosts + "\n"));
+  }
+
+  /** Waits until a host stores exactly the shards from the first up to, but excluding, the end. */
+  private void awaitShards(int host, int first, int end) {
+    EVENTUALLY.untilAsserted(
+        () ->
+            assertThat(send(host, "GET", "/shards", "").body().lines())
+                .map(line -> Integer.valueOf(line.substring(0, line.indexOf(':'))))
+                .isEqualTo(IntStream.range(first, end).boxed().toList()));
+  }
+
+  private void assertRefused(int host, String path, String message) throws Exception {
+    HttpResponse<String> response = send(host, "PUT", path, "x");
+    assertThat(response.body()).isEqualTo(message + "\n");
+    assertThat(response.statusCode()).isEqualTo(400);
+  }
+
+  private HttpResponse<String> send(int host, String method, String path, String body)
+      throws IOException, InterruptedException {
+    return client.send(
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + (basePort + host) + path))
+            .method(method, HttpRequest.BodyPublishers.ofString(body))
+            .timeout(Duration.ofSeconds(30))
+            .build(),
+        HttpResponse.BodyHandlers.ofString());
+  }
+
+  private void startHost(int host) throws IOException {
+    start("" + host, "" + host, "" + basePort);
+  }
+
+  private Process start(String name, String... arguments) throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Shards.class.getName()));
+    command.addAll(List.of(arguments));
+    Process process =
+        new ProcessBuilder(command)
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(
+                ProcessBuilder.Redirect.appendTo(directory.resolve(name + ".log").toFile()))
+            .start();
+    processes.put(name, process);
+    return process;
+  }
+
+  /** Returns the start of a free range below the ephemeral ports. */
+  private static int freeBasePort() {
+    while (true) {
+      int base = ThreadLocalRandom.current().nextInt(10_000, 30_000);
+      if (IntStream.rangeClosed(base + 1, base + 14).allMatch(ShardsTest::isFree)) {
+        return base;
+      }
+    }
+  }
+
+  private static boolean isFree(int port) {
+    try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      return probe.isBound();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+}
