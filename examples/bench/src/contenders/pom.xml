@@ -54,10 +54,11 @@
                   <root>${project.basedir}/java</root>
                   <root>${project.basedir}/../../main/java</root>
                 </compileSourceRoots>
-                <!-- The library's adapter, and the same load generator as Raftwire's. -->
+                <!-- The library's adapters, and the same load generator as Raftwire's. -->
                 <includes>
-                  <include>**/node/${adapter}.java</include>
+                  <include>**/node/${adapter}*.java</include>
                   <include>**/node/Cluster.java</include>
+                  <include>**/node/GroupHost.java</include>
                   <include>**/node/Load.java</include>
                 </includes>
               </configuration>

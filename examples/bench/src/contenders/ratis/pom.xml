@@ -10,7 +10,7 @@
   <artifactId>ratis</artifactId>
 
   <properties>
-    <adapter>RatisCluster</adapter>
+    <adapter>Ratis</adapter>
   </properties>
 
   <dependencies>

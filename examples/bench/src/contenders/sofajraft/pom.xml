@@ -10,7 +10,7 @@
   <artifactId>sofajraft</artifactId>
 
   <properties>
-    <adapter>SofaJraftCluster</adapter>
+    <adapter>SofaJraft</adapter>
   </properties>
 
   <dependencies>

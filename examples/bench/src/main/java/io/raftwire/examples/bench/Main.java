@@ -3,6 +3,7 @@
 package io.raftwire.examples.bench;
 
 import io.raftwire.PeerUrls;
+import io.raftwire.examples.bench.node.GroupsCommand;
 import io.raftwire.examples.bench.node.NodeCommand;
 import io.raftwire.examples.learner.cluster.ClusterException;
 import java.io.IOException;
@@ -14,7 +15,13 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "raftwire-bench",
     description = "Benchmarks Raftwire against etcd.",
-    subcommands = {Compare.class, NodeCommand.class, Replica.class, Simulate.class},
+    subcommands = {
+      Compare.class,
+      NodeCommand.class,
+      GroupsCommand.class,
+      Replica.class,
+      Simulate.class
+    },
     mixinStandardHelpOptions = true,
     version = "raftwire-bench on Java ${java.version}")
 public final class Main {

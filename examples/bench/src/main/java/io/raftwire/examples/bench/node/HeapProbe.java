@@ -8,9 +8,6 @@ import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftNode;
 import java.io.File;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryType;
-import java.lang.management.MemoryUsage;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -44,14 +41,14 @@ final class HeapProbe {
       node.statuses().filter(NodeStatus::readyToLead).blockFirst(); // replay has no time limit
       long heap;
       if (logBytes == 0) {
-        heap = liveHeap();
+        heap = GroupHost.liveHeap();
       } else {
         int inFlight = Math.min(2048, (2 << 20) / commandBytes);
         Load load = Load.start(RaftwireCluster.proposer(node), inFlight, commandBytes);
         do {
           Thread.sleep(500);
         } while (size(directory.toFile()) < logBytes && !load.hasFailed());
-        heap = liveHeap();
+        heap = GroupHost.liveHeap();
         load.stop();
       }
       long nanos = System.nanoTime() - start;
@@ -59,16 +56,6 @@ final class HeapProbe {
       System.out.println(
           Cluster.RESPONSE + heap + " " + size(directory.toFile()) + " " + commands + " " + nanos);
     }
-  }
-
-  /** Returns the usage right after a full GC, without what other threads have allocated since. */
-  private static long liveHeap() {
-    System.gc();
-    return ManagementFactory.getMemoryPoolMXBeans().stream()
-        .filter(pool -> pool.getType() == MemoryType.HEAP)
-        .map(pool -> pool.getCollectionUsage())
-        .mapToLong(MemoryUsage::getUsed)
-        .sum();
   }
 
   /** Unlike {@code Files.walk}, this tolerates files that are renamed meanwhile. */

@@ -11,11 +11,11 @@ import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** The contenders of the node benchmark. */
+/** The contenders of the node and groups benchmarks. */
 enum Library {
-  RAFTWIRE("RaftwireCluster"),
-  SOFAJRAFT("SofaJraftCluster"),
-  RATIS("RatisCluster");
+  RAFTWIRE("Raftwire"),
+  SOFAJRAFT("SofaJraft"),
+  RATIS("Ratis");
 
   private final String adapter;
 
@@ -24,7 +24,11 @@ enum Library {
   }
 
   String mainClass() {
-    return Library.class.getPackageName() + "." + adapter;
+    return Library.class.getPackageName() + "." + adapter + "Cluster";
+  }
+
+  String hostClass() {
+    return Library.class.getPackageName() + "." + adapter + "Host";
   }
 
   /** Returns the class path of its process. Those of the others contain none of our libraries. */

@@ -6,8 +6,10 @@
  *
  * <p>{@link io.raftwire.examples.bench.node.NodeCommand} starts one process per library. Each runs
  * a {@link io.raftwire.examples.bench.node.Cluster} under a {@link
- * io.raftwire.examples.bench.node.Load}. These two types are also compiled with the other libraries
- * in src/contenders, so they depend only on the JDK and HdrHistogram.
+ * io.raftwire.examples.bench.node.Load}. {@link io.raftwire.examples.bench.node.GroupsCommand}
+ * starts three, each a {@link io.raftwire.examples.bench.node.GroupHost}. Cluster, Load and
+ * GroupHost are also compiled with the other libraries in src/contenders, so they depend only on
+ * the JDK and HdrHistogram.
  */
 @NullMarked
 package io.raftwire.examples.bench.node;

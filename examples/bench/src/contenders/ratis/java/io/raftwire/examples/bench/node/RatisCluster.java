@@ -33,10 +33,8 @@ import org.apache.ratis.util.TimeDuration;
 final class RatisCluster implements Cluster {
 
   private final RaftGroupId groupId = RaftGroupId.randomId();
-  private final ClientId clientId = ClientId.randomId();
-  private final Executor submitter = Executors.newSingleThreadExecutor();
+  private final Submitter submitter = new Submitter();
   private final List<RaftServer.Division> members = new ArrayList<>();
-  private long callId;
 
   private RatisCluster(Path directory, List<Integer> ports) throws IOException {
     RaftGroup group = RaftGroup.valueOf(groupId, ports.stream().map(RatisCluster::peer).toList());
@@ -60,11 +58,11 @@ final class RatisCluster implements Cluster {
     Cluster.serve(args, RatisCluster::new);
   }
 
-  private static RaftPeer peer(int port) {
+  static RaftPeer peer(int port) {
     return RaftPeer.newBuilder().setId("member-" + port).setAddress("127.0.0.1:" + port).build();
   }
 
-  private static RaftProperties properties(Path directory, int port) {
+  static RaftProperties properties(Path directory, int port) {
     RaftProperties properties = new RaftProperties();
     RaftServerConfigKeys.setStorageDir(properties, List.of(directory.toFile()));
     GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
@@ -86,49 +84,56 @@ final class RatisCluster implements Cluster {
     return members.stream()
         .filter(member -> member.getInfo().isLeaderReady())
         .findFirst()
-        .map(this::proposer);
+        .map(submitter::proposer);
   }
 
-  // A submission takes the log's lock, so it must not run on the thread that applies commands.
-  private Proposer proposer(RaftServer.Division leader) {
-    return (command, onSuccess, onFailure) ->
-        submitter.execute(() -> submit(leader, command, onSuccess, onFailure));
-  }
+  /** A submission takes the log's lock, so it must not run on the thread that applies commands. */
+  static final class Submitter {
 
-  private void submit(
-      RaftServer.Division leader,
-      byte[] command,
-      Runnable onSuccess,
-      Consumer<Throwable> onFailure) {
-    RaftClientRequest request =
-        RaftClientRequest.newBuilder()
-            .setClientId(clientId)
-            .setServerId(leader.getId())
-            .setGroupId(groupId)
-            .setCallId(++callId)
-            .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(command)))
-            .setType(RaftClientRequest.writeRequestType())
-            .build();
-    try {
-      // RaftServer's method of this name makes the same call on another thread, and waits for it.
-      ((RaftClientAsynchronousProtocol) leader)
-          .submitClientRequestAsync(request)
-          .whenComplete(
-              (reply, failure) -> {
-                if (failure != null) {
-                  onFailure.accept(failure);
-                } else if (reply.isSuccess()) {
-                  onSuccess.run();
-                } else {
-                  onFailure.accept(new IOException(reply.toString()));
-                }
-              });
-    } catch (IOException e) {
-      onFailure.accept(e);
+    private final ClientId clientId = ClientId.randomId();
+    private final Executor thread = Executors.newSingleThreadExecutor();
+    private long callId;
+
+    Proposer proposer(RaftServer.Division leader) {
+      return (command, onSuccess, onFailure) ->
+          thread.execute(() -> submit(leader, command, onSuccess, onFailure));
+    }
+
+    private void submit(
+        RaftServer.Division leader,
+        byte[] command,
+        Runnable onSuccess,
+        Consumer<Throwable> onFailure) {
+      RaftClientRequest request =
+          RaftClientRequest.newBuilder()
+              .setClientId(clientId)
+              .setServerId(leader.getId())
+              .setGroupId(leader.getMemberId().getGroupId())
+              .setCallId(++callId)
+              .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(command)))
+              .setType(RaftClientRequest.writeRequestType())
+              .build();
+      try {
+        // RaftServer's method of this name makes the same call on another thread, and waits for it.
+        ((RaftClientAsynchronousProtocol) leader)
+            .submitClientRequestAsync(request)
+            .whenComplete(
+                (reply, failure) -> {
+                  if (failure != null) {
+                    onFailure.accept(failure);
+                  } else if (reply.isSuccess()) {
+                    onSuccess.run();
+                  } else {
+                    onFailure.accept(new IOException(reply.toString()));
+                  }
+                });
+      } catch (IOException e) {
+        onFailure.accept(e);
+      }
     }
   }
 
-  private static final class Counter extends BaseStateMachine {
+  static final class Counter extends BaseStateMachine {
 
     private long count;
 

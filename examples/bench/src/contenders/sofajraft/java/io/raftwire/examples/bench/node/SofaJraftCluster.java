@@ -26,18 +26,26 @@ final class SofaJraftCluster implements Cluster {
   private final List<Node> nodes = new ArrayList<>();
 
   private SofaJraftCluster(Path directory, List<Integer> ports) throws IOException {
-    List<PeerId> peers = ports.stream().map(port -> new PeerId("127.0.0.1", port)).toList();
-    for (PeerId peer : peers) {
-      Path home = Files.createDirectories(directory.resolve("member-" + peer.getPort()));
-      NodeOptions options = new NodeOptions();
-      options.setInitialConf(new Configuration(peers));
-      options.setFsm(new Counter());
-      options.setLogUri(home.resolve("log").toString());
-      options.setRaftMetaUri(home.resolve("meta").toString());
-      options.setElectionTimeoutMs(1000);
-      options.getRaftOptions().setSync(true);
-      nodes.add(new RaftGroupService("bench", peer, options).start());
+    for (int port : ports) {
+      NodeOptions options = options(directory.resolve("member-" + port), ports);
+      nodes.add(new RaftGroupService("bench", peer(port), options).start());
     }
+  }
+
+  static PeerId peer(int port) {
+    return new PeerId("127.0.0.1", port);
+  }
+
+  static NodeOptions options(Path home, List<Integer> ports) throws IOException {
+    Files.createDirectories(home);
+    NodeOptions options = new NodeOptions();
+    options.setInitialConf(new Configuration(ports.stream().map(SofaJraftCluster::peer).toList()));
+    options.setFsm(new Counter());
+    options.setLogUri(home.resolve("log").toString());
+    options.setRaftMetaUri(home.resolve("meta").toString());
+    options.setElectionTimeoutMs(1000);
+    options.getRaftOptions().setSync(true);
+    return options;
   }
 
   /** Runs the contender's process; see {@link Cluster#serve}. */
@@ -52,7 +60,7 @@ final class SofaJraftCluster implements Cluster {
     return nodes.stream().filter(Node::isLeader).findFirst().map(SofaJraftCluster::proposer);
   }
 
-  private static Proposer proposer(Node node) {
+  static Proposer proposer(Node node) {
     return (command, onSuccess, onFailure) -> {
       Closure done =
           status -> {

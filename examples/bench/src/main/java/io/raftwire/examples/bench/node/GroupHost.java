@@ -1,0 +1,134 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.bench.node;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** One library's host in this JVM, with a member of every group. Groups are numbered from 0. */
+abstract class GroupHost {
+
+  private static final Executor LATER =
+      CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS);
+
+  private final int groups;
+  private final LongAdder failures = new LongAdder();
+  private volatile int[] led = {};
+
+  GroupHost(int groups) {
+    this.groups = groups;
+  }
+
+  /** Returns whether this host is the group's leader, and ready for proposals. */
+  abstract boolean leads(int group);
+
+  /** Returns this host's member of a group. */
+  abstract Cluster.Proposer proposer(int group);
+
+  /**
+   * Responds to a request of the benchmark.
+   *
+   * <ul>
+   *   <li>{@code leaders}: a 1 for each group that this host leads, and a 0 for each other.
+   *   <li>{@code load IN_FLIGHT MILLISECONDS}: proposes to random groups among those that it leads,
+   *       and responds with the numbers of commands and of failures, and the elapsed nanoseconds.
+   *   <li>{@code heap}: the live heap in bytes.
+   * </ul>
+   */
+  String respond(String... request) throws IOException, InterruptedException {
+    return switch (request[0]) {
+      case "leaders" -> leaders();
+      case "load" -> load(Integer.parseInt(request[1]), Long.parseLong(request[2]));
+      case "heap" -> Long.toString(liveHeap());
+      default -> throw new IOException("unknown request: " + request[0]);
+    };
+  }
+
+  private String leaders() {
+    StringBuilder flags = new StringBuilder(groups);
+    IntStream.range(0, groups).forEach(group -> flags.append(leads(group) ? '1' : '0'));
+    return flags.toString();
+  }
+
+  private String load(int inFlight, long millis) throws IOException, InterruptedException {
+    findLed();
+    Load load = Load.start(this::propose, inFlight, Load.BYTES);
+    Thread.sleep(millis);
+    Load.Result result = load.stop();
+    return result.count() + " " + failures.sumThenReset() + " " + result.nanos();
+  }
+
+  private void findLed() {
+    led = IntStream.range(0, groups).filter(this::leads).toArray();
+  }
+
+  /** Continues after a failure, since an overloaded library may lose some leaderships. */
+  private void propose(byte[] command, Runnable onSuccess, Consumer<Throwable> onFailure) {
+    int[] choice = led;
+    if (choice.length == 0) {
+      onFailure.accept(new IOException("this host has lost all its leaderships"));
+      return;
+    }
+    Runnable retry =
+        () -> {
+          failures.increment();
+          findLed();
+          propose(command, onSuccess, onFailure);
+        };
+    proposer(choice[ThreadLocalRandom.current().nextInt(choice.length)])
+        .propose(command, onSuccess, failure -> LATER.execute(retry));
+  }
+
+  /** Returns the usage right after a full GC, without what other threads have allocated since. */
+  static long liveHeap() {
+    System.gc();
+    return ManagementFactory.getMemoryPoolMXBeans().stream()
+        .filter(pool -> pool.getType() == MemoryType.HEAP)
+        .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+        .sum();
+  }
+
+  /**
+   * Runs a host's process until standard input is closed, and exits. It responds once when its
+   * groups are started, and then to each line; see {@link #respond}.
+   *
+   * @param args the directory, the number of groups, this host's port, then the ports of all hosts
+   */
+  static void serve(String[] args, Factory factory) {
+    try {
+      List<Integer> numbers = Arrays.stream(args).skip(1).map(Integer::valueOf).toList();
+      GroupHost host =
+          factory.start(
+              Path.of(args[0]), numbers.get(0), numbers.get(1), numbers.subList(2, numbers.size()));
+      System.out.println(Cluster.RESPONSE + "ready");
+      BufferedReader input =
+          new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+      for (String line = input.readLine(); line != null; line = input.readLine()) {
+        System.out.println(Cluster.RESPONSE + host.respond(line.split(" ", -1)));
+      }
+      System.exit(0);
+    } catch (Throwable e) { // the libraries' threads would keep the process alive
+      e.printStackTrace(System.err);
+      System.exit(1);
+    }
+  }
+
+  /** Starts the host on one of the ports of 127.0.0.1, with its files in a directory. */
+  interface Factory {
+    GroupHost start(Path directory, int groups, int port, List<Integer> ports) throws Exception;
+  }
+}
