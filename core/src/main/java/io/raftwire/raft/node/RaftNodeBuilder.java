@@ -13,13 +13,17 @@ import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportFactory;
 import io.raftwire.raft.node.internal.DefaultRaftNode;
+import io.raftwire.raft.node.internal.Host;
+import io.raftwire.raft.node.internal.HostConfig;
 import io.raftwire.raft.node.internal.NodeConfig;
 import io.raftwire.raft.node.internal.SystemEnvironment;
 import io.raftwire.raft.node.spi.Environment;
+import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.node.spi.LogAccess;
 import io.raftwire.raft.node.spi.MemberFormat;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raft.node.spi.ProposalFormat;
+import io.raftwire.raft.storage.DataDirectory;
 import io.raftwire.raft.storage.DirectoryLock;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -296,18 +300,14 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
         "join",
         "set",
         "neither initial members nor a foreign cluster with it");
-    NodeConfig config =
-        new NodeConfig(
+    NodeRecorder own = recorder;
+    HostConfig host =
+        new HostConfig(
             id,
+            /* shared= */ false,
             required("directory", directory),
             lock,
-            required("transport", transport),
             required("urls or initialMembers", urls != null ? urls : initialMembers.get(id)),
-            new TreeMap<>(initialMembers),
-            join,
-            foreign,
-            new NodeConfig.Known(knownMembers, knownIndex),
-            priority,
             heartbeatInterval,
             electionTimeout,
             requestTimeout,
@@ -317,9 +317,30 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
             snapshotCount,
             snapshotCatchUpEntries,
             maxLogBytes,
-            retainLogFrom,
-            recorder,
+            /* maxConcurrentSnapshots= */ 1,
+            /* threads= */ 1,
+            /* balanceLeaders= */ false,
+            /* quiescence= */ false,
+            new HostRecorder() {
+              @Override
+              public void synced(Duration duration, int entries) {
+                own.synced(duration, entries);
+              }
+            },
             environment != null ? environment : new SystemEnvironment(id));
+    NodeConfig config =
+        new NodeConfig(
+            new Host(host),
+            DataDirectory.DEFAULT_GROUP,
+            id,
+            required("transport", transport),
+            new TreeMap<>(initialMembers),
+            join,
+            foreign,
+            new NodeConfig.Known(knownMembers, knownIndex),
+            priority,
+            retainLogFrom,
+            recorder);
     return new DefaultRaftNode<>(config, stateMachine, commands, results);
   }
 

@@ -12,7 +12,6 @@ import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
-import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.storage.CorruptedDataException;
 import io.raftwire.raft.storage.DurableFiles;
 import io.raftwire.raft.storage.SnapshotDirectory;
@@ -35,11 +34,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /**
- * The only caller of the state machine, on the apply thread. It works through a queue of committed
- * entries, snapshots to take and snapshots to install, and runs reads in between. After an error it
- * calls nothing but {@code close}.
+ * The only caller of the state machine, on one apply thread at a time. It works through a queue of
+ * committed entries, snapshots to take and snapshots to install, and runs reads in between. After
+ * an error it calls nothing but {@code close}.
  */
 final class Applier<C, R extends @Nullable Object> {
 
@@ -83,6 +83,7 @@ final class Applier<C, R extends @Nullable Object> {
   private final AtomicLong progress = new AtomicLong();
   private volatile long appliedIndex;
   private volatile boolean reading;
+  private volatile boolean working;
   private volatile boolean halted;
 
   // Accessed on the apply thread.
@@ -90,6 +91,7 @@ final class Applier<C, R extends @Nullable Object> {
   private Sessions sessions;
   private long storedIndex;
   private long lastCommandIndex;
+  private Mono<Void> written = Mono.empty();
   private boolean opened;
   private boolean failed;
 
@@ -107,10 +109,9 @@ final class Applier<C, R extends @Nullable Object> {
     this.commands = commands;
     this.results = results;
     this.onFailure = onFailure;
-    this.executor =
-        new SerialExecutor(config.scheduler(Environment.Pool.APPLY), this::work, this::fail);
+    this.executor = new SerialExecutor(config.host().applyPool, this::turn, this::fail);
     this.feed = new AppliedFeed<>(config.budgetBytes(), resultsThread, executor::wake, terminated);
-    this.sessions = new Sessions(config.budgetBytes(), SnapshotHeader.getDefaultInstance());
+    this.sessions = new Sessions(config.host()::resultBytes, SnapshotHeader.getDefaultInstance());
   }
 
   // ---- recovery, on the apply thread
@@ -129,7 +130,7 @@ final class Applier<C, R extends @Nullable Object> {
   /** Loads a snapshot's sessions, and returns the index of its last command. */
   long loadHeader(SnapshotDirectory snapshots, long index) throws IOException {
     SnapshotHeader header = SnapshotHeader.parseFrom(snapshots.header(index));
-    sessions = new Sessions(config.budgetBytes(), header);
+    sessions = new Sessions(config.host()::resultBytes, header);
     lastCommandIndex = header.hasLastCommandIndex() ? header.getLastCommandIndex() : index;
     return lastCommandIndex;
   }
@@ -164,7 +165,12 @@ final class Applier<C, R extends @Nullable Object> {
 
   /** Returns a count that changes with each unit of work, or -1 if there is no work. */
   long progress() {
-    return jobs.isEmpty() && !reading ? -1 : progress.get();
+    if (jobs.isEmpty() && !reading) {
+      return -1;
+    }
+    // Waiting for a thread is no stall, as long as the groups ahead of this one get theirs.
+    boolean queued = config.shared() && !working && !feed.isFull();
+    return progress.get() + (queued ? config.host().applyPool.completed() : 0);
   }
 
   /** Applies entries, and calls back after each slice with whether all are applied. */
@@ -192,7 +198,11 @@ final class Applier<C, R extends @Nullable Object> {
         });
   }
 
-  /** Captures the state after the entries submitted so far. The callback must close the writer. */
+  /**
+   * Captures the state after the entries submitted so far.
+   *
+   * @param onCaptured runs on a snapshot thread, and must close the writer
+   */
   void capture(boolean withData, Consumer<Capture> onCaptured, Consumer<Exception> onError) {
     submit(
         () -> {
@@ -210,7 +220,19 @@ final class Applier<C, R extends @Nullable Object> {
             onError.accept(e);
             return true;
           }
-          onCaptured.accept(new Capture(header, writer));
+          Sinks.Empty<Void> done = Sinks.empty();
+          written = done.asMono();
+          config
+              .host()
+              .snapshotPool
+              .execute(
+                  () -> {
+                    try {
+                      onCaptured.accept(new Capture(header, writer));
+                    } finally {
+                      done.tryEmitEmpty();
+                    }
+                  });
           return true;
         });
   }
@@ -246,10 +268,9 @@ final class Applier<C, R extends @Nullable Object> {
 
   /** Closes the state machine, after the running call and the running snapshot writer. */
   Mono<Void> close(boolean clean) {
-    return Mono.empty()
-        .publishOn(config.scheduler(Environment.Pool.APPLY))
-        .publishOn(config.scheduler(Environment.Pool.SNAPSHOT))
-        .then(config.call(Environment.Pool.APPLY, () -> closeMachine(clean)))
+    return Host.call(executor, () -> written)
+        .flatMap(writer -> writer)
+        .then(Host.call(executor, () -> closeMachine(clean)))
         .then();
   }
 
@@ -273,6 +294,15 @@ final class Applier<C, R extends @Nullable Object> {
   private void submit(Job job) {
     jobs.add(job);
     executor.wake();
+  }
+
+  private void turn() {
+    working = true;
+    try {
+      work();
+    } finally {
+      working = false;
+    }
   }
 
   private void work() {
@@ -396,7 +426,7 @@ final class Applier<C, R extends @Nullable Object> {
     } catch (IOException | RuntimeException e) {
       log.warn(
           "{}: a result cannot be encoded, so a retry will not receive it: {}",
-          config.id(),
+          config,
           e.toString());
       return Sessions.Outcome.UNAVAILABLE;
     }

@@ -141,7 +141,7 @@ final class Bootstrap {
 
   private NodeConfig.Known joined(ControlResponse response) throws IOException {
     admit(ClusterId.of(response.getClusterId()));
-    log.info("{}: joined cluster {}", config.id(), cluster());
+    log.atLevel(config.routine()).log("{}: joined cluster {}", config, cluster());
     Map<MemberId, PeerUrls> urls = new TreeMap<>();
     NativeMemberFormat.toMembers(response.getMembers())
         .all()
@@ -212,10 +212,11 @@ final class Bootstrap {
     }
     if (!isAdmitted() && !waitingLogged) {
       waitingLogged = true;
-      log.info(
-          "{}: waiting for a majority of the initial members {}",
-          config.id(),
-          config.initialMembers());
+      log.atLevel(config.routine())
+          .log(
+              "{}: waiting for a majority of the initial members {}",
+              config,
+              config.initialMembers());
     }
     return isAdmitted() && toGreet().isEmpty();
   }

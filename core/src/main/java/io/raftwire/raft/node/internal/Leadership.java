@@ -89,7 +89,7 @@ final class Leadership {
     unfitLeaderTicks = unfit && state.isLeader() ? unfitLeaderTicks + 1 : 0;
     if (unfitLeaderTicks > TRANSFER_TIMEOUT * config.electionTicks() && hasSuccessor()) {
       // The member that could take over may be out of reach, while heartbeats prevent its election.
-      log.warn("{}: the leadership could not be transferred; stepping down", config.id());
+      log.warn("{}: the leadership could not be transferred; stepping down", config);
       state.raft.stepDown();
     } else if (state.isLeader()) {
       if (unfit || stopping) {
@@ -132,10 +132,10 @@ final class Leadership {
               : apply
                   ? "the state machine or a subscriber of applied()"
                   : "replication to a quorum";
-      log.warn("{}: {} makes no progress; this member avoids leading for now", config.id(), what);
+      log.warn("{}: {} makes no progress; this member avoids leading for now", config, what);
       config.recorder().event(NodeRecorder.Event.STALLED);
     } else if (stalled && !now) {
-      log.info("{}: this member may lead again", config.id());
+      log.atLevel(config.routine()).log("{}: this member may lead again", config);
     }
     stalled = now;
   }
@@ -199,7 +199,7 @@ final class Leadership {
     tried.add(to);
     lastAttempt = config.now();
     if (attempts++ == 0) {
-      log.info("{}: transferring the leadership to {}", config.id(), to);
+      log.atLevel(config.routine()).log("{}: transferring the leadership to {}", config, to);
     }
     config.recorder().event(NodeRecorder.Event.LEADERSHIP_TRANSFER);
     // A transfer to itself aborts the previous one, so that the same member is asked again.

@@ -56,7 +56,6 @@ final class Lifecycle<C, R extends @Nullable Object> {
   private final Sinks.Empty<Void> started = Sinks.empty();
   private final Sinks.Empty<Void> terminated = Sinks.empty();
   private final Disposable.Composite subscriptions = Disposables.composite();
-  private volatile @Nullable LogWriter host;
   private volatile @Nullable SnapshotDirectory snapshots;
   private volatile @Nullable RaftTransport transport;
   private volatile boolean running;
@@ -66,9 +65,9 @@ final class Lifecycle<C, R extends @Nullable Object> {
     this.config = config;
     results =
         new SerialExecutor(
-            config.scheduler(Environment.Pool.RESULTS),
+            config.scheduler(Environment.Pool.RESULTS)::schedule,
             () -> {},
-            e -> log.error("{}: a subscriber has thrown an exception", config.id(), e));
+            e -> log.error("{}: a subscriber has thrown an exception", config, e));
     applier =
         new Applier<>(
             config, machine, commands, resultCodec, results, terminated.asMono(), this::fail);
@@ -98,15 +97,12 @@ final class Lifecycle<C, R extends @Nullable Object> {
   }
 
   private Mono<Void> open(boolean force) {
-    return config
-        .call(Environment.Pool.APPLY, () -> recover(force))
+    return Host.call(config.host().applyPool, () -> recover(force))
         .flatMap(
             recovered -> {
               Bootstrap bootstrap =
                   new Bootstrap(
-                      config,
-                      Objects.requireNonNull(host).directory(),
-                      () -> raft.status().members());
+                      config, config.host().log().directory(), () -> raft.status().members());
               return bootstrap
                   .join()
                   .takeUntilOther(terminating.asMono())
@@ -120,18 +116,21 @@ final class Lifecycle<C, R extends @Nullable Object> {
   }
 
   private Recovery.Recovered recover(boolean force) throws Exception {
-    LogWriter opening = new LogWriter(config, this::fail);
-    host = opening;
-    Recovery.Recovered recovered = Recovery.recover(config, opening.directory(), applier, force);
+    if (!config.shared()) {
+      config.host().open(this::fail);
+    }
+    Recovery.Recovered recovered =
+        Recovery.recover(config, config.host().log().directory(), applier, force);
     snapshots = recovered.snapshots();
-    log.info(
-        "{}: opened {}: the log ends at index {} and is committed up to {}",
-        config.id(),
-        config.directory(),
-        recovered.log().lastIndex(),
-        recovered.log().hardState().getCommit());
+    log.atLevel(config.routine())
+        .log(
+            "{}: opened {}: the log ends at index {} and is committed up to {}",
+            config,
+            config.directory(),
+            recovered.log().lastIndex(),
+            recovered.log().hardState().getCommit());
     if (force) {
-      log.warn("{}: forced a new cluster; the other members must never run again", config.id());
+      log.warn("{}: forced a new cluster; the other members must never run again", config);
     }
     return recovered;
   }
@@ -159,7 +158,7 @@ final class Lifecycle<C, R extends @Nullable Object> {
     ReadyLoop.Parts parts =
         new ReadyLoop.Parts(
             config,
-            Objects.requireNonNull(host),
+            config.host().log(),
             recovered,
             applier,
             new Peers(config, created, known),
@@ -272,14 +271,13 @@ final class Lifecycle<C, R extends @Nullable Object> {
     Throwable cause = explain(failure);
     if (!terminate(new Termination(cause, false))) {
       if (Termination.STOPPED.equals(termination.get())) {
-        log.warn("{}: error while stopping: {}", config.id(), cause.getMessage());
+        log.warn("{}: error while stopping: {}", config, cause.getMessage());
       }
     } else if (running) {
       if (cause instanceof MemberRemovedException) {
-        log.warn("{}: this member was removed from the cluster, stopping", config.id());
+        log.warn("{}: this member was removed from the cluster, stopping", config);
       } else {
-        log.error(
-            "{}: fatal error, stopping: {}", config.id(), cause.getMessage(), cause.getCause());
+        log.error("{}: fatal error, stopping: {}", config, cause.getMessage(), cause.getCause());
       }
     }
   }
@@ -318,7 +316,7 @@ final class Lifecycle<C, R extends @Nullable Object> {
             applier.close(why.clean()),
             Mono.<Void>fromRunnable(this::closeSnapshots)
                 .subscribeOn(config.scheduler(Environment.Pool.IO)),
-            Mono.defer(() -> host == null ? Mono.empty() : host.close(why.clean())))
+            config.shared() ? Mono.empty() : config.host().close(why.clean()))
         .subscribe(null, e -> closed(why, e), () -> closed(why, null));
     return true;
   }
@@ -338,7 +336,7 @@ final class Lifecycle<C, R extends @Nullable Object> {
 
   private void closed(Termination why, @Nullable Throwable closeFailure) {
     if (closeFailure != null) {
-      log.warn("{}: unclean shutdown: {}", config.id(), closeFailure.toString());
+      log.warn("{}: unclean shutdown: {}", config, closeFailure.toString());
     }
     Throwable cause = why.cause();
     results.execute(

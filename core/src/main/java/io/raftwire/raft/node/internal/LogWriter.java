@@ -3,7 +3,6 @@
 package io.raftwire.raft.node.internal;
 
 import io.raftwire.RaftwireException;
-import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.storage.DataDirectory;
 import io.raftwire.raft.storage.DirectoryLock;
@@ -11,13 +10,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import reactor.core.publisher.Mono;
 
-/**
- * Owns what the groups of a process can share: the locked directory, the write-ahead log, and the
- * thread that writes it with one fsync per batch. A {@link RaftNode} is a host with one group.
- */
+/** Writes the log of all groups of a host on one thread, with one fsync per batch. */
 final class LogWriter {
 
   private static final int MAX_SEGMENT_BYTES = 32 << 20;
@@ -28,9 +25,12 @@ final class LogWriter {
   }
 
   private final DataDirectory directory;
-  private final NodeConfig config;
+  private final HostConfig config;
   private final Consumer<Throwable> onFailure;
   private final SerialExecutor writer;
+
+  private final AtomicInteger pending = new AtomicInteger();
+  private volatile long lastProgress;
 
   // Accessed on the log's thread.
   private final List<Runnable> completions = new ArrayList<>();
@@ -39,17 +39,20 @@ final class LogWriter {
   private boolean stopped;
 
   /** Opens and locks the directory; blocks. */
-  LogWriter(NodeConfig config, Consumer<Throwable> onFailure) throws IOException {
+  LogWriter(HostConfig config, Consumer<Throwable> onFailure) throws IOException {
     int segmentBytes = (int) Math.max(1024, Math.min(MAX_SEGMENT_BYTES, config.maxLogBytes() / 16));
     DirectoryLock lock = config.lock();
     this.directory =
         lock == null
-            ? DataDirectory.open(config.directory(), segmentBytes, config.budgetBytes())
-            : DataDirectory.open(lock, segmentBytes, config.budgetBytes());
+            ? DataDirectory.open(config.directory(), segmentBytes, config.memoryBytes() / 4)
+            : DataDirectory.open(lock, segmentBytes, config.memoryBytes() / 4);
     this.config = config;
     this.onFailure = onFailure;
     this.writer =
-        new SerialExecutor(config.scheduler(Environment.Pool.LOG), this::commit, this::fail);
+        new SerialExecutor(
+            config.environment().scheduler(Environment.Pool.LOG)::schedule,
+            this::commit,
+            this::fail);
   }
 
   DataDirectory directory() {
@@ -62,6 +65,10 @@ final class LogWriter {
    * @param onWritten runs on the log's thread after the batch, unless the log fails
    */
   void write(Write write, int entries, boolean sync, Runnable onWritten) {
+    if (pending.get() == 0) {
+      lastProgress = now();
+    }
+    pending.incrementAndGet();
     writer.execute(
         () -> {
           if (attempt(write)) {
@@ -72,17 +79,28 @@ final class LogWriter {
         });
   }
 
+  /** Returns for how many nanoseconds writes have been pending without one completing. */
+  long stalledNanos() {
+    return pending.get() == 0 ? 0 : now() - lastProgress;
+  }
+
+  private long now() {
+    return config.environment().nanoTime();
+  }
+
   private void commit() {
     if (!completions.isEmpty() && attempt(mustSync ? this::sync : directory.log()::flush)) {
+      lastProgress = now();
+      pending.addAndGet(-completions.size());
       completions.forEach(Runnable::run);
     }
     completions.clear();
   }
 
   private void sync() throws IOException {
-    long start = config.now();
+    long start = now();
     directory.log().sync();
-    config.recorder().synced(Duration.ofNanos(config.now() - start), unsyncedEntries);
+    config.recorder().synced(Duration.ofNanos(now() - start), unsyncedEntries);
     mustSync = false;
     unsyncedEntries = 0;
   }

@@ -11,7 +11,6 @@ import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.MemberFormat;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raft.node.spi.ProposalFormat;
-import io.raftwire.raft.storage.DirectoryLock;
 import io.raftwire.raft.storage.SnapshotDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,60 +18,109 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 
 /** A node's validated settings; {@link RaftNodeBuilder} documents them. */
 public record NodeConfig(
+    Host host,
+    long group,
     MemberId id,
-    Path directory,
-    @Nullable DirectoryLock lock,
     TransportFactory transport,
-    PeerUrls urls,
     Map<MemberId, PeerUrls> initialMembers,
     @Nullable Join join,
     @Nullable Foreign foreign,
     Known known,
     int priority,
-    Duration heartbeatInterval,
-    Duration electionTimeout,
-    Duration requestTimeout,
-    int maxCommandBytes,
-    long memoryBytes,
-    int retainedRequestIds,
-    long snapshotCount,
-    long snapshotCatchUpEntries,
-    long maxLogBytes,
     LongSupplier retainLogFrom,
-    NodeRecorder recorder,
-    Environment environment) {
+    NodeRecorder recorder) {
 
-  /** The maximum size of the entries in one message, unless it has only one. */
+  /** Returns whether this is one of many groups of its host. */
+  boolean shared() {
+    return host.config.shared();
+  }
+
+  /** Returns the name with which this node's log lines start. */
+  @Override
+  public String toString() {
+    return shared() ? "group " + group + ", member " + id : id.toString();
+  }
+
+  /** Returns the level of what all groups of a host may log at the same time. */
+  Level routine() {
+    return shared() ? Level.DEBUG : Level.INFO;
+  }
+
+  Path directory() {
+    return host.config.directory();
+  }
+
+  PeerUrls urls() {
+    return host.config.urls();
+  }
+
+  Duration heartbeatInterval() {
+    return host.config.heartbeatInterval();
+  }
+
+  Duration electionTimeout() {
+    return host.config.electionTimeout();
+  }
+
+  Duration requestTimeout() {
+    return host.config.requestTimeout();
+  }
+
+  int maxCommandBytes() {
+    return host.config.maxCommandBytes();
+  }
+
+  int retainedRequestIds() {
+    return host.config.retainedRequestIds();
+  }
+
+  long snapshotCount() {
+    return host.config.snapshotCount();
+  }
+
+  long snapshotCatchUpEntries() {
+    return host.config.snapshotCatchUpEntries();
+  }
+
+  long maxLogBytes() {
+    return host.config.maxLogBytes();
+  }
+
+  Environment environment() {
+    return host.config.environment();
+  }
+
   int batchBytes() {
-    return (int) Math.min(1 << 20, budgetBytes());
+    return host.config.batchBytes();
   }
 
   long maxMessageBytes() {
-    return (long) maxCommandBytes + batchBytes() + (1 << 20);
+    return host.config.maxMessageBytes();
   }
 
-  /** The share of the memory for each of its four uses. */
+  /** This node's maximum for each use of the memory. */
   long budgetBytes() {
-    return memoryBytes / 4;
+    return host.config.groupBytes();
   }
 
   int electionTicks() {
-    return (int) (electionTimeout.toNanos() / heartbeatInterval.toNanos());
+    return (int) (electionTimeout().toNanos() / heartbeatInterval().toNanos());
   }
 
   long electionNanos() {
-    return electionTimeout.toNanos();
+    return electionTimeout().toNanos();
   }
 
   /** Leaves time for a new connection even if the election timeout is short. */
   Duration controlTimeout() {
-    Duration half = requestTimeout.dividedBy(2);
-    Duration wanted = electionTimeout.plusSeconds(1);
+    Duration half = requestTimeout().dividedBy(2);
+    Duration wanted = electionTimeout().plusSeconds(1);
     return wanted.compareTo(half) < 0 ? wanted : half;
   }
 
@@ -84,34 +132,22 @@ public record NodeConfig(
     return foreign != null ? SnapshotDirectory.Encoding.RAW : SnapshotDirectory.Encoding.ARCHIVE;
   }
 
+  /** Returns the worker of the RAFT, IO or RESULTS pool to which this node is pinned. */
   Scheduler scheduler(Environment.Pool pool) {
-    return environment.scheduler(pool);
+    return environment().scheduler(pool, host.worker(group));
   }
 
-  /**
-   * Runs blocking work on a pool. Unlike {@code fromCallable} with {@code subscribeOn}, it also
-   * signals a {@link LinkageError} or {@link OutOfMemoryError}, and cancelling does not interrupt
-   * the work, which would close its file channels.
-   */
+  Ticker ticker() {
+    return host.tickers.get(host.worker(group));
+  }
+
+  /** Runs blocking work on a pinned worker; see {@link Host#call}. */
   <T> Mono<T> call(Environment.Pool pool, Callable<T> work) {
-    return Mono.create(
-        sink ->
-            scheduler(pool)
-                .schedule(
-                    () -> {
-                      T result;
-                      try {
-                        result = work.call();
-                      } catch (Throwable e) {
-                        sink.error(e);
-                        return;
-                      }
-                      sink.success(result);
-                    }));
+    return Host.call(scheduler(pool)::schedule, work);
   }
 
   long now() {
-    return environment.nanoTime();
+    return environment().nanoTime();
   }
 
   /** Where to join, and whether as a future voter. */

@@ -101,7 +101,7 @@ final class Peers {
     } else if (!replaying && ++ticksAtOtherUrls == (long) MOVE_TIME * config.electionTicks()) {
       log.warn(
           "{}: urls: {} (expected: {}, which the other members dial); to move this member, call membership().updateUrls",
-          config.id(),
+          config,
           config.urls(),
           self.urls());
     }

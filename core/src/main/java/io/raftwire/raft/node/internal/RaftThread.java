@@ -60,7 +60,8 @@ final class RaftThread implements Raft {
     this.appliedIndex = appliedIndex;
     this.onFailure = onFailure;
     this.executor =
-        new SerialExecutor(config.scheduler(Environment.Pool.RAFT), this::afterBurst, this::failed);
+        new SerialExecutor(
+            config.scheduler(Environment.Pool.RAFT)::schedule, this::afterBurst, this::failed);
     this.requests = new Requests(config, results);
     this.status = new NodeStatus(RaftRole.FOLLOWER, Optional.empty(), 0, 0, 0, false, Members.NONE);
     statuses.tryEmitNext(status);
@@ -213,6 +214,11 @@ final class RaftThread implements Raft {
     NodeStatus before = status;
     status = now;
     config.recorder().status(now);
+    if (now.role() == RaftRole.LEADER && before.role() != RaftRole.LEADER) {
+      config.host().leading.put(config.group(), this);
+    } else if (now.role() != RaftRole.LEADER && before.role() == RaftRole.LEADER) {
+      config.host().leading.remove(config.group());
+    }
     if (now.role() != before.role()
         || now.term() != before.term()
         || now.readyToLead() != before.readyToLead()
@@ -292,7 +298,7 @@ final class RaftThread implements Raft {
     if (reason == SendOutcome.TOO_LARGE) {
       log.warn(
           "{}: a message of {} bytes exceeds the transport's limit (expected: the same maxCommandBytes on all members)",
-          config.id(),
+          config,
           message.getSerializedSize());
     }
     ReadyLoop running = loop;

@@ -220,12 +220,12 @@ final class ReadyLoop {
         && invalid.type() != MessageType.MsgHeartbeat) {
       log.warn(
           "{}: ignoring {} from {}: {}",
-          config.id(),
+          config,
           invalid.type(),
           MemberId.of(invalid.from()),
           invalid.detail());
     }
-    log.debug("{}: {}", config.id(), event);
+    log.debug("{}: {}", config, event);
   }
 
   /** Does all pending work; called after each burst of tasks. */
@@ -253,8 +253,8 @@ final class ReadyLoop {
     state.update(ready);
     if (state.leader != leader || state.term != term) {
       if (state.leader != 0) {
-        log.info(
-            "{}: the leader is {} in term {}", config.id(), MemberId.of(state.leader), state.term);
+        log.atLevel(config.routine())
+            .log("{}: the leader is {} in term {}", config, MemberId.of(state.leader), state.term);
         config.recorder().leaderChanged();
       }
       onStatus.accept(status());
@@ -373,7 +373,7 @@ final class ReadyLoop {
     } catch (RuntimeException refusal) {
       log.info(
           "{}: refused the configuration change at index {}: {}",
-          config.id(),
+          config,
           entry.getIndex(),
           refusal.getMessage());
       return new Applier.RaftEntry(
@@ -383,12 +383,13 @@ final class ReadyLoop {
     peers.update(next, entry.getIndex());
     // Term 1 only adds the initial members, one by one.
     if (entry.getTerm() > 1) {
-      log.info(
-          "{}: as of index {}, the voters are {} and the learners {}",
-          config.id(),
-          entry.getIndex(),
-          next.voters(),
-          next.learners());
+      log.atLevel(config.routine())
+          .log(
+              "{}: as of index {}, the voters are {} and the learners {}",
+              config,
+              entry.getIndex(),
+              next.voters(),
+              next.learners());
     }
     lease.reset();
     config.recorder().event(NodeRecorder.Event.MEMBERS_CHANGED);

@@ -7,14 +7,17 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import reactor.core.scheduler.Scheduler;
 
-/** Runs tasks in order, in bursts, so that the work they cause can be done once per burst. */
+/**
+ * Runs tasks in order, in bursts, so that the work they cause can be done once per burst. It waits
+ * in its worker's queue at most once and bursts are bounded, so executors that share a worker take
+ * turns.
+ */
 final class SerialExecutor implements Executor {
 
   private static final int MAX_BURST = 1024;
 
-  private final Scheduler scheduler;
+  private final Executor worker;
   private final Runnable afterBurst;
   private final Consumer<Throwable> onError;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -23,8 +26,8 @@ final class SerialExecutor implements Executor {
   // Not a task, since those would accumulate while the thread hangs.
   private volatile boolean woken;
 
-  SerialExecutor(Scheduler scheduler, Runnable afterBurst, Consumer<Throwable> onError) {
-    this.scheduler = scheduler;
+  SerialExecutor(Executor worker, Runnable afterBurst, Consumer<Throwable> onError) {
+    this.worker = worker;
     this.afterBurst = afterBurst;
     this.onError = onError;
   }
@@ -43,7 +46,7 @@ final class SerialExecutor implements Executor {
 
   private void schedule() {
     if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
-      scheduler.schedule(drain);
+      worker.execute(drain);
     }
   }
 

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -91,14 +92,14 @@ final class Sessions {
     long lastUsed;
   }
 
-  private final long maxResultBytes;
+  private final LongSupplier maxResultBytes;
   // In the order of their last use.
   private final LinkedHashMap<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
   private final LinkedHashMap<ByteString, Outcome> requests = new LinkedHashMap<>();
   private long evictedThrough;
   private long resultBytes;
 
-  Sessions(long maxResultBytes, SnapshotHeader header) {
+  Sessions(LongSupplier maxResultBytes, SnapshotHeader header) {
     this.maxResultBytes = maxResultBytes;
     evictedThrough = header.getEvictedThrough();
     for (SessionRecord stored : header.getSessionsList()) {
@@ -149,7 +150,7 @@ final class Sessions {
   }
 
   void record(SessionCommand command, long index, Outcome outcome) {
-    if (resultBytes > maxResultBytes) {
+    if (resultBytes > maxResultBytes.getAsLong()) {
       sessions.values().forEach(session -> dropResults(session.outcomes));
       dropResults(requests);
     }
@@ -198,7 +199,7 @@ final class Sessions {
   // Frees more than necessary, so that the scan is rare.
   private <K> void dropResults(Map<K, Outcome> outcomes) {
     for (Map.Entry<K, Outcome> entry : outcomes.entrySet()) {
-      if (resultBytes <= maxResultBytes / 4 * 3) {
+      if (resultBytes <= maxResultBytes.getAsLong() / 4 * 3) {
         return;
       }
       Outcome outcome = entry.getValue();

@@ -198,8 +198,7 @@ final class Snapshots {
             .build();
     applier.capture(
         withData,
-        capture ->
-            config.scheduler(Environment.Pool.SNAPSHOT).schedule(() -> write(snapshot, capture)),
+        capture -> write(snapshot, capture),
         cause -> raftThread.execute(() -> failed(snapshot, cause)));
   }
 
@@ -223,7 +222,7 @@ final class Snapshots {
     long index = snapshot.getMetadata().getIndex();
     log.warn(
         "{}: the snapshot at index {} failed, keeping the log: {}",
-        config.id(),
+        config,
         index,
         cause.toString());
     config.recorder().event(NodeRecorder.Event.SNAPSHOT_FAILED);
@@ -256,7 +255,7 @@ final class Snapshots {
         snapshot,
         Math.max(1, keepFrom),
         () -> {
-          log.debug("{}: took a snapshot at index {}", config.id(), index);
+          log.debug("{}: took a snapshot at index {}", config, index);
           config.recorder().event(NodeRecorder.Event.SNAPSHOT_TAKEN);
           taking = false;
           failures = 0;
@@ -284,9 +283,7 @@ final class Snapshots {
                 directory.deleteBefore(before);
               } catch (IOException | RuntimeException e) {
                 raftThread.execute(
-                    () ->
-                        log.warn(
-                            "{}: old snapshots were not deleted: {}", config.id(), e.toString()));
+                    () -> log.warn("{}: old snapshots were not deleted: {}", config, e.toString()));
               }
             });
   }
@@ -307,7 +304,7 @@ final class Snapshots {
   private void transfer(Message message) {
     log.info(
         "{}: sending the snapshot at index {} to {}",
-        config.id(),
+        config,
         latestIndex(),
         MemberId.of(message.getTo()));
     sending.put(message.getTo(), latestIndex());
@@ -370,7 +367,7 @@ final class Snapshots {
     } catch (RuntimeException e) {
       log.warn(
           "{}: ignoring the snapshot at index {} from {}: {}",
-          config.id(),
+          config,
           index,
           MemberId.of(message.getFrom()),
           e.getMessage());
@@ -390,7 +387,7 @@ final class Snapshots {
         () ->
             raftThread.execute(
                 () -> {
-                  log.info("{}: installed the leader's snapshot at index {}", config.id(), index);
+                  log.info("{}: installed the leader's snapshot at index {}", config, index);
                   config.recorder().event(NodeRecorder.Event.SNAPSHOT_INSTALLED);
                   installing.remove();
                   deleteUnused();

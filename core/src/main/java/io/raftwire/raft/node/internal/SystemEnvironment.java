@@ -5,51 +5,77 @@ package io.raftwire.raft.node.internal;
 import io.raftwire.MemberId;
 import io.raftwire.raft.node.spi.Environment;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
-/** The system's clock and randomness, and one daemon thread per pool, started on demand. */
+/** The system's clock and randomness, and one daemon thread per worker, started on demand. */
 public final class SystemEnvironment implements Environment {
 
-  private final List<ScheduledThreadPoolExecutor> executors = new ArrayList<>();
-  private final Map<Pool, Scheduler> schedulers = new EnumMap<>(Pool.class);
+  private static final int POOLS = Pool.values().length;
 
-  /** Creates an environment whose threads are named after a member. */
+  private final MemberId id;
+  private final AtomicReferenceArray<@Nullable Scheduler> schedulers =
+      new AtomicReferenceArray<>(POOLS * SharedPool.MAX_WORKERS);
+
+  // Guarded by this.
+  private final List<ScheduledThreadPoolExecutor> executors = new ArrayList<>();
+  private long keepAliveMillis = TimeUnit.MINUTES.toMillis(1);
+
+  /** Creates an environment whose threads are named after a member or host. */
   public SystemEnvironment(MemberId id) {
-    for (Pool pool : Pool.values()) {
-      String name = "raftwire-" + pool.name().toLowerCase(Locale.ROOT) + "-" + id;
-      ScheduledThreadPoolExecutor executor =
-          new ScheduledThreadPoolExecutor(
-              1,
-              task -> {
-                Thread thread =
-                    pool == Pool.RESULTS ? new NonBlockingThread(task) : new Thread(task);
-                thread.setName(name);
-                thread.setDaemon(true);
-                return thread;
-              });
-      // Otherwise a task that arrives while the idle thread exits can start a second thread.
-      executor.setMaximumPoolSize(1);
-      executor.setRemoveOnCancelPolicy(true);
-      executor.setKeepAliveTime(1, TimeUnit.MINUTES);
-      executor.allowCoreThreadTimeOut(true);
-      executors.add(executor);
-      schedulers.put(pool, Schedulers.fromExecutorService(executor, name));
-    }
+    this.id = id;
   }
 
   @Override
   public Scheduler scheduler(Pool pool) {
-    return Objects.requireNonNull(schedulers.get(pool));
+    return scheduler(pool, 0);
+  }
+
+  @Override
+  @SuppressWarnings("EnumOrdinal") // Only an index into this object's own array.
+  public Scheduler scheduler(Pool pool, int worker) {
+    int slot = worker * POOLS + pool.ordinal();
+    Scheduler scheduler = schedulers.get(slot);
+    return scheduler != null ? scheduler : create(pool, worker, slot);
+  }
+
+  private synchronized Scheduler create(Pool pool, int worker, int slot) {
+    Scheduler scheduler = schedulers.get(slot);
+    if (scheduler != null) {
+      return scheduler;
+    }
+    String name =
+        "raftwire-"
+            + pool.name().toLowerCase(Locale.ROOT)
+            + "-"
+            + id
+            + (worker == 0 ? "" : "-" + worker);
+    ScheduledThreadPoolExecutor executor =
+        new ScheduledThreadPoolExecutor(
+            1,
+            task -> {
+              Thread thread = pool == Pool.RESULTS ? new NonBlockingThread(task) : new Thread(task);
+              thread.setName(name);
+              thread.setDaemon(true);
+              return thread;
+            });
+    // Otherwise a task that arrives while the idle thread exits can start a second thread.
+    executor.setMaximumPoolSize(1);
+    executor.setRemoveOnCancelPolicy(true);
+    executor.setKeepAliveTime(keepAliveMillis, TimeUnit.MILLISECONDS);
+    executor.allowCoreThreadTimeOut(true);
+    executors.add(executor);
+    scheduler = Schedulers.fromExecutorService(executor, name);
+    schedulers.set(slot, scheduler);
+    return scheduler;
   }
 
   @Override
@@ -64,8 +90,10 @@ public final class SystemEnvironment implements Environment {
 
   // The executors are never shut down, so a late request still gets its error.
   @Override
-  public void release() {
-    executors.forEach(executor -> executor.setKeepAliveTime(20, TimeUnit.MILLISECONDS));
+  public synchronized void release() {
+    keepAliveMillis = 20;
+    executors.forEach(
+        executor -> executor.setKeepAliveTime(keepAliveMillis, TimeUnit.MILLISECONDS));
   }
 
   /**

@@ -1,0 +1,157 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node.internal;
+
+import io.raftwire.raft.node.RaftNode;
+import io.raftwire.raft.node.spi.Environment;
+import java.io.IOException;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * Owns what the groups of a process share: the directory with the write-ahead log, the threads, the
+ * memory and the snapshot permits. A single {@link RaftNode} has a host of its own. Thread-safe.
+ *
+ * <p>A quarter of the memory is for requests and a quarter for the log's cache. A shared host
+ * divides the rest equally between entries that are not written yet, entries that are being
+ * applied, stored results and the transport.
+ */
+public final class Host implements HostMonitor.Self {
+
+  private static final int MIN_RESULT_BYTES = 4096;
+
+  final HostConfig config;
+
+  /** By Raft worker. */
+  final List<Ticker> tickers;
+
+  /** Started only on a shared host; otherwise it knows no other host. */
+  final HostMonitor monitor;
+
+  final SharedPool applyPool;
+  final SharedPool snapshotPool;
+  final Budget requests;
+  final Budget unwritten;
+  final Budget applying;
+  final Permits snapshotsTaken;
+  final Permits snapshotsSent;
+
+  /** The groups that this host leads. */
+  final NavigableMap<Long, RaftThread> leading = new ConcurrentSkipListMap<>();
+
+  /** The number of groups that have a Raft loop. */
+  final AtomicInteger groups = new AtomicInteger();
+
+  /** Whether all stored groups were started. */
+  volatile boolean started;
+
+  /** Whether a shared host is shutting down. */
+  volatile boolean stopping;
+
+  private volatile @Nullable LogWriter log;
+
+  /** Creates a host that has opened nothing. */
+  public Host(HostConfig config) {
+    this.config = config;
+    boolean shared = config.shared();
+    tickers =
+        IntStream.range(0, config.threads())
+            .mapToObj(each -> new Ticker(config.environment(), each, config.heartbeatInterval()))
+            .toList();
+    monitor =
+        new HostMonitor(
+            config.id(),
+            config.heartbeatInterval(),
+            config.electionTimeout(),
+            config.environment(),
+            tickers,
+            this);
+    applyPool =
+        new SharedPool(
+            config, Environment.Pool.APPLY, config.threads(), shared ? SharedPool.MAX_WORKERS : 1);
+    int snapshots = config.maxConcurrentSnapshots();
+    snapshotPool = new SharedPool(config, Environment.Pool.SNAPSHOT, snapshots, snapshots);
+    snapshotsTaken = new Permits(snapshots);
+    snapshotsSent = new Permits(shared ? snapshots : Integer.MAX_VALUE);
+    long memory = config.memoryBytes();
+    requests = new Budget(memory / 4, config.groupBytes());
+    unwritten = new Budget(memory / (shared ? 8 : 4), config.groupBytes());
+    applying = new Budget(shared ? memory / 8 : Long.MAX_VALUE, Long.MAX_VALUE);
+  }
+
+  /** Opens and locks the directory; blocks. */
+  void open(Consumer<Throwable> onLogFailure) throws IOException {
+    log = new LogWriter(config, onLogFailure);
+  }
+
+  /** Requires {@link #open}. */
+  LogWriter log() {
+    return Objects.requireNonNull(log);
+  }
+
+  /** Closes the directory, if it is open, after the queued writes. */
+  Mono<Void> close(boolean clean) {
+    return Mono.defer(() -> log == null ? Mono.empty() : log().close(clean));
+  }
+
+  /** Returns the worker to which a group is pinned, by Fibonacci hashing. */
+  int worker(long group) {
+    return (int) ((((group * 0x9e3779b97f4a7c15L) >>> 32) * config.threads()) >>> 32);
+  }
+
+  long transportBytes() {
+    return config.memoryBytes() / 8;
+  }
+
+  /** Returns a group's part for stored results. They outlive its activity, so parts are equal. */
+  long resultBytes() {
+    return config.shared()
+        ? Math.max(MIN_RESULT_BYTES, config.memoryBytes() / 8 / Math.max(1, groups.get()))
+        : config.groupBytes();
+  }
+
+  @Override
+  public int leaders() {
+    return leading.size();
+  }
+
+  @Override
+  public boolean draining() {
+    return stopping || !started;
+  }
+
+  @Override
+  public long logStalledNanos() {
+    return log().stalledNanos();
+  }
+
+  /**
+   * Runs blocking work. Unlike {@code fromCallable} with {@code subscribeOn}, it also signals a
+   * {@link LinkageError} or {@link OutOfMemoryError}, and cancelling does not interrupt the work,
+   * which would close its file channels.
+   */
+  static <T> Mono<T> call(Executor executor, Callable<T> work) {
+    return Mono.create(
+        sink ->
+            executor.execute(
+                () -> {
+                  T result;
+                  try {
+                    result = work.call();
+                  } catch (Throwable e) {
+                    sink.error(e);
+                    return;
+                  }
+                  sink.success(result);
+                }));
+  }
+}
