@@ -2,17 +2,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.storage;
 
+import static java.util.Objects.requireNonNull;
+
+import io.raftwire.ClusterId;
+import io.raftwire.MemberId;
+import io.raftwire.RaftwireException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A host's locked directory: the identity file, the write-ahead log in {@code log}, and snapshots
- * in {@code snapshots}. Other files in it are ignored. Thread-safe; methods block on the disk.
+ * in {@code snapshots/<group>}, with the group in 16 hex digits and, after n removals of the group,
+ * the suffix {@code .n}. Other files in it are ignored. Thread-safe; methods block on the disk.
  */
 public final class DataDirectory {
 
@@ -20,13 +29,14 @@ public final class DataDirectory {
   public static final long DEFAULT_GROUP = 0;
 
   private static final String SNAPSHOTS = "snapshots";
+  private static final Pattern GROUP = Pattern.compile("([0-9a-f]{16})(?:\\.([0-9]{1,18}))?");
   private static final int MIN_SEGMENT_BYTES = 1024;
 
   private final Path directory;
   private final Closeable lock;
   private final IdentityFile identityFile;
   private final WriteAheadLog log;
-  private final Map<Long, SnapshotDirectory> snapshots = new TreeMap<>();
+  private final Map<Path, SnapshotDirectory> snapshots = new LinkedHashMap<>();
   private boolean closed;
 
   private DataDirectory(
@@ -38,7 +48,8 @@ public final class DataDirectory {
   }
 
   /**
-   * Creates the directory if it is missing, locks it, and reads the identity and the log.
+   * Creates the directory if it is missing, locks it, and reads the owner and the log. Deletes the
+   * snapshots that removed replicas have left.
    *
    * @param segmentBytes the size of a log segment, at least 1024
    * @param cacheBytes the heap for cached log entries
@@ -67,13 +78,14 @@ public final class DataDirectory {
       Path directory, Closeable lock, int segmentBytes, long cacheBytes) throws IOException {
     try {
       IdentityFile identityFile = new IdentityFile(directory);
-      if (identityFile.identity() == null) {
+      if (identityFile.owner() == null) {
         requireNoSnapshots(directory.resolve(SNAPSHOTS), identityFile.path());
       }
       WriteAheadLog log =
           new WriteAheadLog(directory.resolve("log"), identityFile, segmentBytes, cacheBytes);
       try {
         log.recover();
+        deleteRemoved(directory.resolve(SNAPSHOTS), log);
       } catch (Throwable e) {
         DurableFiles.closeAfter(e, () -> log.close(false));
         throw e;
@@ -95,22 +107,45 @@ public final class DataDirectory {
     }
   }
 
-  /** Returns the identity, or null for a new directory, whose log is empty. Does not block. */
-  public @Nullable Identity identity() {
-    return identityFile.identity();
+  /** Returns the owner, or null for a new directory, whose log is empty. Does not block. */
+  public @Nullable Owner owner() {
+    return identityFile.owner();
   }
 
   /**
-   * Replaces the identity, atomically and durably. Required before the first write to the log or of
-   * a snapshot.
+   * Accepts a new directory, or one of a node or host. Does not block.
+   *
+   * @throws RaftwireException if it has another owner
    */
-  public synchronized void writeIdentity(Identity identity) throws IOException {
-    checkOpen();
-    if (identityFile.identity() == null) {
-      log.create(identity);
-    } else {
-      identityFile.write(identity);
+  public void checkOwner(Owner.Kind kind, MemberId id) {
+    Owner owner = owner();
+    if (owner == null || (owner.kind() == kind && owner.id().equals(id))) {
+      return;
     }
+    String found = "host " + owner.id() + ", which runs many groups";
+    if (owner.kind() == Owner.Kind.NODE) {
+      Identity identity = log.group(DEFAULT_GROUP).identity();
+      ClusterId cluster = identity == null ? owner.cluster() : identity.cluster();
+      found = "member " + owner.id() + " of cluster " + cluster;
+    }
+    throw new RaftwireException(
+        "%s belongs to %s (expected: the directory of %s %s)"
+            .formatted(directory, found, kind == Owner.Kind.NODE ? "member" : "host", id));
+  }
+
+  /**
+   * Gives a new directory its owner, durably; otherwise like {@link #checkOwner}. Required before
+   * the first write to the log or of a snapshot.
+   *
+   * @return the stored owner
+   */
+  public synchronized Owner claim(Owner owner) throws IOException {
+    checkOpen();
+    checkOwner(owner.kind(), owner.id());
+    if (owner() == null) {
+      log.create(owner);
+    }
+    return requireNonNull(owner());
   }
 
   /** Returns the write-ahead log, everything in which is durable after {@link #open}. */
@@ -118,16 +153,60 @@ public final class DataDirectory {
     return log;
   }
 
-  /** Opens a group's snapshots, and deletes incomplete ones. Called once per group. */
+  /**
+   * Opens the snapshots of a group's current replica, and deletes incomplete ones. Returns the same
+   * instance until that is closed. The replica's identity must be durable before the first write.
+   */
   public synchronized SnapshotDirectory snapshots(long group) throws IOException {
     checkOpen();
-    SnapshotDirectory opened = snapshots.get(group);
-    if (opened == null) {
-      opened =
-          SnapshotDirectory.open(directory.resolve(SNAPSHOTS).resolve("%016x".formatted(group)));
-      snapshots.put(group, opened);
+    LogRecord.State state = log.group(group).index().state();
+    Path path = snapshotPath(group, state.replica().removals());
+    SnapshotDirectory opened = snapshots.get(path);
+    if (opened == null || opened.isClosed()) {
+      opened = SnapshotDirectory.open(path, state.snapshot().getMetadata().getIndex());
+      snapshots.put(path, opened);
     }
     return opened;
+  }
+
+  /**
+   * Makes a group's {@linkplain GroupLog#remove tombstone} durable unless it is already, and then
+   * closes and deletes the snapshots of its removed replicas. Those of a later replica stay. After
+   * a crash or a failure, the next {@link #open} deletes the rest.
+   */
+  public void deleteRemoved(long group) throws IOException {
+    long removals = log.group(group).index().replica().removals();
+    log.sync();
+    for (long earlier = 0; earlier < removals; earlier++) {
+      Path path = snapshotPath(group, earlier);
+      SnapshotDirectory opened;
+      synchronized (this) {
+        opened = snapshots.remove(path);
+      }
+      if (opened != null) {
+        opened.close();
+      }
+      DurableFiles.deleteRecursively(path);
+    }
+  }
+
+  private static void deleteRemoved(Path snapshots, WriteAheadLog log) throws IOException {
+    for (Path path : SnapshotDirectory.list(snapshots)) {
+      Matcher name = GROUP.matcher(DurableFiles.name(path));
+      if (name.matches()) {
+        GroupLog group = log.group(Long.parseUnsignedLong(name.group(1), 16));
+        long removals = name.group(2) == null ? 0 : Long.parseLong(name.group(2));
+        if (removals < group.index().replica().removals()) {
+          DurableFiles.deleteRecursively(path);
+        }
+      }
+    }
+  }
+
+  // Each replica has its own directory, so it never finds the snapshots of a removed one.
+  private Path snapshotPath(long group, long removals) {
+    String name = HexFormat.of().toHexDigits(group) + (removals == 0 ? "" : "." + removals);
+    return directory.resolve(SNAPSHOTS).resolve(name);
   }
 
   /**
@@ -149,10 +228,7 @@ public final class DataDirectory {
 
   // A new member would take them for its own when its log reaches their index.
   private static void requireNoSnapshots(Path snapshots, Path identityFile) throws IOException {
-    if (DurableFiles.attributes(snapshots) == null) {
-      return;
-    }
-    for (Path group : DurableFiles.list(snapshots)) {
+    for (Path group : SnapshotDirectory.list(snapshots)) {
       if (Files.isDirectory(group) && SnapshotDirectory.hasSnapshots(group)) {
         throw new CorruptedDataException(
             identityFile, "the file is missing, but " + group + " has snapshots");

@@ -98,13 +98,13 @@ public final class DirectoryLock implements Closeable {
   }
 
   /**
-   * Reads the directory's identity, without opening its log.
+   * Reads the directory's owner, without opening its log.
    *
    * @return null for a new directory
    * @throws CorruptedDataException if the identity file is damaged
    */
-  public @Nullable Identity identity() throws IOException {
-    return new IdentityFile(directory).identity();
+  public @Nullable Owner owner() throws IOException {
+    return new IdentityFile(directory).owner();
   }
 
   /** Reserves the lock for one {@link DataDirectory}, until the result is closed. */

@@ -20,19 +20,19 @@ import java.util.zip.CRC32C;
  * </pre>
  */
 enum Envelope {
-  IDENTITY(0x52574944, 16 << 20), // RWID
-  MANIFEST(0x5257534e, 16 << 20), // RWSN
-  CHECKPOINT(0x52574350, 1 << 30); // RWCP
+  IDENTITY(0x52574944, 2, 16 << 20), // RWID
+  MANIFEST(0x5257534e, 1, 16 << 20), // RWSN
+  CHECKPOINT(0x52574350, 1, 1 << 30); // RWCP
 
   static final int PREFIX_BYTES = 12;
 
-  private static final int VERSION = 1;
-
   private final int magic;
+  private final int version;
   private final int maxBodyBytes;
 
-  Envelope(int magic, int maxBodyBytes) {
+  Envelope(int magic, int version, int maxBodyBytes) {
     this.magic = magic;
+    this.version = version;
     this.maxBodyBytes = maxBodyBytes;
   }
 
@@ -44,7 +44,7 @@ enum Envelope {
     }
     return ByteBuffer.allocate(PREFIX_BYTES + (int) bodyBytes + Integer.BYTES)
         .putInt(magic)
-        .putInt(VERSION)
+        .putInt(version)
         .putInt((int) bodyBytes);
   }
 
@@ -55,7 +55,6 @@ enum Envelope {
   /** Returns the size of a whole frame, given at least its prefix. */
   int frameBytes(Path file, ByteBuffer prefix) throws CorruptedDataException {
     expect(file, "magic number at offset 0", prefix.getInt(0), magic);
-    expect(file, "format version at offset 4", prefix.getInt(4), VERSION);
     int length = prefix.getInt(8);
     if (length < 0 || length > maxBodyBytes) {
       throw new CorruptedDataException(
@@ -64,10 +63,15 @@ enum Envelope {
     return PREFIX_BYTES + length + Integer.BYTES;
   }
 
-  /** Verifies the checksum of a frame that fills its array, and returns the body. */
-  static ByteBuffer body(Path file, ByteBuffer frame) throws CorruptedDataException {
+  /** Verifies the checksum and version of a frame that fills its array, and returns the body. */
+  ByteBuffer body(Path file, ByteBuffer frame) throws IOException {
     int end = frame.capacity() - Integer.BYTES;
     expect(file, "checksum at offset " + end, frame.getInt(end), checksum(frame, 0, end));
+    if (frame.getInt(4) != version) {
+      throw new IOException(
+          "%s was written by another version of Raftwire: format version %s (expected: %s)"
+              .formatted(file, frame.getInt(4), version));
+    }
     return frame.slice(PREFIX_BYTES, end - PREFIX_BYTES);
   }
 

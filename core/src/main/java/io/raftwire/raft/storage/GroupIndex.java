@@ -15,14 +15,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known about a group's log without reading it: its state, the terms, a sparse index of
- * positions, and the cached tail. Thread-safe; its lock is never held during I/O. Indexes are
- * unsigned.
+ * What is known about a group's log without reading it: its state, an {@link EntryIndex}, and the
+ * cached tail. Thread-safe; its lock is never held during I/O. Indexes are unsigned.
  */
 final class GroupIndex {
-
-  /** The distance in the file between indexed records, and the size of a large write's parts. */
-  static final int SPAN_BYTES = 64 << 10;
 
   /**
    * Where to read next: from the cache if {@code cached} has entries. Otherwise the group's records
@@ -32,8 +28,7 @@ final class GroupIndex {
    */
   record Source(long generation, List<Entry> cached, long position, long end) {}
 
-  private final Runs terms = new Runs();
-  private final Runs positions = new Runs();
+  private final EntryIndex stored = new EntryIndex();
 
   // The entries up to lastIndex; the slots before cacheHead are evicted.
   private final ArrayList<@Nullable Entry> cache = new ArrayList<>();
@@ -43,17 +38,24 @@ final class GroupIndex {
   private Snapshot snapshot = Snapshot.getDefaultInstance();
   private long compactedIndex;
   private long compactedTerm;
-  private long lastIndex;
+  private Replica replica = Replica.NONE;
   private long generation;
-  private boolean used;
+  // Of the latest State record; 0 if there is none.
+  private int stateSegment;
+  private int stateBytes;
 
   synchronized LogRecord.State state() {
-    return new LogRecord.State(compactedIndex, compactedTerm, lastIndex, hardState, snapshot);
+    return new LogRecord.State(
+        compactedIndex, compactedTerm, lastIndex(), hardState, snapshot, replica);
   }
 
-  /** Returns whether the group has written a record. */
-  synchronized boolean isUsed() {
-    return used;
+  synchronized Replica replica() {
+    return replica;
+  }
+
+  /** Returns the segment with the latest state, or 0 if the group has written nothing. */
+  synchronized int stateSegment() {
+    return stateSegment;
   }
 
   synchronized long firstIndex() {
@@ -61,7 +63,7 @@ final class GroupIndex {
   }
 
   synchronized long lastIndex() {
-    return lastIndex;
+    return stored.lastIndex();
   }
 
   synchronized long term(long index) {
@@ -69,23 +71,37 @@ final class GroupIndex {
       return compactedTerm;
     }
     checkRange(index, index + 1);
-    return terms.value(terms.find(index));
+    return stored.term(index);
   }
 
-  /** Returns the oldest segment with one of the entries, or {@link Integer#MAX_VALUE}. */
+  /** Returns the oldest segment that the group needs. */
   synchronized int oldestSegment() {
-    return positions.size() == 0 ? Integer.MAX_VALUE : Segment.numberAt(positions.value(0));
+    return Math.min(stateSegment, stored.oldestSegment());
   }
 
-  /** Returns whether the position of every entry is known. */
+  /** Returns entries to rewrite, or null if a segment and the older ones have none. */
+  synchronized EntryIndex.@Nullable Range entriesUpTo(int segment) {
+    return stored.oldestSegment() <= segment ? stored.oldest() : null;
+  }
+
+  /** Returns about the size that the group would have if it were rewritten. */
+  synchronized long liveBytes() {
+    return stateBytes + (stored.bytes() == 0 ? 0 : 2 * Segment.HEADER_BYTES + stored.bytes());
+  }
+
+  synchronized long entryBytes() {
+    return stored.bytes();
+  }
+
+  /** Returns whether the state and the position of every entry are known. */
   synchronized boolean isComplete() {
-    return lastIndex == compactedIndex || positions.find(compactedIndex + 1) >= 0;
+    return stateSegment != 0 && stored.isComplete(compactedIndex + 1);
   }
 
   /** Locates entries; of cached ones it returns a prefix that reaches {@code maxBytes}. */
   synchronized Source locate(long from, long to, long maxBytes) {
     checkRange(from, to);
-    long firstCached = lastIndex + 1 - (cache.size() - cacheHead);
+    long firstCached = lastIndex() + 1 - (cache.size() - cacheHead);
     if (from == to || compareUnsigned(from, firstCached) >= 0) {
       List<Entry> found = new ArrayList<>((int) Math.min(to - from, 256));
       long left = Math.max(maxBytes, 0);
@@ -96,9 +112,8 @@ final class GroupIndex {
       }
       return new Source(generation, found, 0, to);
     }
-    int run = positions.find(from);
-    long end = run + 1 < positions.size() ? min(positions.start(run + 1), to) : to;
-    return new Source(generation, List.of(), positions.value(run), min(end, firstCached));
+    long end = min(min(stored.endOfRun(from), to), firstCached);
+    return new Source(generation, List.of(), stored.position(from), end);
   }
 
   synchronized void checkAppend(List<Entry> entries) {
@@ -107,8 +122,8 @@ final class GroupIndex {
     }
     long index = entries.get(0).getIndex();
     long covered = snapshot.getMetadata().getIndex();
-    if (compareUnsigned(index, covered) <= 0 || compareUnsigned(index - 1, lastIndex) > 0) {
-      throw outOfRange("index of the first entry", index, covered + 1, lastIndex + 1);
+    if (compareUnsigned(index, covered) <= 0 || compareUnsigned(index - 1, lastIndex()) > 0) {
+      throw outOfRange("index of the first entry", index, covered + 1, lastIndex() + 1);
     }
     for (Entry entry : entries) {
       if (entry.getIndex() != index) {
@@ -118,28 +133,46 @@ final class GroupIndex {
     }
   }
 
-  /** Applies a record without caching its entries, during recovery. */
-  synchronized void append(LogRecord.Append record, long position) {
-    used = true;
+  /**
+   * Applies a record without caching its entries, during recovery.
+   *
+   * @throws IllegalArgumentException if it does not fit the earlier ones
+   */
+  synchronized void replay(LogRecord record, long position) {
+    List<Entry> entries = record.entries();
+    if (record instanceof LogRecord.State state) {
+      reset(state, position);
+    } else if (record instanceof LogRecord.Append append) {
+      if (stateSegment == 0 && lastIndex() == 0 && !entries.isEmpty()) {
+        // The group's earlier records were in deleted segments.
+        stored.retain(1, entries.get(0).getIndex() - 1);
+      }
+      checkAppend(entries);
+      append(append, position);
+    } else if (!entries.isEmpty()) {
+      long first = entries.get(0).getIndex();
+      if (compareUnsigned(first, compactedIndex) <= 0) {
+        throw outOfRange("index of a copy", first, compactedIndex + 1, lastIndex());
+      }
+      checkRange(first, first + entries.size());
+      move(entries, position);
+    }
+  }
+
+  /** Reads entries from their copy from now on, which must be in the file. */
+  synchronized void move(List<Entry> entries, long position) {
+    stored.move(entries, position);
+  }
+
+  private void append(LogRecord.Append record, long position) {
     List<Entry> entries = record.entries();
     if (!entries.isEmpty()) {
       long first = entries.get(0).getIndex();
-      boolean replaces = first != lastIndex + 1;
+      boolean replaces = first != lastIndex() + 1;
       if (replaces) {
         truncate(first - 1);
       }
-      // Positions in different segments are further apart than any span.
-      if (replaces
-          || positions.size() == 0
-          || position - positions.value(positions.size() - 1) >= SPAN_BYTES) {
-        positions.add(first, position);
-      }
-      for (Entry entry : entries) {
-        if (terms.size() == 0 || terms.value(terms.size() - 1) != entry.getTerm()) {
-          terms.add(entry.getIndex(), entry.getTerm());
-        }
-      }
-      lastIndex += entries.size();
+      stored.append(entries, position, replaces);
     }
     HardState next = record.hardState();
     if (record.last()) {
@@ -155,26 +188,26 @@ final class GroupIndex {
     }
   }
 
-  synchronized void reset(LogRecord.State state) {
-    used = true;
-    if (state.lastIndex() != lastIndex) {
-      // An installed snapshot, or the state at the start of the oldest segment.
-      evict(lastIndex);
-      lastIndex = state.lastIndex();
+  synchronized void reset(LogRecord.State state, long position) {
+    if (state.lastIndex() != lastIndex()) {
+      // An installed snapshot, a removal, or the first record that recovery finds.
+      evict(lastIndex());
       generation++;
     }
     compactedIndex = state.compactedIndex();
     compactedTerm = state.compactedTerm();
     snapshot = state.snapshot();
+    replica = state.replica();
+    stateSegment = Segment.numberAt(position);
+    stateBytes = Segment.recordBytes(state.bodyBytes());
+    stored.retain(compactedIndex + 1, state.lastIndex());
     evict(compactedIndex);
-    terms.retain(compactedIndex + 1, lastIndex);
-    positions.retain(compactedIndex + 1, lastIndex);
     setHardState(state.hardState());
   }
 
   /** Removes the entries up to an index from the cache. They must be in the file. */
   synchronized void evict(long index) {
-    long kept = lastIndex - min(index, lastIndex);
+    long kept = lastIndex() - min(index, lastIndex());
     while (compareUnsigned(cache.size() - cacheHead, kept) > 0) {
       cache.set(cacheHead++, null);
     }
@@ -188,18 +221,18 @@ final class GroupIndex {
   }
 
   private void truncate(long last) {
-    int dropped = (int) min(lastIndex - last, cache.size() - cacheHead);
+    int dropped = (int) min(lastIndex() - last, cache.size() - cacheHead);
     cache.subList(cache.size() - dropped, cache.size()).clear();
-    terms.retain(compactedIndex + 1, last);
-    positions.retain(compactedIndex + 1, last);
-    lastIndex = last;
+    stored.retain(compactedIndex + 1, last);
     generation++;
   }
 
   private void setHardState(HardState next) {
     long covered = snapshot.getMetadata().getIndex();
     long commit =
-        compareUnsigned(next.getCommit(), covered) < 0 ? covered : min(next.getCommit(), lastIndex);
+        compareUnsigned(next.getCommit(), covered) < 0
+            ? covered
+            : min(next.getCommit(), lastIndex());
     hardState = commit == next.getCommit() ? next : next.toBuilder().setCommit(commit).build();
   }
 
@@ -207,8 +240,8 @@ final class GroupIndex {
     if (compareUnsigned(from, compactedIndex) <= 0) {
       throw new CompactedException(from);
     }
-    if (compareUnsigned(from - 1, to - 1) > 0 || compareUnsigned(to - 1, lastIndex) > 0) {
-      throw outOfRange("last index to read", to - 1, from - 1, lastIndex);
+    if (compareUnsigned(from - 1, to - 1) > 0 || compareUnsigned(to - 1, lastIndex()) > 0) {
+      throw outOfRange("last index to read", to - 1, from - 1, lastIndex());
     }
   }
 

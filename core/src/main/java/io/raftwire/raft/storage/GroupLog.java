@@ -4,6 +4,7 @@ package io.raftwire.raft.storage;
 
 import static java.lang.Long.compareUnsigned;
 
+import io.raftwire.MemberId;
 import io.raftwire.raft.LogStorage;
 import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Entry;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One group's part of the {@link WriteAheadLog}. Each write is atomic, and a crash loses only a
- * suffix of the writes since the last fsync.
+ * suffix of the writes since the last fsync. No write is durable before {@link WriteAheadLog#sync}.
  *
  * <p>The methods of {@link LogStorage} may be called from any thread, reflect a write once it has
  * returned, and never wait for a write or an fsync. Only {@link #entries} may read from the disk;
@@ -33,10 +34,61 @@ public final class GroupLog implements LogStorage {
   private final WriteAheadLog log;
   private final long id;
   private final GroupIndex index = new GroupIndex();
+  private final LiveData.Share share = new LiveData.Share(this);
 
   GroupLog(WriteAheadLog log, long id) {
     this.log = log;
     this.id = id;
+  }
+
+  /** Returns the identity, or null for a new or removed group. It may not be durable yet. */
+  public @Nullable Identity identity() {
+    return index.replica().identity();
+  }
+
+  /** Returns the member of the group that was last removed here, or null if none was. */
+  public @Nullable MemberId tombstone() {
+    return index.replica().removed();
+  }
+
+  /**
+   * Creates the group's replica, or updates its identity.
+   *
+   * @throws IllegalArgumentException if the replica exists as another member, or if the member's id
+   *     is not greater (unsigned) than the {@link #tombstone}'s
+   */
+  public void writeIdentity(Identity identity) throws IOException {
+    synchronized (log) {
+      Replica now = index.replica();
+      MemberId member = identity.member();
+      if (now.identity() != null && !now.identity().member().equals(member)) {
+        throw new IllegalArgumentException(
+            "member of group %s: %s (expected: %s)".formatted(id, member, now.identity().member()));
+      }
+      if (now.removed() != null && compareUnsigned(member.value(), now.removed().value()) <= 0) {
+        throw new IllegalArgumentException(
+            "member of group %s: %s (expected: greater than %s, which was removed)"
+                .formatted(id, member, now.removed()));
+      }
+      reset(index.state().with(new Replica(now.removals(), now.removed(), identity)));
+    }
+  }
+
+  /**
+   * Replaces the identity and the log with a tombstone, which stays for ever. Does nothing without
+   * an identity. Other writes then throw an {@link IllegalStateException} until {@link
+   * #writeIdentity} creates a new replica. {@link DataDirectory#deleteRemoved} deletes the files.
+   */
+  public void remove() throws IOException {
+    synchronized (log) {
+      Replica now = index.replica();
+      if (now.identity() != null) {
+        Replica removed = new Replica(now.removals() + 1, now.identity().member(), null);
+        reset(
+            new LogRecord.State(
+                0, 0, 0, HardState.getDefaultInstance(), Snapshot.getDefaultInstance(), removed));
+      }
+    }
   }
 
   /**
@@ -50,14 +102,13 @@ public final class GroupLog implements LogStorage {
     if (entries.isEmpty() && hardState == null) {
       return;
     }
-    index.checkAppend(entries);
     // Reading an entry costs its whole record, so a large write becomes several.
     List<LogRecord.Append> parts = new ArrayList<>(1);
     int start = 0;
     long total = 0;
     long partStart = 0;
     for (int i = 0; i < entries.size(); i++) {
-      if (total - partStart >= GroupIndex.SPAN_BYTES) {
+      if (total - partStart >= EntryIndex.SPAN_BYTES) {
         parts.add(new LogRecord.Append(entries.subList(start, i), null, false));
         start = i;
         partStart = total;
@@ -66,55 +117,66 @@ public final class GroupLog implements LogStorage {
     }
     checkSize(total);
     parts.add(new LogRecord.Append(entries.subList(start, entries.size()), hardState, true));
-    log.append(id, index, parts);
+    synchronized (log) {
+      checkNotRemoved();
+      index.checkAppend(entries);
+      log.append(this, parts);
+    }
   }
 
   /**
-   * Records a snapshot of this member's state, which is durable elsewhere, and discards entries. It
-   * is durable on return. A snapshot older than the recorded one changes nothing.
+   * Records a snapshot of this member's state, which is durable elsewhere, and discards entries. A
+   * snapshot older than the recorded one changes nothing.
    *
    * @param keepFrom the first index to keep, at most the snapshot's index + 1; it may be before
    *     {@link #firstIndex}, which then stays
    */
   public void compact(Snapshot snapshot, long keepFrom) throws IOException {
-    LogRecord.State now = index.state();
-    long covered = snapshot.getMetadata().getIndex();
-    long recorded = now.snapshot().getMetadata().getIndex();
-    if (compareUnsigned(covered, recorded) < 0) {
-      return;
+    synchronized (log) {
+      checkNotRemoved();
+      LogRecord.State now = index.state();
+      long covered = snapshot.getMetadata().getIndex();
+      long recorded = now.snapshot().getMetadata().getIndex();
+      if (compareUnsigned(covered, recorded) < 0) {
+        return;
+      }
+      if (compareUnsigned(covered, now.lastIndex()) > 0) {
+        throw GroupIndex.outOfRange("snapshot index", covered, recorded, now.lastIndex());
+      }
+      boolean discards = compareUnsigned(keepFrom, now.compactedIndex()) > 0;
+      long compacted = discards ? keepFrom - 1 : now.compactedIndex();
+      if (compareUnsigned(compacted, covered) > 0) {
+        throw GroupIndex.outOfRange("keepFrom", keepFrom, 0, covered + 1);
+      }
+      reset(
+          new LogRecord.State(
+              compacted,
+              term(compacted),
+              now.lastIndex(),
+              now.hardState(),
+              snapshot,
+              now.replica()));
     }
-    if (compareUnsigned(covered, now.lastIndex()) > 0) {
-      throw GroupIndex.outOfRange("snapshot index", covered, recorded, now.lastIndex());
-    }
-    boolean discards = compareUnsigned(keepFrom, now.compactedIndex()) > 0;
-    long compacted = discards ? keepFrom - 1 : now.compactedIndex();
-    if (compareUnsigned(compacted, covered) > 0) {
-      throw GroupIndex.outOfRange("keepFrom", keepFrom, 0, covered + 1);
-    }
-    checkSize(snapshot.getSerializedSize());
-    log.reset(
-        id,
-        index,
-        new LogRecord.State(
-            compacted, term(compacted), now.lastIndex(), now.hardState(), snapshot));
   }
 
   /**
-   * Replaces all entries with the leader's snapshot, which is durable elsewhere. Durable on return.
+   * Replaces all entries with the leader's snapshot, which is durable elsewhere.
    *
    * @param hardState null if it is unchanged
    */
   public void install(Snapshot snapshot, @Nullable HardState hardState) throws IOException {
-    LogRecord.State now = index.state();
-    long covered = snapshot.getMetadata().getIndex();
-    long recorded = now.snapshot().getMetadata().getIndex();
-    if (compareUnsigned(covered, recorded) < 0) {
-      throw GroupIndex.outOfRange("snapshot index", covered, recorded, -1);
+    synchronized (log) {
+      checkNotRemoved();
+      LogRecord.State now = index.state();
+      long covered = snapshot.getMetadata().getIndex();
+      long recorded = now.snapshot().getMetadata().getIndex();
+      if (compareUnsigned(covered, recorded) < 0) {
+        throw GroupIndex.outOfRange("snapshot index", covered, recorded, -1);
+      }
+      long term = snapshot.getMetadata().getTerm();
+      HardState next = hardState == null ? now.hardState() : hardState;
+      reset(new LogRecord.State(covered, term, covered, next, snapshot, now.replica()));
     }
-    checkSize(snapshot.getSerializedSize());
-    long term = snapshot.getMetadata().getTerm();
-    HardState next = hardState == null ? now.hardState() : hardState;
-    log.reset(id, index, new LogRecord.State(covered, term, covered, next, snapshot));
   }
 
   /** Returns the last hard state, with a commit index from the snapshot's to the last index. */
@@ -170,8 +232,27 @@ public final class GroupLog implements LogStorage {
     return Optional.of(index.state().snapshot());
   }
 
+  long id() {
+    return id;
+  }
+
+  LiveData.Share share() {
+    return share;
+  }
+
   GroupIndex index() {
     return index;
+  }
+
+  private void reset(LogRecord.State state) throws IOException {
+    checkSize(state.bodyBytes());
+    log.reset(this, state);
+  }
+
+  private void checkNotRemoved() {
+    if (index.replica().isRemoved()) {
+      throw new IllegalStateException("group " + id + " was removed");
+    }
   }
 
   private void read(GroupIndex.Source source, Batch batch) {
@@ -184,10 +265,11 @@ public final class GroupLog implements LogStorage {
           throw segment.damage(offset, "zeros in place of a record");
         }
         if (header.group() == id && header.type() != LogRecord.STATE) {
-          if (!(reader.body(header) instanceof LogRecord.Append append)) {
+          LogRecord record = reader.body(header);
+          if (record == null) {
             throw segment.damage(offset, "zeros in the record");
           }
-          for (Entry entry : append.entries()) {
+          for (Entry entry : record.entries()) {
             if (entry.getIndex() == batch.next && batch.next != source.end()) {
               batch.offer(entry);
             }
@@ -196,7 +278,7 @@ public final class GroupLog implements LogStorage {
         offset = header.end();
       }
     } catch (IOException e) {
-      // The entries of a deleted segment were compacted or replaced, as the next lookup will find.
+      // The entries of a deleted segment were compacted, replaced or copied; look them up again.
       if (!log.isObsolete(segment.number())) {
         throw new UncheckedIOException(e);
       }

@@ -21,8 +21,11 @@ sealed interface LogRecord {
   int APPEND = 1;
   int APPEND_PART = 2;
   int STATE = 3;
+  int COPY = 4;
 
   int type();
+
+  List<Entry> entries();
 
   int bodyBytes();
 
@@ -66,17 +69,51 @@ sealed interface LogRecord {
   }
 
   /**
+   * Entries that the group has already, rewritten so that an old segment can be deleted. The body
+   * is that of an {@link Append}. It changes only where they are read from, so a crash may keep any
+   * number of copies. A {@link State} of the group precedes it in the same segment.
+   */
+  record Copy(List<Entry> entries) implements LogRecord {
+
+    @Override
+    public int type() {
+      return COPY;
+    }
+
+    @Override
+    public int bodyBytes() {
+      return new Append(entries, null, true).bodyBytes();
+    }
+
+    @Override
+    public void writeTo(CodedOutputStream out) throws IOException {
+      new Append(entries, null, true).writeTo(out);
+    }
+  }
+
+  /**
    * All of a group's state but its entries, of which only those after {@code compactedIndex} and up
-   * to {@code lastIndex} remain. Each segment starts with one per group, so that older segments are
-   * needed only for their entries. The fields are written in this order, numbers as varints.
+   * to {@code lastIndex} remain. It is a group's first record, and the latest one is never deleted;
+   * the records before it are needed only for their entries. The fields are written in this order,
+   * numbers as varints.
    */
   record State(
       long compactedIndex,
       long compactedTerm,
       long lastIndex,
       HardState hardState,
-      Snapshot snapshot)
+      Snapshot snapshot,
+      Replica replica)
       implements LogRecord {
+
+    State with(Replica next) {
+      return new State(compactedIndex, compactedTerm, lastIndex, hardState, snapshot, next);
+    }
+
+    @Override
+    public List<Entry> entries() {
+      return List.of();
+    }
 
     @Override
     public int type() {
@@ -89,7 +126,8 @@ sealed interface LogRecord {
           + CodedOutputStream.computeUInt64SizeNoTag(compactedTerm)
           + CodedOutputStream.computeUInt64SizeNoTag(lastIndex)
           + CodedOutputStream.computeMessageSizeNoTag(hardState)
-          + CodedOutputStream.computeMessageSizeNoTag(snapshot);
+          + CodedOutputStream.computeMessageSizeNoTag(snapshot)
+          + replica.bytes();
     }
 
     @Override
@@ -99,6 +137,7 @@ sealed interface LogRecord {
       out.writeUInt64NoTag(lastIndex);
       out.writeMessageNoTag(hardState);
       out.writeMessageNoTag(snapshot);
+      replica.writeTo(out);
     }
   }
 
@@ -109,17 +148,18 @@ sealed interface LogRecord {
           in.readUInt64(),
           in.readUInt64(),
           message(in, HardState.parser()),
-          message(in, Snapshot.parser()));
+          message(in, Snapshot.parser()),
+          Replica.parse(in));
     }
-    if (type != APPEND && type != APPEND_PART) {
-      throw new IOException("record type: " + type + " (expected: 1 to 3)");
+    if (type != APPEND && type != APPEND_PART && type != COPY) {
+      throw new IOException("record type: " + type + " (expected: 1 to 4)");
     }
     List<Entry> entries = new ArrayList<>();
     for (int left = in.readUInt32(); left > 0; left--) {
       entries.add(message(in, Entry.parser()));
     }
     HardState hardState = in.isAtEnd() ? null : message(in, HardState.parser());
-    return new Append(entries, hardState, type == APPEND);
+    return type == COPY ? new Copy(entries) : new Append(entries, hardState, type == APPEND);
   }
 
   private static <T extends MessageLite> T message(CodedInputStream in, Parser<T> parser)

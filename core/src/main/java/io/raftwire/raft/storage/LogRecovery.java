@@ -137,16 +137,10 @@ final class LogRecovery {
   private static void apply(Segment segment, GroupIndex group, List<Part> parts)
       throws CorruptedDataException {
     for (Part part : parts) {
-      if (part.record() instanceof LogRecord.Append append) {
-        try {
-          group.checkAppend(append.entries());
-        } catch (IllegalArgumentException e) {
-          throw segment.damage(
-              Segment.offsetAt(part.position()), e.getMessage() + " in the record");
-        }
-        group.append(append, part.position());
-      } else {
-        group.reset((LogRecord.State) part.record());
+      try {
+        group.replay(part.record(), part.position());
+      } catch (IllegalArgumentException e) {
+        throw segment.damage(Segment.offsetAt(part.position()), e.getMessage() + " in the record");
       }
     }
   }

@@ -40,7 +40,7 @@ record Segment(Path file, long logId, int number) {
   static final int CHECKSUM = 28;
 
   private static final int MAGIC = 0x5257414c;
-  private static final int VERSION = 1;
+  private static final int VERSION = 2;
   private static final long GOLDEN_RATIO = 0x9e3779b97f4a7c15L;
   private static final Pattern NAME = Pattern.compile("0{8}[0-7][0-9a-f]{7}\\.seg");
 

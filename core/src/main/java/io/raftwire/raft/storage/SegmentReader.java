@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class SegmentReader implements Closeable {
 
   private static final int SECTOR_BYTES = 512;
-  private static final int WINDOW_BYTES = 64 << 10;
+  // The window grows, because among many groups most lookups need only one small record.
+  private static final int MIN_WINDOW_BYTES = 2 << 10;
+  private static final int MAX_WINDOW_BYTES = 64 << 10;
 
   private final Segment segment;
   private final FileChannel channel;
@@ -144,7 +146,8 @@ final class SegmentReader implements Closeable {
       if ((long) offset + length > size) {
         throw segment.damage(size, "the file is truncated");
       }
-      int wanted = (int) Math.min(Math.max(length, WINDOW_BYTES), size - offset);
+      long ahead = Math.min(Math.max(4L * window.capacity(), MIN_WINDOW_BYTES), MAX_WINDOW_BYTES);
+      int wanted = (int) Math.min(Math.max(length, ahead), size - offset);
       window =
           wanted > window.capacity() ? ByteBuffer.allocate(wanted) : window.clear().limit(wanted);
       windowOffset = offset;

@@ -14,7 +14,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.Map;
 
 /** Appends records to a {@link Segment} through a buffer. Not thread-safe. */
 final class SegmentWriter implements Closeable {
@@ -42,19 +41,14 @@ final class SegmentWriter implements Closeable {
     this.segmentBytes = segmentBytes;
   }
 
-  /** Creates a segment that starts with the groups' states, atomically and durably. */
-  static SegmentWriter create(
-      Segment segment, int segmentBytes, int previous, Map<Long, LogRecord.State> states)
-      throws IOException {
+  /** Creates an empty segment, atomically and durably. */
+  static SegmentWriter create(Segment segment, int segmentBytes, int previous) throws IOException {
     Path temporary = segment.file().resolveSibling("segment.tmp");
     Files.deleteIfExists(temporary);
     FileChannel channel = DurableFiles.open(temporary, CREATE_NEW, WRITE);
     try {
       SegmentWriter writer = new SegmentWriter(segment, channel, segmentBytes);
       writer.checksum = segment.putHeader(writer.buffer, previous);
-      for (Map.Entry<Long, LogRecord.State> state : states.entrySet()) {
-        writer.append(state.getKey(), state.getValue());
-      }
       writer.size = writer.offset();
       writer.extend();
       writer.flush();

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,7 +31,7 @@ import reactor.core.scheduler.Scheduler;
  * A group's snapshots, by index. A snapshot has a header, which is the node's own state, and data,
  * which is the state machine's file or directory. A checkpoint is a snapshot without data, for a
  * state machine that is durable itself. Thread-safe; methods block on the disk unless they say
- * otherwise.
+ * otherwise. The directory is created by the first write.
  */
 public final class SnapshotDirectory {
 
@@ -59,7 +60,6 @@ public final class SnapshotDirectory {
   private static final Set<Path> WRITING = ConcurrentHashMap.newKeySet();
 
   private final Path directory;
-  private final Path realDirectory;
   private final Set<Long> withData = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
@@ -67,23 +67,25 @@ public final class SnapshotDirectory {
   private final Map<Long, Integer> readers = new HashMap<>();
   private final Set<Long> obsolete = new HashSet<>();
   private long temporaries;
+  // Known once the directory and its entries are durable.
+  private @Nullable Path realDirectory;
 
-  private SnapshotDirectory(Path directory) throws IOException {
+  private SnapshotDirectory(Path directory) {
     this.directory = directory;
-    this.realDirectory = directory.toRealPath();
   }
 
-  static SnapshotDirectory open(Path directory) throws IOException {
-    DurableFiles.createDirectories(directory);
-    // A killed process may have left renames that are not durable yet.
-    DurableFiles.syncDirectory(directory);
+  /** Opens a directory, given the index of the snapshot that the log refers to. */
+  static SnapshotDirectory open(Path directory, long recorded) throws IOException {
     SnapshotDirectory snapshots = new SnapshotDirectory(directory);
-    for (Path path : DurableFiles.list(directory)) {
+    for (Path path : list(directory)) {
       Matcher name = NAME.matcher(DurableFiles.name(path));
       if (DurableFiles.name(path).endsWith(TEMPORARY)) {
         DurableFiles.deleteRecursively(path);
       } else if (name.matches() && name.group(2).equals(SNAPSHOT)) {
         snapshots.withData.add(indexOf(name));
+        if (compareUnsigned(indexOf(name), recorded) > 0) {
+          snapshots.prepare();
+        }
       }
     }
     return snapshots;
@@ -101,6 +103,7 @@ public final class SnapshotDirectory {
     if (header.size() > Manifest.MAX_HEADER_BYTES) {
       throw GroupIndex.outOfRange("header size", header.size(), 0, Manifest.MAX_HEADER_BYTES);
     }
+    Path real = prepare();
     if (hasData(index)) {
       return;
     }
@@ -111,7 +114,7 @@ public final class SnapshotDirectory {
       return;
     }
     Path temporary = createTemporary();
-    Path key = realDirectory.resolve(DurableFiles.name(temporary));
+    Path key = real.resolve(DurableFiles.name(temporary));
     WRITING.add(key);
     try {
       change(
@@ -172,7 +175,7 @@ public final class SnapshotDirectory {
   /** Deletes the snapshots and checkpoints before an index; one that is being read, afterwards. */
   public synchronized void deleteBefore(long index) throws IOException {
     checkOpen();
-    for (Path path : DurableFiles.list(directory)) {
+    for (Path path : list(directory)) {
       Matcher name = NAME.matcher(DurableFiles.name(path));
       if (!name.matches() || compareUnsigned(indexOf(name), index) >= 0) {
         continue;
@@ -217,6 +220,10 @@ public final class SnapshotDirectory {
   /** Makes running and later writes fail, so that none changes the directory after this returns. */
   public synchronized void close() {
     closed = true;
+  }
+
+  boolean isClosed() {
+    return closed;
   }
 
   static boolean hasSnapshots(Path directory) throws IOException {
@@ -293,11 +300,28 @@ public final class SnapshotDirectory {
     DurableFiles.deleteRecursively(temporary);
   }
 
-  private Path nextTemporary() {
+  /** Creates the directory unless it exists, makes it durable, and returns its real path. */
+  private synchronized Path prepare() throws IOException {
+    checkOpen();
+    if (realDirectory == null) {
+      DurableFiles.createDirectories(directory);
+      // A killed process may have left renames that are not durable yet.
+      DurableFiles.syncDirectory(directory);
+      realDirectory = directory.toRealPath();
+    }
+    return realDirectory;
+  }
+
+  static List<Path> list(Path directory) throws IOException {
+    return DurableFiles.attributes(directory) == null ? List.of() : DurableFiles.list(directory);
+  }
+
+  private Path nextTemporary() throws IOException {
+    Path real = prepare();
     String name;
     do {
       name = ++temporaries + TEMPORARY;
-    } while (WRITING.contains(realDirectory.resolve(name)));
+    } while (WRITING.contains(real.resolve(name)));
     return directory.resolve(name);
   }
 

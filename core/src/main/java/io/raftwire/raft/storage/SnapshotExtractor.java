@@ -91,7 +91,7 @@ final class SnapshotExtractor implements Closeable {
     return new Manifest(index, items);
   }
 
-  private void readManifest(ByteBuffer bytes) throws CorruptedDataException {
+  private void readManifest(ByteBuffer bytes) throws IOException {
     if (!frame.hasRemaining()) {
       frame = ByteBuffer.allocate(Math.min(frameBytes, 2 * frame.capacity())).put(frame.flip());
     }
@@ -99,7 +99,7 @@ final class SnapshotExtractor implements Closeable {
     if (frame.position() == Envelope.PREFIX_BYTES) {
       frameBytes = Envelope.MANIFEST.frameBytes(root, frame);
     } else if (frame.position() == frameBytes) {
-      items = Manifest.parse(root, Envelope.body(root, frame), index).items();
+      items = Manifest.parse(root, Envelope.MANIFEST.body(root, frame), index).items();
       frame = ByteBuffer.allocate(0);
     }
   }

@@ -5,11 +5,8 @@ package io.raftwire.raft.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.raftwire.ClusterId;
-import io.raftwire.MemberId;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,17 +17,16 @@ class CallersLockTest {
 
   @Test
   void outlastsTheDirectoryAndAdmitsOneAtATime() throws IOException {
-    Identity identity = new Identity(MemberId.of(1), ClusterId.of(2), 3, Map.of());
     try (DirectoryLock lock = DirectoryLock.tryAcquire(path)) {
-      assertThat(lock.identity()).isNull();
+      assertThat(lock.owner()).isNull();
       DataDirectory directory = DataDirectory.open(lock, 1024, 0);
-      directory.writeIdentity(identity);
+      directory.claim(Fixtures.OWNER);
       assertThatIOException()
           .isThrownBy(() -> DataDirectory.open(lock, 1024, 0))
           .withMessageContaining("is in use");
       directory.close(true);
 
-      assertThat(lock.identity()).isEqualTo(identity);
+      assertThat(lock.owner()).isEqualTo(Fixtures.OWNER);
       assertThat(DirectoryLock.tryAcquire(path)).isNull();
       DataDirectory.open(lock, 1024, 0).close(true);
     }

@@ -3,6 +3,7 @@
 package io.raftwire.raft.storage;
 
 import static io.raftwire.raft.storage.Fixtures.IDENTITY;
+import static io.raftwire.raft.storage.Fixtures.OWNER;
 import static io.raftwire.raft.storage.Fixtures.contents;
 import static io.raftwire.raft.storage.Fixtures.entries;
 import static io.raftwire.raft.storage.Fixtures.hardState;
@@ -35,17 +36,20 @@ class DataDirectoryTest {
     Path nested = directory.resolve("a").resolve("b");
     DataDirectory.open(nested, 1024, 0).close(true);
     DataDirectory data = DataDirectory.open(nested, 1024, 0);
-    assertThat(data.identity()).isNull();
+    assertThat(data.owner()).isNull();
     assertThatThrownBy(() -> data.log().group(0).append(List.of(), hardState(1, 0)))
         .isInstanceOf(IllegalStateException.class);
-    data.writeIdentity(IDENTITY);
-    Identity next = new Identity(MemberId.of(-1), ClusterId.of(-2), 9, Map.of());
-    data.writeIdentity(next);
+    data.claim(OWNER);
+    data.log().group(0).writeIdentity(IDENTITY);
+    Identity next =
+        IDENTITY.withCluster(ClusterId.of(-2)).withPeerDirectories(Map.of(MemberId.of(-1), 9L));
+    data.log().group(0).writeIdentity(next);
     data.log().group(0).append(entries(1, 1, 1, 10), null);
     data.close(true);
 
     DataDirectory reopened = DataDirectory.open(nested, 1024, 0);
-    assertThat(reopened.identity()).isEqualTo(next);
+    assertThat(reopened.owner()).isEqualTo(OWNER);
+    assertThat(reopened.log().group(0).identity()).isEqualTo(next);
     assertThat(reopened.log().group(0).lastIndex()).isEqualTo(1);
     reopened.close(true);
   }
@@ -57,7 +61,8 @@ class DataDirectoryTest {
     data.close(false);
     Map<String, String> before = contents(directory);
 
-    assertThatThrownBy(() -> data.writeIdentity(IDENTITY)).hasMessageContaining("closed");
+    assertThatThrownBy(() -> data.log().group(0).writeIdentity(IDENTITY))
+        .hasMessageContaining("closed");
     assertThatThrownBy(() -> data.log().group(0).append(entries(1, 1, 1, 1), null))
         .hasMessageContaining("closed");
     assertThatThrownBy(data.log()::sync).hasMessageContaining("closed");

@@ -30,14 +30,20 @@ import java.util.stream.Stream;
 final class Fixtures {
 
   static final Identity IDENTITY =
-      new Identity(MemberId.of(1), ClusterId.of(2), 3, Map.of(MemberId.of(4), 5L));
+      new Identity(
+          MemberId.of(1),
+          ClusterId.of(2),
+          3,
+          Map.of(MemberId.of(4), 5L),
+          ByteString.copyFromUtf8("c"));
+  static final Owner OWNER = new Owner(Owner.Kind.HOST, MemberId.of(1), ClusterId.of(2), 3);
 
   private Fixtures() {}
 
   static DataDirectory openDirectory(Path directory, int segmentBytes, long cacheBytes)
       throws IOException {
     DataDirectory data = DataDirectory.open(directory, segmentBytes, cacheBytes);
-    data.writeIdentity(IDENTITY);
+    data.claim(OWNER);
     return data;
   }
 

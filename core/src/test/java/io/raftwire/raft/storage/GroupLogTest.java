@@ -131,6 +131,7 @@ class GroupLogTest {
     assertThat(data.log().bytes()).isGreaterThan(10_000);
 
     other.compact(snapshot(1, 4), 2);
+    data.log().sync();
     assertThat(segments(directory)).hasSize(1);
     assertThat(data.log().bytes()).isEqualTo(Files.size(segments(directory).get(0)));
   }
@@ -144,7 +145,7 @@ class GroupLogTest {
     }
     data.log().sync();
     assertThat(all(log)).isEqualTo(entries);
-    flip(segments(directory).get(0), 100, 0);
+    flip(segments(directory).get(0), 200, 0);
 
     assertThat(log.entries(95, 96, 0).get(0)).isSameAs(entries.get(94));
     assertThat(log.entries(90, 91, 0).get(0)).isNotSameAs(entries.get(89));

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.storage;
 
-import static io.raftwire.raft.storage.Fixtures.IDENTITY;
+import static io.raftwire.raft.storage.Fixtures.OWNER;
 import static io.raftwire.raft.storage.Fixtures.all;
 import static io.raftwire.raft.storage.Fixtures.contents;
 import static io.raftwire.raft.storage.Fixtures.copy;
@@ -211,7 +211,7 @@ class LogRecoveryTest {
   void theLogOfAnotherDirectoryIsReported() throws IOException {
     write(1, 1024, 10, true);
     DataDirectory other = DataDirectory.open(temporary.resolve("other"), 1024, 0);
-    other.writeIdentity(new Identity(IDENTITY.member(), IDENTITY.cluster(), 99, Map.of()));
+    other.claim(new Owner(OWNER.kind(), OWNER.id(), OWNER.cluster(), 99));
     other.close(true);
     copy(temporary.resolve("other/log"), directory.resolve("log"));
     assertThatThrownBy(this::lastIndex).hasMessageContaining("another data directory");

@@ -28,7 +28,7 @@ class SnapshotDirectoryTest {
 
   @BeforeEach
   void open() throws IOException {
-    snapshots = SnapshotDirectory.open(directory);
+    snapshots = SnapshotDirectory.open(directory, 0);
   }
 
   static void writeTree(Path target) throws IOException {

@@ -58,8 +58,8 @@ class SnapshotTransferTest {
 
   @BeforeEach
   void open() throws IOException {
-    sender = SnapshotDirectory.open(sent);
-    receiver = SnapshotDirectory.open(received);
+    sender = SnapshotDirectory.open(sent, 0);
+    receiver = SnapshotDirectory.open(received, 0);
   }
 
   @AfterEach

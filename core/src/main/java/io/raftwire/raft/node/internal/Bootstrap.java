@@ -53,10 +53,14 @@ final class Bootstrap {
   private final Supplier<Members> members;
   private final Set<MemberId> accepting = new HashSet<>();
   private boolean waitingLogged;
+  // Unlike the log's, always durable.
+  private volatile Identity identity;
 
   Bootstrap(NodeConfig config, DataDirectory directory, Supplier<Members> members) {
     this.config = config;
     this.directory = directory;
+    this.identity =
+        Objects.requireNonNull(directory.log().group(DataDirectory.DEFAULT_GROUP).identity());
     this.members = members;
   }
 
@@ -81,7 +85,13 @@ final class Bootstrap {
   }
 
   private Identity identity() {
-    return Objects.requireNonNull(directory.identity());
+    return identity;
+  }
+
+  private void write(Identity next) throws IOException {
+    directory.log().group(DataDirectory.DEFAULT_GROUP).writeIdentity(next);
+    directory.log().sync();
+    identity = next;
   }
 
   boolean isAdmitted() {
@@ -105,9 +115,7 @@ final class Bootstrap {
   }
 
   private void admit(ClusterId cluster) throws IOException {
-    Identity own = identity();
-    directory.writeIdentity(
-        new Identity(own.member(), cluster, own.directoryId(), own.peerDirectories()));
+    write(identity.withCluster(cluster));
   }
 
   // ---- joining
@@ -271,7 +279,7 @@ final class Bootstrap {
     Map<MemberId, Long> known = new TreeMap<>(own.peerDirectories());
     Long earlier = known.putIfAbsent(MemberId.of(peer.getId()), peer.getDirectoryId());
     if (earlier == null) {
-      directory.writeIdentity(new Identity(own.member(), own.cluster(), own.directoryId(), known));
+      write(own.withPeerDirectories(known));
     }
     return earlier == null || earlier == peer.getDirectoryId();
   }

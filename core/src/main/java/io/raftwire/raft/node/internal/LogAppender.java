@@ -112,7 +112,7 @@ final class LogAppender {
   }
 
   void compact(Snapshot snapshot, long keepFrom, Runnable onDurable) {
-    submit(() -> log.compact(snapshot, keepFrom), 0, false);
+    submit(() -> log.compact(snapshot, keepFrom), 0, true);
     pending.getLast().actions.add(onDurable);
   }
 

@@ -94,10 +94,7 @@ final class ReadyLoop {
         new RaftState(new RawNode(raftConfig(snapshot.getIndex())), storage.hardState(), snapshot);
     appender = new LogAppender(config, parts.host(), storage, raftThread);
     // Even with an empty log, an admitted member may have responded to a leader.
-    restarted =
-        !Objects.requireNonNull(parts.host().directory().identity())
-            .cluster()
-            .equals(Bootstrap.NO_CLUSTER);
+    restarted = !Objects.requireNonNull(storage.identity()).cluster().equals(Bootstrap.NO_CLUSTER);
     lease = new Lease(config, state, restarted);
     proposals = new Proposals(config, state, applier::appliedIndex);
     reads = new Reads(config, state, lease, applier::appliedIndex);

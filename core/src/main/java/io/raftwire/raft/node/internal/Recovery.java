@@ -10,6 +10,7 @@ import io.raftwire.raft.node.Members;
 import io.raftwire.raft.storage.DataDirectory;
 import io.raftwire.raft.storage.GroupLog;
 import io.raftwire.raft.storage.Identity;
+import io.raftwire.raft.storage.Owner;
 import io.raftwire.raft.storage.SnapshotDirectory;
 import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.ConfChangeType;
@@ -49,9 +50,10 @@ final class Recovery {
   static Recovered recover(
       NodeConfig config, DataDirectory directory, Applier<?, ?> applier, boolean force)
       throws Exception {
-    Identity identity = directory.identity();
-    checkIdentity(config, identity);
+    directory.checkOwner(Owner.Kind.NODE, config.id());
     GroupLog log = directory.log().group(DataDirectory.DEFAULT_GROUP);
+    Identity identity = log.identity();
+    checkIdentity(config, identity);
     SnapshotDirectory snapshots = directory.snapshots(DataDirectory.DEFAULT_GROUP);
     Snapshot snapshot = log.snapshot().orElseThrow();
     long snapshotIndex = snapshot.getMetadata().getIndex();
@@ -80,7 +82,10 @@ final class Recovery {
       long directoryId = config.environment().random().nextLong(1, Long.MAX_VALUE);
       ClusterId cluster =
           config.foreign() != null ? config.foreign().clusterId() : Bootstrap.NO_CLUSTER;
-      directory.writeIdentity(new Identity(config.id(), cluster, directoryId, Map.of()));
+      Owner owner = directory.claim(new Owner(Owner.Kind.NODE, config.id(), cluster, directoryId));
+      log.writeIdentity(
+          new Identity(config.id(), cluster, owner.directoryId(), Map.of(), ByteString.EMPTY));
+      directory.log().sync();
     }
     // The commit index is written lazily, but only committed entries are applied.
     if (storedIndex > log.hardState().getCommit()) {
@@ -97,11 +102,6 @@ final class Recovery {
 
   private static void checkIdentity(NodeConfig config, @Nullable Identity identity) {
     Path path = config.directory();
-    if (identity != null && !identity.member().equals(config.id())) {
-      throw new RaftwireException(
-          "%s belongs to member %s of cluster %s (expected: the directory of member %s)"
-              .formatted(path, identity.member(), identity.cluster(), config.id()));
-    }
     ClusterId configured =
         Bootstrap.configuredCluster(config, identity == null ? 0 : identity.directoryId());
     if (identity == null || identity.cluster().equals(Bootstrap.NO_CLUSTER)) {

@@ -13,7 +13,7 @@ import io.raftwire.examples.etcd.server.peer.PeerClient.Cluster;
 import io.raftwire.examples.etcd.store.membership.Member;
 import io.raftwire.raft.storage.CorruptedDataException;
 import io.raftwire.raft.storage.DirectoryLock;
-import io.raftwire.raft.storage.Identity;
+import io.raftwire.raft.storage.Owner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,10 +53,10 @@ public record Bootstrap(
   public static Bootstrap of(
       DirectoryLock lock, @Nullable Path walDir, InitialCluster config, PeerClient client)
       throws IOException {
-    Identity owner;
+    Owner owner;
     try {
       DataDirMigration.run(lock, walDir);
-      owner = lock.identity();
+      owner = lock.owner();
     } catch (CorruptedDataException e) {
       throw new IOException(
           e.getMessage()
@@ -65,9 +65,8 @@ public record Bootstrap(
     }
     WalDirectory.link(lock.directory(), walDir);
     if (owner != null) {
-      log.info("{} has already been initialized, for member {}", lock.directory(), owner.member());
-      return new Bootstrap(
-          owner.member(), owner.cluster(), initialMembers(config, owner), Map.of());
+      log.info("{} has already been initialized, for member {}", lock.directory(), owner.id());
+      return new Bootstrap(owner.id(), owner.cluster(), initialMembers(config, owner), Map.of());
     }
     if (config.existing()) {
       return join(config, client);
@@ -82,10 +81,10 @@ public record Bootstrap(
    * Returns the initial members, which are needed again after a crash before they reached the log.
    * If the configuration no longer matches, the data directory alone determines the identity.
    */
-  private static Map<MemberId, PeerUrls> initialMembers(InitialCluster config, Identity owner) {
+  private static Map<MemberId, PeerUrls> initialMembers(InitialCluster config, Owner owner) {
     try {
       boolean same =
-          config.ownId().equals(owner.member()) && config.clusterId().equals(owner.cluster());
+          config.ownId().equals(owner.id()) && config.clusterId().equals(owner.cluster());
       return same ? config.urlsById() : Map.of();
     } catch (IllegalArgumentException e) {
       return Map.of();

@@ -16,6 +16,7 @@ import io.raftwire.raft.storage.DirectoryLock;
 import io.raftwire.raft.storage.DurableFiles;
 import io.raftwire.raft.storage.GroupLog;
 import io.raftwire.raft.storage.Identity;
+import io.raftwire.raft.storage.Owner;
 import io.raftwire.raftpb.HardState;
 import io.raftwire.raftpb.Snapshot;
 import io.raftwire.raftpb.SnapshotMetadata;
@@ -74,7 +75,7 @@ public final class DataDirMigration {
   public static void run(DirectoryLock lock, @Nullable Path walDir) throws IOException {
     Path member = lock.directory().resolve("member");
     boolean interrupted = Files.exists(lock.directory().resolve(INCOMPLETE));
-    if (!interrupted && (lock.identity() != null || !Files.exists(member))) {
+    if (!interrupted && (lock.owner() != null || !Files.exists(member))) {
       return;
     }
     if (!Files.exists(member)) {
@@ -141,13 +142,19 @@ public final class DataDirMigration {
 
   private static void claim(DataDirectory directory, MemberId self, ClusterId cluster)
       throws IOException {
-    Identity owner = directory.identity();
+    Owner owner = directory.owner();
     if (owner == null) {
       long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-      directory.writeIdentity(new Identity(self, cluster, id, Map.of()));
-    } else if (!owner.member().equals(self) || !owner.cluster().equals(cluster)) {
-      throw new IOException("the data directory also has the log of member " + owner.member());
+      owner = directory.claim(new Owner(Owner.Kind.NODE, self, cluster, id));
+    } else if (!owner.id().equals(self) || !owner.cluster().equals(cluster)) {
+      throw new IOException("the data directory also has the log of member " + owner.id());
     }
+    directory
+        .log()
+        .group(DataDirectory.DEFAULT_GROUP)
+        .writeIdentity(
+            new Identity(self, cluster, owner.directoryId(), Map.of(), ByteString.EMPTY));
+    directory.log().sync();
   }
 
   /** Writes the snapshot and the log, replacing what an interrupted migration has left. */
