@@ -8,6 +8,7 @@ import static io.raftwire.raft.storage.Fixtures.hardState;
 import static io.raftwire.raft.storage.Fixtures.openDirectory;
 import static io.raftwire.raft.storage.Fixtures.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.storage.SnapshotDirectory.Encoding;
@@ -21,13 +22,20 @@ import org.junit.jupiter.api.io.TempDir;
 class StorageFormatTest {
 
   private static final String SEGMENT =
-      "5257414c00000001000000000000000300000000000000010000000061ac5f1d"
-          + "000000010000001000000000000000070000002061ac5f1d590e0f08555a596b"
-          + "cd8d19d2958244e468c78b881cccfafb08f8fd438c185f0fa73076fd0b62db24"
-          + "0000000300000017000000000000000700000020555a596b24b4d47b81c7464f"
-          + "83e8798adbc453f63920fe4c5302c806bd516aefd3433e215d90e5b951a5b836"
+      "5257414c00000002000000000000000300000000000000010000000076b2d92a"
+          + "000000030000000d00000000000000070000002076b2d92a8943ae16e7d34e4f"
+          + "cc8a09d08d8367e769c0e08e09cde2fa08f8fd438c185f0fa73076fd0b62db24"
+          + "0000000100000010000000000000000700000020e7d34e4fbd6cff8afc77d936"
+          + "83ed688ecbc761f62327fa444311d80dbf596bffd25b3c215d90e5b951a5b836"
+          + "000000030000001f000000000000000700000020fc77d9363a22935993ab7788"
+          + "ff027052257f3b998436e707acd5afa7386765d72d0a21c2d9a4dd81c8589ad7"
+          + "000000030000000700000000000000070000002093ab7788a1ae642930abb607"
+          + "5cd555140f712f62fb0ccecd8ebaaa77994448870e05268c377bc2408d4fa2a1"
           + "0000000000000000000000000000000000000000000000000000000000000000";
   private static final String IDENTITY_FILE =
+      "52574944000000020000002c0000000100000000000000010000000000000002"
+          + "000000000000000300000001000000010000012030abb607294887f3";
+  private static final String IDENTITY_FILE_OF_VERSION_1 =
       "5257494400000001000000400000000000000001000000000000000200000000"
           + "0000000300000000000000030000000100000001000000a081c7464f00000000"
           + "00000004000000000000000560b6a644";
@@ -40,9 +48,20 @@ class StorageFormatTest {
   @TempDir Path directory;
 
   @Test
+  void anOlderFormatIsRefused() throws Exception {
+    Path file = directory.resolve("raft.identity");
+    Files.write(file, HexFormat.of().parseHex(IDENTITY_FILE_OF_VERSION_1));
+
+    assertThatThrownBy(() -> DataDirectory.open(directory, 1024, 0))
+        .hasMessage(
+            file + " was written by another version of Raftwire: format version 1 (expected: 2)");
+  }
+
+  @Test
   void filesAndArchive() throws Exception {
     DataDirectory data = openDirectory(directory, 1024, 0);
     GroupLog log = data.log().group(7);
+    log.writeIdentity(Fixtures.IDENTITY);
     log.append(entries(1, 1, 2, 1), hardState(2, 1));
     log.compact(snapshot(1, 2), 2);
     SnapshotDirectory snapshots = data.snapshots(7);
@@ -52,6 +71,7 @@ class StorageFormatTest {
         ByteString.copyFromUtf8("h"),
         target -> Files.writeString(Files.createDirectory(target).resolve("a"), "xyz"));
     byte[] archive = SnapshotTransferTest.read(snapshots, 9, Encoding.ARCHIVE);
+    log.remove();
     data.close(true);
 
     assertThat(HexFormat.of().formatHex(archive)).isEqualTo(MANIFEST + "68" + "78797a");
