@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.io.IOException;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -22,19 +24,17 @@ final class Cluster {
   private static final int BOUND = 100;
 
   final EventLoop loop;
-  final Application<?, ?, ?> application;
   final Settings settings;
-  final History history;
-  final Consensus consensus;
+  final BiFunction<Host, String, Incarnation> program;
   final Network network;
   final RealFiles realFiles = new RealFiles();
-  final Map<MemberId, PeerUrls> initialMembers = new TreeMap<>();
+  final Map<Long, Group> groups = new TreeMap<>();
   final List<Host> hosts = new ArrayList<>();
 
-  /** The nodes whose process is alive, including those that have terminated. */
+  /** The programs whose process is alive, including those that have terminated. */
   final List<Incarnation> incarnations = new ArrayList<>();
 
-  /** Called when a node starts, before its first task. */
+  /** Called when a program starts, before its first task. */
   Consumer<Incarnation> onStart = incarnation -> {};
 
   /** Called when a node records an event. */
@@ -43,23 +43,37 @@ final class Cluster {
   /** Called when a node sends a message. */
   Consumer<Message> onSend = message -> {};
 
-  Cluster(EventLoop loop, Application<?, ?, ?> application) {
+  Cluster(EventLoop loop, Settings settings, BiFunction<Host, String, Incarnation> program) {
     this.loop = loop;
-    this.application = application;
-    this.settings = new Settings(loop, !application.realFiles());
-    this.history = new History(loop, settings.retainedRequestIds);
-    this.consensus = new Consensus(loop, settings);
+    this.settings = settings;
+    this.program = program;
     this.network = new Network(loop, settings, this::sent);
     for (int i = 1; i <= settings.size; i++) {
-      Host host = newHost();
-      initialMembers.put(host.id, host.urls);
+      newHost();
     }
-    consensus.requested(List.of(), initialMembers.keySet(), 1);
   }
 
-  private void sent(Message message) {
-    consensus.sent(message);
-    onSend.accept(message);
+  private void sent(Message message, long id) {
+    Group group = groups.get(id);
+    if (group != null) {
+      group.consensus.sent(message);
+      onSend.accept(message);
+    }
+  }
+
+  /** Starts the hosts' programs soon, and again whenever they are down. */
+  void supervise() {
+    for (Host host : hosts) {
+      loop.after(loop.skewed(timeouts(1)), host::supervise);
+    }
+    loop.repeat(timeouts(1), () -> true, () -> hosts.forEach(Host::supervise));
+  }
+
+  /** Releases what the processes hold in this JVM. */
+  void close() throws IOException {
+    incarnations.forEach(incarnation -> incarnation.process.kill());
+    List.copyOf(incarnations).forEach(Incarnation::release);
+    realFiles.close();
   }
 
   /** Adds a host that is down. Only the second may have priority 0. */
@@ -71,11 +85,12 @@ final class Cluster {
     return host;
   }
 
+  /** Returns the host of a member, whose id may have an incarnation in its high bits. */
   Host host(MemberId id) {
     return hosts.get((int) id.value() - 1);
   }
 
-  /** Returns the nodes that are starting, running or stopping. */
+  /** Returns the programs that are starting, running or stopping. */
   List<Incarnation> up() {
     List<Incarnation> up = new ArrayList<>();
     for (Host host : hosts) {
@@ -84,22 +99,6 @@ final class Cluster {
       }
     }
     return up;
-  }
-
-  /** Returns the nodes that consider themselves the leader. */
-  List<Incarnation> leaders() {
-    return up().stream().filter(each -> each.node.status().isLeader()).toList();
-  }
-
-  /** Returns the latest configuration's voters, or the initial members until they are applied. */
-  List<MemberId> voters() {
-    return voters(consensus.latest());
-  }
-
-  List<MemberId> voters(Members members) {
-    return members.all().size() + members.removed().size() < initialMembers.size()
-        ? List.copyOf(initialMembers.keySet())
-        : members.voters();
   }
 
   /** Returns a line for each host, each after a line break. */

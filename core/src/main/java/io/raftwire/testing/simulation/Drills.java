@@ -15,12 +15,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class Drills {
 
   private final Cluster cluster;
+  private final Group group;
   private final EventLoop loop;
   private final Workload workload;
   private final Operator operator;
 
-  Drills(Cluster cluster, Workload workload, Operator operator) {
-    this.cluster = cluster;
+  Drills(Group group, Workload workload, Operator operator) {
+    this.group = group;
+    this.cluster = group.cluster;
     this.loop = cluster.loop;
     this.workload = workload;
     this.operator = operator;
@@ -39,12 +41,12 @@ final class Drills {
       return;
     }
     // Few clusters allow the others.
-    List<Host> voters = cluster.voters().stream().map(cluster::host).toList();
-    List<Incarnation> leaders = cluster.leaders();
+    List<Host> voters = group.voters().stream().map(cluster::host).toList();
+    List<Node> leaders = group.leaders();
     if (leaders.size() != 1 || !voters.contains(leaders.get(0).host)) {
       return;
     }
-    Incarnation leader = leaders.get(0);
+    Node leader = leaders.get(0);
     List<Host> followers = new ArrayList<>(loop.shuffled(voters));
     followers.remove(leader.host);
     if (leader.replica instanceof DurableReplica
@@ -62,13 +64,13 @@ final class Drills {
 
   /** A leader whose disk or state machine hangs must give way, even if the others still serve. */
   private void stallLeader() {
-    List<MemberId> voters = cluster.voters();
+    List<MemberId> voters = group.voters();
     long able = voters.stream().filter(id -> cluster.host(id).priority > 0).count();
-    if (able - 1 <= voters.size() / 2 || cluster.leaders().isEmpty()) {
+    if (able - 1 <= voters.size() / 2 || group.leaders().isEmpty()) {
       return;
     }
     loop.count(Counter.DRILL_STALLED_LEADER);
-    Incarnation leader = cluster.leaders().get(0);
+    Node leader = group.leaders().get(0);
     Pool pool = loop.pick(List.of(Pool.LOG, Pool.APPLY));
     loop.note(leader.process + " hangs in " + pool);
     leader.process.scheduler(pool).hang();
@@ -76,19 +78,19 @@ final class Drills {
         () -> leader.process + " keeps leading while it hangs in " + pool,
         () -> {
           workload.propose(leader, () -> {});
-          return !leader.node.status().isLeader();
+          return !leader.raft().status().isLeader();
         });
   }
 
   /** A leader must give way if its quorum needs a snapshot that it cannot send. */
   private void stallReplication() {
-    if (cluster.leaders().isEmpty() || cluster.voters().size() < 3) {
+    if (group.leaders().isEmpty() || group.voters().size() < 3) {
       return;
     }
     loop.count(Counter.DRILL_STUCK_REPLICATION);
-    Incarnation leader = cluster.leaders().get(0);
+    Node leader = group.leaders().get(0);
     List<Host> others =
-        loop.shuffled(cluster.voters()).stream()
+        loop.shuffled(group.voters()).stream()
             .map(cluster::host)
             .filter(host -> !host.equals(leader.host))
             .toList();
@@ -111,7 +113,7 @@ final class Drills {
         () -> "no member serves while " + leader.process + " cannot send a snapshot",
         () -> {
           // A learner that was promoted meanwhile may give the leader another quorum.
-          cluster.voters().forEach(id -> workload.probe(cluster.host(id), served));
+          group.voters().forEach(id -> workload.probe(cluster.host(id), served));
           return !served.isEmpty();
         });
   }
@@ -125,12 +127,12 @@ final class Drills {
     cluster.await(
         () -> "only " + read + " serve reads over slow links",
         () -> {
-          for (Incarnation each : cluster.up()) {
+          for (Node each : group.up()) {
             if (each.running && !read.contains(each.host.id)) {
               workload.read(each, ReadConsistency.LINEARIZABLE, () -> read.add(each.host.id));
             }
           }
-          return read.containsAll(cluster.voters());
+          return read.containsAll(group.voters());
         });
   }
 
@@ -141,9 +143,9 @@ final class Drills {
       return;
     }
     loop.run(cluster.timeouts(4));
-    List<MemberId> voters = loop.shuffled(cluster.voters());
+    List<MemberId> voters = loop.shuffled(group.voters());
     List<MemberId> down = voters.subList(0, (voters.size() - 1) / 2);
-    Incarnation via = cluster.host(voters.get(down.size())).current;
+    Node via = group.node(cluster.host(voters.get(down.size())));
     if (down.isEmpty() || via == null) {
       return;
     }
@@ -156,7 +158,7 @@ final class Drills {
     operator.replace(via, new TreeSet<>(voters.subList(2 * down.size(), voters.size())), List.of());
     cluster.await(
         () -> "a removal does not terminate on " + via.process, () -> via.outstanding == 0);
-    List<MemberId> rest = cluster.voters();
+    List<MemberId> rest = group.voters();
     if (rest.stream().filter(id -> !down.contains(id)).count() <= rest.size() / 2) {
       loop.violation(
           "a removal lost the quorum: of the voters " + rest + ", " + down + " are down");
@@ -164,7 +166,7 @@ final class Drills {
   }
 
   /** The store is ahead of the log's snapshot by more entries than one batch of the replay has. */
-  private void snapshotDuringReplay(Incarnation target) {
+  private void snapshotDuringReplay(Node target) {
     loop.count(Counter.DRILL_SNAPSHOT_DURING_REPLAY);
     loop.note(target.process + " hangs in " + Pool.SNAPSHOT);
     target.process.scheduler(Pool.SNAPSHOT).hang();
@@ -177,19 +179,19 @@ final class Drills {
     // This syncs the store, but the snapshot is never written.
     workload.snapshot(target);
     loop.run(cluster.timeouts(1));
-    cluster.onStart = workload::snapshotDuringReplay;
+    cluster.onStart = next -> next.started.forEach(workload::snapshotDuringReplay);
     target.host.crash(false);
     awaitService(List.of(target.host), "after a snapshot during the replay");
   }
 
   /** The remaining voter must not need the removed one, even if it has lost its commit index. */
-  private void losePowerAfterRemoval(Incarnation leader, Host removed) {
+  private void losePowerAfterRemoval(Node leader, Host removed) {
     loop.count(Counter.DRILL_POWER_LOSS_AFTER_REMOVAL);
     Set<MemberId> remove = Set.of(removed.id);
     operator.replace(leader, remove, List.of());
     cluster.await(
         () -> "a removal does not terminate on " + leader.process, () -> leader.outstanding == 0);
-    if (cluster.consensus.latest().removed().contains(removed.id)) {
+    if (group.consensus.latest().removed().contains(removed.id)) {
       removed.retired = true;
       cluster.hosts.forEach(host -> host.crash(true));
       awaitService(List.of(leader.host), "after the removal of " + remove + " and a power loss");
@@ -200,8 +202,8 @@ final class Drills {
    * The leader reaches a quorum only with a follower whose disk hangs, so it cannot commit. The
    * other followers are a majority, but some of them still receive its heartbeats.
    */
-  private void stallFollower(Incarnation leader, List<Host> followers) {
-    Incarnation stalled = followers.get(0).current;
+  private void stallFollower(Node leader, List<Host> followers) {
+    Node stalled = group.node(followers.get(0));
     if (stalled == null) {
       return;
     }
@@ -223,7 +225,7 @@ final class Drills {
         () -> "none of " + hosts.stream().map(host -> host.id).toList() + " serves " + when,
         () -> {
           for (Host host : hosts) {
-            Incarnation target = host.current;
+            Node target = group.node(host);
             if (target != null && target.running && !served.get()) {
               workload.propose(target, () -> served.set(true));
             }

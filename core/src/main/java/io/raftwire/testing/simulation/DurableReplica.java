@@ -20,11 +20,10 @@ final class DurableReplica<C, R extends @Nullable Object, S extends StateMachine
       Application<C, R, S> application,
       S machine,
       DurableStateMachine<?, ?> store,
-      Host host,
-      SimulatedProcess process) {
-    super(application, machine, host, process);
+      Node node) {
+    super(application, machine, node);
     this.store = store;
-    this.disk = host.disk;
+    this.disk = node.host.disk;
   }
 
   @Override
@@ -49,7 +48,7 @@ final class DurableReplica<C, R extends @Nullable Object, S extends StateMachine
   @Override
   public void close() throws Exception {
     if (!open || !super.released()) {
-      process.violation("close was called while the store was closed or had a snapshot writer");
+      node.violation("close was called while the store was closed or had a snapshot writer");
     }
     release();
   }

@@ -7,7 +7,7 @@ import io.raftwire.PeerUrls;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A member's machine, and the supervisor that restarts its node. */
+/** A machine, and the supervisor that restarts its program. */
 final class Host {
 
   final Cluster cluster;
@@ -54,15 +54,11 @@ final class Host {
     this.disk = new Disk(cluster.loop);
   }
 
-  boolean initial() {
-    return cluster.initialMembers.containsKey(id);
-  }
-
   String describe() {
     String state =
         current == null
             ? "member " + id + ": down (" + downCause + ")"
-            : current.node + (current.running ? "" : ", starting (before: " + downCause + ")");
+            : current.nodes.values().stream().map(Node::raft).toList() + (current.running ? "" : ", starting (before: " + downCause + ")");
     return state
         + ", priority "
         + priority
@@ -73,7 +69,7 @@ final class Host {
   /** Starts the node if it is down and due. */
   void supervise() {
     if (current == null && !retired && downUntil <= cluster.loop.now()) {
-      current = new Incarnation(this, id + "." + ++starts);
+      current = cluster.program.apply(this, id + "." + ++starts);
       current.start();
     }
   }

@@ -10,21 +10,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Injects the kinds of faults that the seed has enabled. */
 final class Nemesis {
 
   private final Cluster cluster;
   private final EventLoop loop;
-  private final Operator operator;
   private final List<Consumer<Incarnation>> enabled = new ArrayList<>();
-  private final double crashAtRareState;
+  private double crashAtRareState;
   private boolean active = true;
 
-  Nemesis(Cluster cluster, Operator operator) {
+  Nemesis(Cluster cluster) {
     this.cluster = cluster;
     this.loop = cluster.loop;
-    this.operator = operator;
+  }
+
+  /** Picks the kinds of faults, from those that suit every program and some more. */
+  void enable(List<Consumer<Incarnation>> more) {
     List<Consumer<Incarnation>> faults =
         List.of(
             this::isolate,
@@ -39,15 +42,12 @@ final class Nemesis {
             this::fillDisk,
             this::hangDisk,
             this::hangStateMachine,
-            target -> target.replica.throwAt((int) loop.between(1, 6)),
-            this::swap,
-            this::wipe,
-            this::flipBit,
-            this::replaceStore,
-            this::shortenLog);
+            this::failStateMachine);
     double share = loop.pick(List.of(0.15, 0.4, 1.0));
-    faults.stream().filter(fault -> loop.chance(share)).forEach(enabled::add);
+    Stream.concat(faults.stream(), more.stream()).filter(fault -> loop.chance(share)).forEach(enabled::add);
     crashAtRareState = loop.pick(List.of(0.0, 0.0, 0.03, 0.15));
+    cluster.onEvent = this::rareState;
+    cluster.onSend = this::sent;
   }
 
   void start() {
@@ -74,7 +74,7 @@ final class Nemesis {
   }
 
   /** Sometimes cuts a voter's power after its vote, or isolates a leader during its transfer. */
-  void sent(Message message) {
+  private void sent(Message message) {
     if (!active || crashAtRareState == 0) {
       return;
     }
@@ -94,19 +94,19 @@ final class Nemesis {
 
   private void inject() {
     List<Incarnation> up = cluster.up();
-    List<Incarnation> leaders = cluster.leaders();
+    List<Incarnation> leaders = up.stream().filter(each -> each.nodes.values().stream().anyMatch(Node::leads)).toList();
     if (!up.isEmpty()) {
       loop.pick(enabled).accept(loop.pick(!leaders.isEmpty() && loop.chance(0.4) ? leaders : up));
     }
   }
 
-  private void note(Incarnation target, Counter fault) {
+  void note(Incarnation target, Counter fault) {
     loop.count(fault);
     loop.note(target.process + " " + fault);
   }
 
   /** Undoes a fault later, unless the phase of faults is over by then. */
-  private void later(Runnable undo) {
+  void later(Runnable undo) {
     loop.after(
         loop.between(0, cluster.timeouts(loop.pick(List.of(1, 4, 10)))),
         () -> {
@@ -154,7 +154,7 @@ final class Nemesis {
     later(() -> link.extraDelay = 0);
   }
 
-  private void crash(Incarnation target) {
+  void crash(Incarnation target) {
     target.host.crash(loop.chance(0.6));
   }
 
@@ -206,94 +206,17 @@ final class Nemesis {
     hang(target, loop.chance(0.8) ? Pool.APPLY : Pool.SNAPSHOT);
   }
 
+  private void failStateMachine(Incarnation target) {
+    List<Node> nodes = List.copyOf(target.nodes.values());
+    if (!nodes.isEmpty()) {
+      (nodes.size() == 1 ? nodes.get(0) : loop.pick(nodes)).replica.throwAt((int) loop.between(1, 6));
+    }
+  }
+
   private void hang(Incarnation target, Pool pool) {
     loop.note(target.process + " hangs in " + pool);
     target.process.scheduler(pool).hang();
     later(target.process.scheduler(pool)::resume);
   }
 
-  private void swap(Incarnation target) {
-    Host host = target.host;
-    Host other = loop.pick(cluster.hosts);
-    if (!host.equals(other) && intact(host) && intact(other)) {
-      note(target, Counter.DIRECTORY_SWAPPED);
-      host.swap(other);
-      later(() -> host.swap(other));
-    }
-  }
-
-  private static boolean intact(Host host) {
-    return host.started && !host.damaged && host.swappedWith == null;
-  }
-
-  private void wipe(Incarnation target) {
-    Host host = target.host;
-    // An initial member is recognized only by those with which it has exchanged a request.
-    // A sole one founds a new cluster.
-    boolean known =
-        !host.initial()
-            || (cluster.initialMembers.size() > 1
-                && cluster.initialMembers.keySet().stream()
-                    .allMatch(
-                        id -> id.equals(host.id) || cluster.network.link(host.id, id).greeted));
-    if (known && intact(host) && operator.doom(host)) {
-      note(target, Counter.DIRECTORY_WIPED);
-      host.crash(false);
-      host.disk = new Disk(loop);
-      host.wiped = true;
-    }
-  }
-
-  private void flipBit(Incarnation target) {
-    Disk disk = target.host.disk;
-    // The state machine's own store is not the node's to protect.
-    Inode store = disk.store.isEmpty() ? null : disk.find(disk.store);
-    List<Inode> files = new ArrayList<>(disk.root.files());
-    files.removeIf(
-        file -> file.usedBytes() == 0 || (store != null && store.files().contains(file)));
-    if (!files.isEmpty() && intact(target.host) && operator.doom(target.host)) {
-      note(target, Counter.BIT_FLIPPED);
-      Inode file = loop.pick(files);
-      file.flip(loop.random.nextInt(file.usedBytes()), loop.random.nextInt(8));
-      if (loop.chance(0.7)) {
-        crash(target);
-      }
-    }
-  }
-
-  private void replaceStore(Incarnation target) {
-    Host host = target.host;
-    if (target.replica instanceof DurableReplica && intact(host) && operator.doom(host)) {
-      note(target, Counter.STORE_AHEAD);
-      host.crash(false);
-      host.disk.storeAhead = true;
-      host.evidentDamage = "a store that is ahead of its log";
-    }
-  }
-
-  private void shortenLog(Incarnation target) {
-    Host host = target.host;
-    boolean recovered = target.running;
-    if (intact(host) && operator.doom(host)) {
-      target.stop(
-          () -> {
-            Inode log = host.disk.find(List.of(Incarnation.DIRECTORY, "log"));
-            // Segments have hexadecimal names, which sort before a leftover segment.tmp.
-            Map.Entry<String, Inode> last = log == null ? null : log.children.lowerEntry("s");
-            if (last != null) {
-              note(target, Counter.LOG_SHORTENED);
-              Inode segment = last.getValue();
-              int used = segment.usedBytes();
-              int kept = (int) loop.between(0, used);
-              segment.truncate(kept);
-              segment.sync();
-              // Otherwise the cut may have hit only zeros, a torn tail, or a log that is open
-              // again.
-              if (kept < used && recovered && !host.disk.failed && host.current == null) {
-                host.evidentDamage = "a shortened log";
-              }
-            }
-          });
-    }
-  }
 }

@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -37,14 +37,14 @@ final class Network {
 
   final EventLoop loop;
   final Settings settings;
-  private final Consumer<Message> observer;
+  private final ObjLongConsumer<Message> observer;
   private final Map<Long, Link> links = new HashMap<>();
   private final Map<String, SimulatedTransport> listeners = new HashMap<>();
 
   /** Whether messages are lost, duplicated and reordered at the rates of the settings. */
   boolean faulty = true;
 
-  Network(EventLoop loop, Settings settings, Consumer<Message> observer) {
+  Network(EventLoop loop, Settings settings, ObjLongConsumer<Message> observer) {
     this.loop = loop;
     this.settings = settings;
     this.observer = observer;
@@ -85,7 +85,7 @@ final class Network {
       loop.count(Counter.LANE_FULL);
       return SendOutcome.FULL;
     }
-    observer.accept(message);
+    observer.accept(message, 0);
     if (link.blocked || fault(settings.loss)) {
       loop.count(Counter.MESSAGE_LOST);
       trace("lost", message);

@@ -26,16 +26,18 @@ final class Operator {
   private static final int MAX_MEMBERS = 7;
 
   private final Cluster cluster;
+  private final Group group;
   private final EventLoop loop;
   private final Consensus consensus;
 
   /** The member that has lost data and is not removed yet; there is at most one. */
   private @Nullable Host doomed;
 
-  Operator(Cluster cluster) {
-    this.cluster = cluster;
+  Operator(Group group) {
+    this.group = group;
+    this.cluster = group.cluster;
     this.loop = cluster.loop;
-    this.consensus = cluster.consensus;
+    this.consensus = group.consensus;
   }
 
   void start(BooleanSupplier active) {
@@ -47,7 +49,7 @@ final class Operator {
   }
 
   private void operate() {
-    List<Incarnation> up = cluster.up();
+    List<Node> up = group.up();
     if (!up.isEmpty()) {
       do {
         operate(loop.pick(up));
@@ -55,8 +57,8 @@ final class Operator {
     }
   }
 
-  void operate(Incarnation via) {
-    Membership membership = via.node.membership();
+  void operate(Node via) {
+    Membership membership = via.raft().membership();
     List<MemberId> members = new ArrayList<>(consensus.latest().all().keySet());
     MemberId id =
         members.isEmpty() || loop.chance(0.1) ? loop.pick(cluster.hosts).id : loop.pick(members);
@@ -67,7 +69,7 @@ final class Operator {
     } else if (kind == 3 && doomed == null) {
       replace(via, Set.of(id), List.of());
     } else if (kind == 4 && doomed == null && mayGrow) {
-      Set<MemberId> remove = new TreeSet<>(List.of(id, loop.pick(cluster.voters())));
+      Set<MemberId> remove = new TreeSet<>(List.of(id, loop.pick(group.voters())));
       replace(via, remove, List.of(newHost(false), newHost(false)));
     } else if (kind == 5) {
       // Possibly a member, or a former one, whose id must not be used again.
@@ -85,7 +87,7 @@ final class Operator {
     }
   }
 
-  private void add(Incarnation via, int kind) {
+  private void add(Node via, int kind) {
     Host host = newHost(kind == 1);
     if (kind == 0) {
       replace(via, Set.of(), List.of(host));
@@ -95,7 +97,7 @@ final class Operator {
       call(
           via,
           "addLearner " + host.id,
-          via.node.membership().addLearner(host.id, host.urls),
+          via.raft().membership().addLearner(host.id, host.urls),
           now -> now.all().containsKey(host.id),
           () -> consensus.requested(List.of(), added, -1));
     }
@@ -110,14 +112,14 @@ final class Operator {
     return host;
   }
 
-  void replace(Incarnation via, Set<MemberId> remove, List<Host> hosts) {
+  void replace(Node via, Set<MemberId> remove, List<Host> hosts) {
     Map<MemberId, PeerUrls> add = new TreeMap<>();
     hosts.forEach(host -> add.put(host.id, host.urls));
     consensus.requested(remove, add.keySet(), 1);
     call(
         via,
         "remove " + remove + " add " + add.keySet(),
-        via.node.membership().replace(remove, add),
+        via.raft().membership().replace(remove, add),
         now ->
             now.voters().containsAll(add.keySet())
                 && Collections.disjoint(now.all().keySet(), remove),
@@ -125,7 +127,7 @@ final class Operator {
   }
 
   private void call(
-      Incarnation via,
+      Node via,
       String name,
       Mono<Void> operation,
       Predicate<Members> result,
@@ -166,7 +168,7 @@ final class Operator {
    */
   boolean doom(Host host) {
     Members latest = consensus.latest();
-    Set<MemberId> voters = new TreeSet<>(cluster.voters());
+    Set<MemberId> voters = new TreeSet<>(group.voters());
     // A learner may still be promoted, on the strength of what it has acknowledged before.
     voters.add(host.id);
     long able =
@@ -186,12 +188,12 @@ final class Operator {
     if (latest.removed().contains(host.id)) {
       return true;
     }
-    Incarnation current = host.current;
+    Node current = group.node(host);
     return !consensus.mayBeRemoved(host.id)
         && (!latest.all().containsKey(host.id)
             || (current != null
                 && current.running
-                && current.node.status().members().equals(latest)));
+                && current.raft().status().members().equals(latest)));
   }
 
   boolean remedied() {
@@ -207,8 +209,8 @@ final class Operator {
       loop.count(Counter.MEMBER_REPLACED);
       doomed = null;
       newHost(false);
-    } else if ((host.retired || !cluster.network.faulty) && !cluster.up().isEmpty()) {
-      replace(loop.pick(cluster.up()), Set.of(host.id), List.of());
+    } else if ((host.retired || !cluster.network.faulty) && !group.up().isEmpty()) {
+      replace(loop.pick(group.up()), Set.of(host.id), List.of());
     }
   }
 }

@@ -24,7 +24,8 @@ class Replica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
   final Cluster cluster;
   final SimulatedProcess process;
   final Application<C, R, S> application;
-  private final Host host;
+  final Node node;
+  private final Group group;
   private long position;
   private boolean inBatch;
   private boolean stopped;
@@ -32,20 +33,21 @@ class Replica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
   private int callsUntilFault;
   private final List<Writer> writers = new ArrayList<>();
 
-  Replica(Application<C, R, S> application, S machine, Host host, SimulatedProcess process) {
+  Replica(Application<C, R, S> application, S machine, Node node) {
     this.application = application;
     this.machine = machine;
-    this.cluster = host.cluster;
-    this.host = host;
-    this.process = process;
+    this.node = node;
+    this.group = node.group;
+    this.cluster = group.cluster;
+    this.process = node.process;
   }
 
   static <C, R extends @Nullable Object, S extends StateMachine<C, R>> Replica<C, R, S> create(
-      Application<C, R, S> application, Host host, SimulatedProcess process) {
+      Application<C, R, S> application, Node node) {
     S machine = application.stateMachines().get();
     return machine instanceof DurableStateMachine<?, ?> store
-        ? new DurableReplica<>(application, machine, store, host, process)
-        : new Replica<>(application, machine, host, process);
+        ? new DurableReplica<>(application, machine, store, node)
+        : new Replica<>(application, machine, node);
   }
 
   static long number(ByteString command) {
@@ -72,7 +74,7 @@ class Replica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
       throw new InjectedFault("the process has crashed", true);
     }
     if (stopped || failed) {
-      process.violation(
+      node.violation(
           method + " was called after " + (stopped ? "the node had stopped" : "a fatal exception"));
     }
   }
@@ -81,7 +83,7 @@ class Replica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
     if (callsUntilFault > 0 && --callsUntilFault == 0) {
       failed |= fatal;
       cluster.loop.count(Counter.STATE_MACHINE_THREW);
-      cluster.loop.note(process + " state machine throws");
+      cluster.loop.note(node + " state machine throws");
       throw new InjectedFault("the state machine failed", fatal);
     }
   }
@@ -90,10 +92,10 @@ class Replica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
   @SuppressWarnings("NullAway") // R is nullable, which NullAway sees only in its JSpecify mode.
   public final @Nullable ByteString apply(ByteString command, Context context) throws Exception {
     enter("apply");
-    if (host.wiped) {
-      process.violation("a member whose directory was wiped applies commands");
+    if (node.host.wiped) {
+      node.violation("a member whose directory was wiped applies commands");
     }
-    cluster.history.applying(process, position, context.index(), context.term(), number(command));
+    group.history.applying(node, position, context.index(), context.term(), number(command));
     injectFault(true);
     inBatch = true;
     try {
@@ -115,7 +117,7 @@ class Replica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
   private void applied(long index, History.Outcome outcome) {
     position = index;
     cluster.loop.hash(index);
-    cluster.history.applied(process, index, outcome);
+    group.history.applied(node, index, outcome);
   }
 
   @Override
@@ -124,16 +126,16 @@ class Replica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
     injectFault(true);
     machine.flush();
     inBatch = false;
-    cluster.history.state(process, position, state());
+    group.history.state(node, position, state());
   }
 
   /** Checks the state as a query sees it, and returns the position. */
   final long observe(String method) {
     if (process.alive()) {
       if (inBatch || stopped || failed) {
-        process.violation(method + " ran inside a batch, or after the node had failed or stopped");
+        node.violation(method + " ran inside a batch, or after the node had failed or stopped");
       }
-      cluster.history.state(process, position, state());
+      group.history.state(node, position, state());
     }
     return position;
   }
@@ -144,13 +146,13 @@ class Replica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
 
   final void recovered(long index, boolean fromSnapshot) {
     position = index;
-    cluster.history.recovered(process, index, state(), fromSnapshot);
+    group.history.recovered(node, index, state(), fromSnapshot);
   }
 
   @Override
   public final void onRaftEntry(Entry entry, Members members) throws Exception {
     enter("onRaftEntry");
-    cluster.consensus.configured(process, entry.getIndex(), members);
+    group.consensus.configured(node, entry.getIndex(), members);
     machine.onRaftEntry(entry, members);
   }
 
@@ -159,16 +161,15 @@ class Replica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
     enter("snapshot");
     injectFault(false);
     long index = observe("snapshot");
-    Incarnation current = host.current;
-    if (current != null && index > current.node.status().appliedIndex()) {
-      process.violation("a snapshot during the replay contains the later index " + index);
+    if (node.equals(group.node(node.host)) && index > node.raft().status().appliedIndex()) {
+      node.violation("a snapshot during the replay contains the later index " + index);
     }
     try {
       Writer writer = new Writer(machine.snapshot(), index);
       writers.add(writer);
       return writer;
     } catch (Exception e) {
-      process.violation("snapshot failed", e);
+      node.violation("snapshot failed", e);
       throw e;
     }
   }
@@ -215,7 +216,7 @@ class Replica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
         throw new InjectedFault("the process has crashed", true);
       }
       if (!writers.contains(this)) {
-        process.violation("a snapshot writer was called after it was closed");
+        node.violation("a snapshot writer was called after it was closed");
       }
       try {
         if (application.realFiles()) {
@@ -226,7 +227,7 @@ class Replica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
       } catch (Exception e) {
         // A failed snapshot does not stop the node, so nothing else would report it.
         if (!InjectedFault.explains(e)) {
-          process.violation("the snapshot writer failed", e);
+          node.violation("the snapshot writer failed", e);
         }
         throw e;
       }
@@ -238,7 +239,7 @@ class Replica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
       if (writers.remove(this)) {
         writer.close();
       } else {
-        process.violation("a snapshot writer was closed twice");
+        node.violation("a snapshot writer was closed twice");
       }
     }
   }

@@ -17,6 +17,7 @@ final class Run {
 
   private final EventLoop loop;
   private final Cluster cluster;
+  private final Group group;
   private final Workload workload;
   private final Operator operator;
   private final Nemesis nemesis;
@@ -25,10 +26,16 @@ final class Run {
 
   Run(EventLoop loop, Application<?, ?, ?> application) {
     this.loop = loop;
-    this.cluster = new Cluster(loop, application);
-    this.workload = new Workload(cluster);
-    this.operator = new Operator(cluster);
-    this.nemesis = new Nemesis(cluster, operator);
+    this.cluster = new Cluster(loop, new Settings(loop, !application.realFiles()), this::launch);
+    this.group = new Group(cluster, 0, application, cluster.hosts);
+    this.workload = new Workload(group);
+    this.operator = new Operator(group);
+    this.nemesis = new Nemesis(cluster);
+    nemesis.enable(new Damage(group, nemesis, operator).faults());
+  }
+
+  private Incarnation launch(Host host, String name) {
+    return new NodeIncarnation(group, host, name);
   }
 
   void execute() throws IOException {
@@ -37,36 +44,30 @@ final class Run {
       serveWithMajority();
       converge();
       if (!loop.failed()) {
-        new Drills(cluster, workload, operator).run();
+        new Drills(group, workload, operator).run();
       }
     } finally {
-      cluster.incarnations.forEach(incarnation -> incarnation.process.kill());
-      List.copyOf(cluster.incarnations).forEach(Incarnation::release);
-      cluster.realFiles.close();
+      cluster.close();
     }
   }
 
   private void injectFaults() {
     loop.note(cluster.settings.toString());
     double eager = loop.pick(List.of(0.0, 0.0, 0.0, 0.3));
-    cluster.onEvent = nemesis::rareState;
-    cluster.onSend = nemesis::sent;
     cluster.onStart =
         incarnation -> {
-          String machine = incarnation.replica.machine.getClass().getSimpleName();
+          Node node = incarnation.started.get(0);
+ String machine = node.replica.machine.getClass().getSimpleName();
           loop.print("  priority " + incarnation.host.priority + ", " + machine);
-          workload.subscribe(incarnation);
+          workload.subscribe(node);
           nemesis.rareState(incarnation);
           if (nemesis.active() && loop.chance(eager)) {
             loop.after(
                 loop.skewed(cluster.timeouts(1)),
-                () -> incarnation.process.run(() -> operator.operate(incarnation)));
+                () -> incarnation.process.run(() -> operator.operate(node)));
           }
         };
-    for (Host host : cluster.hosts) {
-      loop.after(loop.skewed(cluster.timeouts(1)), host::supervise);
-    }
-    loop.repeat(cluster.timeouts(1), () -> true, () -> cluster.hosts.forEach(Host::supervise));
+    cluster.supervise();
     workload.start(nemesis::active);
     operator.start(nemesis::active);
     nemesis.start();
@@ -91,7 +92,7 @@ final class Run {
           healthy.forEach(id -> workload.probe(cluster.host(id), served));
           return !served.isEmpty();
         });
-    if (!served.isEmpty() && !healthy.containsAll(cluster.voters())) {
+    if (!served.isEmpty() && !healthy.containsAll(group.voters())) {
       loop.count(Counter.SERVED_BESIDE_BROKEN_MEMBERS);
     }
   }
@@ -112,11 +113,11 @@ final class Run {
 
   /** Heals a majority of the latest configuration, and of any that a healthy member still has. */
   private void healMajority() {
-    healMajority(cluster.voters());
+    healMajority(group.voters());
     for (MemberId id : List.copyOf(healthy)) {
-      Incarnation current = cluster.host(id).current;
+      Node current = group.node(cluster.host(id));
       if (current != null && current.running) {
-        healMajority(cluster.voters(current.node.status().members()));
+        healMajority(group.voters(current.raft().status().members()));
       }
     }
   }
@@ -147,7 +148,7 @@ final class Run {
         () -> "only " + served + " serve after all members were healed",
         () -> {
           cluster.hosts.forEach(this::heal);
-          Set<MemberId> members = cluster.consensus.latest().all().keySet();
+          Set<MemberId> members = group.consensus.latest().all().keySet();
           cluster.hosts.stream()
               .filter(host -> members.contains(host.id))
               .forEach(host -> workload.probe(host, served));
@@ -159,7 +160,7 @@ final class Run {
 
   private List<SimulatedProcess> busy() {
     return cluster.incarnations.stream()
-        .filter(each -> each.outstanding > 0 || (each.running && each.pending > 0))
+        .filter(each -> each.stops > 0 || each.started.stream().anyMatch(Node::busy))
         .map(each -> each.process)
         .toList();
   }
@@ -169,7 +170,7 @@ final class Run {
     // Compaction deletes whole segments, and a segment holds at least one whole command.
     long limit = 2 * cluster.settings.maxLogBytes + 4L * workload.largestCommand() + 4096;
     List<String> oversized = new ArrayList<>();
-    for (Incarnation each : cluster.up()) {
+    for (Node each : group.up()) {
       Inode log = each.host.disk.find(List.of(Incarnation.DIRECTORY, "log"));
       Inode snapshots =
           each.host.disk.find(List.of(Incarnation.DIRECTORY, "snapshots", "0".repeat(16)));

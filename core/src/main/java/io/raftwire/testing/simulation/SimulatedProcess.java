@@ -74,6 +74,11 @@ final class SimulatedProcess implements Environment {
     }
   }
 
+  /** Lets all hanging threads continue. */
+  void heal() {
+    schedulers.values().forEach(SimulatedScheduler::heal);
+  }
+
   void pause(long duration) {
     pausedUntil = Math.max(pausedUntil, loop.now() + duration);
   }

@@ -29,15 +29,17 @@ final class Workload {
   private record Command(History.Operation operation, ByteString bytes) {}
 
   private final Cluster cluster;
+  private final Group group;
   private final EventLoop loop;
   private final History history;
   private final List<Command> retriable = new ArrayList<>();
   private int largestCommand;
 
-  Workload(Cluster cluster) {
-    this.cluster = cluster;
+  Workload(Group group) {
+    this.group = group;
+    this.cluster = group.cluster;
     this.loop = cluster.loop;
-    this.history = cluster.history;
+    this.history = group.history;
   }
 
   int largestCommand() {
@@ -51,9 +53,9 @@ final class Workload {
         interval,
         active,
         () -> {
-          List<Incarnation> up = cluster.up();
+          List<Node> up = group.up();
           if (!up.isEmpty()) {
-            Incarnation target = loop.pick(up);
+            Node target = loop.pick(up);
             for (long i = loop.chance(0.02) ? loop.between(5, 25) : 1; i > 0; i--) {
               request(target);
             }
@@ -64,11 +66,11 @@ final class Workload {
       loop.repeat(
           cluster.settings.heartbeat,
           active,
-          () -> cluster.leaders().forEach(each -> read(each, ReadConsistency.LEASE, () -> {})));
+          () -> group.leaders().forEach(each -> read(each, ReadConsistency.LEASE, () -> {})));
     }
   }
 
-  private void request(Incarnation target) {
+  void request(Node target) {
     int kind = loop.random.nextInt(100);
     if (kind < 55) {
       propose(target, () -> {});
@@ -83,16 +85,16 @@ final class Workload {
     }
   }
 
-  void snapshot(Incarnation target) {
-    loop.note(target.process + " snapshot()");
+  void snapshot(Node target) {
+    loop.note(target + " snapshot()");
     target.outstanding++;
-    target.node.snapshot().doFinally(signal -> target.outstanding--).onErrorComplete().subscribe();
+    target.raft().snapshot().doFinally(signal -> target.outstanding--).onErrorComplete().subscribe();
   }
 
   /** Requests a snapshot with the first change of status of a node that is about to start. */
-  void snapshotDuringReplay(Incarnation target) {
+  void snapshotDuringReplay(Node target) {
     target
-        .node
+        .raft()
         .statuses()
         .skip(1)
         .next()
@@ -100,10 +102,10 @@ final class Workload {
   }
 
   /** Proposes a new command, and runs an action if it is applied. */
-  void propose(Incarnation target, Runnable onSuccess) {
+  void propose(Node target, Runnable onSuccess) {
     History.Operation operation = history.newOperation(loop.chance(0.4));
     ByteString number = ByteString.copyFrom(ByteBuffer.allocate(8).putLong(0, operation.number));
-    Command command = new Command(operation, number.concat(nextCommand(cluster.application)));
+    Command command = new Command(operation, number.concat(nextCommand(group.application)));
     largestCommand = Math.max(largestCommand, command.bytes.size());
     if (operation.hasRequestId) {
       retriable.add(command);
@@ -119,14 +121,14 @@ final class Workload {
     }
   }
 
-  private void propose(Incarnation target, Command command, Runnable onSuccess) {
+  private void propose(Node target, Command command, Runnable onSuccess) {
     History.Operation operation = command.operation;
     String name = "command " + operation.number + (operation.hasRequestId ? " with id" : "");
     history.proposed(operation);
     Mono<ByteString> proposal =
         operation.hasRequestId
-            ? target.node.propose("request-" + operation.number, command.bytes)
-            : target.node.propose(command.bytes);
+            ? target.raft().propose("request-" + operation.number, command.bytes)
+            : target.raft().propose(command.bytes);
     call(
         target,
         name,
@@ -142,7 +144,7 @@ final class Workload {
         error -> failed(target, command, error));
   }
 
-  private void failed(Incarnation target, Command command, Throwable error) {
+  private void failed(Node target, Command command, Throwable error) {
     if (error instanceof RequestException e) {
       loop.count(e.isIndeterminate() ? Counter.PROPOSAL_INDETERMINATE : Counter.PROPOSAL_FAILED);
       if (e.reason() == RequestException.Reason.OVERLOADED) {
@@ -158,37 +160,37 @@ final class Workload {
       loop.count(Counter.PROPOSAL_TOO_LARGE);
       history.failedDefinitely(command.operation);
     } else {
-      target.process.violation("a proposal failed with an undocumented error", error);
+      target.violation("a proposal failed with an undocumented error", error);
     }
   }
 
-  void read(Incarnation target, ReadConsistency consistency, Runnable onSuccess) {
+  void read(Node target, ReadConsistency consistency, Runnable onSuccess) {
     long horizon = consistency == ReadConsistency.STALE ? 0 : history.horizon();
     call(
         target,
         consistency + " read",
-        target.node.read(consistency, replica -> replica.observe("a query")).single(),
+        target.raft().read(consistency, replica -> replica.observe("a query")).single(),
         position -> {
           loop.count(Counter.READ_SUCCEEDED);
-          history.read(target.process, consistency.name(), horizon, position);
+          history.read(target, consistency.name(), horizon, position);
           onSuccess.run();
         },
         error -> {
           if (!(error instanceof RequestException)) {
-            target.process.violation("a read failed with an undocumented error", error);
+            target.violation("a read failed with an undocumented error", error);
           }
         });
   }
 
   /** Sends a request, which must terminate in time even if the disk or the state machine hangs. */
   private <T> void call(
-      Incarnation target,
+      Node target,
       String name,
       Mono<T> request,
       Consumer<T> onResult,
       Consumer<Throwable> onError) {
     SimulatedProcess process = target.process;
-    loop.note(process + " " + name);
+    loop.note(target + " " + name);
     target.outstanding++;
     Disposable subscription =
         request
@@ -196,13 +198,13 @@ final class Workload {
             .subscribe(
                 result -> {
                   if (process.alive()) {
-                    loop.note(process + " " + name + " succeeded");
+                    loop.note(target + " " + name + " succeeded");
                     onResult.accept(result);
                   }
                 },
                 error -> {
                   if (process.alive()) {
-                    loop.note(process + " " + name + " failed: " + describe(error));
+                    loop.note(target + " " + name + " failed: " + describe(error));
                     onError.accept(error);
                   }
                 });
@@ -215,7 +217,7 @@ final class Workload {
         limit,
         () -> {
           if (!subscription.isDisposed() && process.pausedUntil() < start) {
-            process.violation(name + " has outlived the request timeout");
+            target.violation(name + " has outlived the request timeout");
           }
         });
   }
@@ -227,12 +229,12 @@ final class Workload {
   }
 
   /** Attaches subscribers to a node that is about to start. */
-  void subscribe(Incarnation target) {
+  void subscribe(Node target) {
     if (loop.chance(0.1)) {
       snapshotDuringReplay(target);
     }
     if (loop.chance(0.5)) {
-      target.node.applied().subscribe(new Feed(target));
+      target.raft().applied().subscribe(new Feed(target));
     }
     if (loop.chance(0.5)) {
       Mono<Void> job =
@@ -245,18 +247,18 @@ final class Workload {
                     }
                   });
       target
-          .node
+          .raft()
           .whileLeader(job)
-          .subscribe(null, error -> target.process.violation("whileLeader failed", error));
+          .subscribe(null, error -> target.violation("whileLeader failed", error));
     }
   }
 
   /** A subscriber of {@code applied()} that takes its time. */
   private final class Feed extends BaseSubscriber<Applied<ByteString, @Nullable ByteString>> {
-    private final Incarnation target;
+    private final Node target;
     private long previous;
 
-    Feed(Incarnation target) {
+    Feed(Node target) {
       this.target = target;
     }
 
@@ -269,7 +271,7 @@ final class Workload {
     protected void hookOnNext(Applied<ByteString, @Nullable ByteString> applied) {
       if (target.process.alive()) {
         long number = Replica.number(applied.command());
-        history.published(target.process, previous, applied.index(), number);
+        history.published(target, previous, applied.index(), number);
         previous = applied.index();
         loop.after(
             loop.skewed(cluster.settings.heartbeat / 4),
@@ -280,14 +282,14 @@ final class Workload {
     @Override
     protected void hookOnError(Throwable error) {
       if (error instanceof CompactedException) {
-        target.node.applied().subscribe(new Feed(target));
+        target.raft().applied().subscribe(new Feed(target));
       }
     }
   }
 
   /** Writes and then reads, unless the host has served; adds it to the set if both succeed. */
   void probe(Host host, Set<MemberId> served) {
-    Incarnation target = host.current;
+    Node target = group.node(host);
     if (target != null && target.running && !served.contains(host.id)) {
       propose(target, () -> read(target, ReadConsistency.LINEARIZABLE, () -> served.add(host.id)));
     }

@@ -1,0 +1,135 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.testing.simulation;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.MemberId;
+import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.NodeStatus;
+import io.raftwire.raft.node.RaftNode;
+import io.raftwire.raft.node.spi.NodeRecorder;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** One start of a group's member, and the checks of what it records. */
+final class Node implements NodeRecorder {
+
+  final Group group;
+  final Incarnation incarnation;
+  final Host host;
+  final SimulatedProcess process;
+  final Replica<?, ?, ?> replica;
+  private final EventLoop loop;
+  private final String name;
+  private @Nullable RaftNode<ByteString, @Nullable ByteString, Replica<?, ?, ?>> raft;
+  private long readyTerm;
+  private Members members = Members.NONE;
+
+  /** Whether {@code start()} has completed. */
+  boolean running;
+
+  /** The number of the workload's requests and subscriptions that have yet to terminate. */
+  int outstanding;
+
+  /** The number of pending proposals that the node last recorded. */
+  int pending;
+
+  Node(Group group, Incarnation incarnation, String name) {
+    this.group = group;
+    this.incarnation = incarnation;
+    this.host = incarnation.host;
+    this.process = incarnation.process;
+    this.loop = process.loop;
+    this.name = name;
+    this.replica = Replica.create(group.application, this);
+    incarnation.started.add(this);
+  }
+
+  /** Makes this the member that clients and checks see on its host. */
+  void bind(RaftNode<ByteString, @Nullable ByteString, Replica<?, ?, ?>> raft) {
+    this.raft = raft;
+    incarnation.nodes.put(group.id, this);
+  }
+
+  RaftNode<ByteString, @Nullable ByteString, Replica<?, ?, ?>> raft() {
+    return Objects.requireNonNull(raft);
+  }
+
+  MemberId id() {
+    return host.id;
+  }
+
+  boolean leads() {
+    return raft().status().isLeader();
+  }
+
+  boolean busy() {
+    return outstanding > 0 || (running && pending > 0);
+  }
+
+  void terminated() {
+    if (!replica.released()) {
+      violation("terminated without closing the store or a snapshot writer");
+    }
+    running = false;
+    replica.stopped();
+  }
+
+  void violation(String message) {
+    violation(message, null);
+  }
+
+  void violation(String message, @Nullable Throwable cause) {
+    if (process.alive()) {
+      loop.violation(name + ": " + message, cause);
+    }
+  }
+
+  @Override
+  public void status(NodeStatus status) {
+    if (!status.members().equals(members)) {
+      members = status.members();
+      group.consensus.tookEffect(members);
+    }
+    // The term is 0 until the log has been read.
+    long voted = group.consensus.votedTerm(id());
+    if (status.term() > 0 && status.term() < voted && !host.damaged) {
+      violation("has forgotten its vote in term " + voted);
+    }
+    if (!process.alive() || !status.isLeader()) {
+      return;
+    }
+    group.consensus.leads(id().value(), status.term());
+    if (host.priority == 0
+        && status.readyToLead()
+        && status.members().all().values().stream()
+            .anyMatch(
+                other -> other.voter() && other.priority() > 0 && !other.id().equals(id()))) {
+      violation("is ready to lead with priority 0");
+    }
+    if (status.readyToLead() && readyTerm != status.term()) {
+      readyTerm = status.term();
+      loop.note(this + " leads term " + readyTerm);
+      group.history.readyToLead(this, replica.position(), readyTerm);
+    }
+  }
+
+  @Override
+  public void pending(int proposals) {
+    pending = proposals;
+  }
+
+  @Override
+  public void event(Event event) {
+    if (process.alive()) {
+      loop.count(event);
+      loop.note(this + " " + event);
+      group.cluster.onEvent.accept(incarnation);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}
