@@ -4,6 +4,7 @@ package io.raftwire.testing;
 
 import io.raftwire.raft.node.Codec;
 import io.raftwire.raft.node.DurableStateMachine;
+import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.testing.simulation.Application;
 import io.raftwire.testing.simulation.Runner;
@@ -53,6 +54,7 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
   private final @Nullable Machines<C, R, S> machines;
   private final @Nullable Function<RandomGenerator, C> commands;
   private final @Nullable Function<S, Object> state;
+  private final boolean hosts;
   private final int threads;
   private final @Nullable Consumer<String> trace;
 
@@ -63,11 +65,13 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
       @Nullable Machines<C, R, S> machines,
       @Nullable Function<RandomGenerator, C> commands,
       @Nullable Function<S, Object> state,
+      boolean hosts,
       int threads,
       @Nullable Consumer<String> trace) {
     this.machines = machines;
     this.commands = commands;
     this.state = state;
+    this.hosts = hosts;
     this.threads = threads;
     this.trace = trace;
   }
@@ -86,7 +90,7 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
             Objects.requireNonNull(stateMachines, "stateMachines"),
             Objects.requireNonNull(commands, "commands"),
             Objects.requireNonNull(results, "results"));
-    return new Simulation<>(machines, null, null, 1, null);
+    return new Simulation<>(machines, null, null, false, 1, null);
   }
 
   /**
@@ -94,7 +98,18 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
    * with a file or a directory as its snapshot, or durable with or without commits of its own.
    */
   public static Simulation<?, ?, ?> builtIn() {
-    return new Simulation<Long, Long, StateMachine<Long, Long>>(null, null, null, 1, null);
+    return new Simulation<Long, Long, StateMachine<Long, Long>>(null, null, null, false, 1, null);
+  }
+
+  /**
+   * Returns a simulation of Raftwire's {@link RaftHost}: 3 to 5 hosts with 3 to 12 groups, which
+   * are created, stopped, moved and removed. Each group has one of the state machines of {@link
+   * #builtIn}. Besides each group's checks, a run checks that a removed replica never comes back,
+   * that a failing state machine stops its group only, that idle groups sleep and still replace a
+   * lost leader, and that leaders are balanced and leave a host that stops.
+   */
+  public static Simulation<?, ?, ?> builtInHosts() {
+    return new Simulation<Long, Long, StateMachine<Long, Long>>(null, null, null, true, 1, null);
   }
 
   /**
@@ -104,7 +119,7 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
    */
   public Simulation<C, R, S> commands(Function<RandomGenerator, C> commands) {
     Objects.requireNonNull(commands, "commands");
-    return new Simulation<>(machines, commands, state, threads, trace);
+    return new Simulation<>(machines, commands, state, hosts, threads, trace);
   }
 
   /**
@@ -115,7 +130,7 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
    */
   public Simulation<C, R, S> state(Function<S, Object> state) {
     Objects.requireNonNull(state, "state");
-    return new Simulation<>(machines, commands, state, threads, trace);
+    return new Simulation<>(machines, commands, state, hosts, threads, trace);
   }
 
   /**
@@ -126,7 +141,7 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
     if (threads < 1) {
       throw new IllegalArgumentException("threads: " + threads + " (expected: at least 1)");
     }
-    return new Simulation<>(machines, commands, state, threads, trace);
+    return new Simulation<>(machines, commands, state, hosts, threads, trace);
   }
 
   /**
@@ -135,7 +150,7 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
    */
   public Simulation<C, R, S> trace(Consumer<String> lines) {
     Objects.requireNonNull(lines, "lines");
-    return new Simulation<>(machines, commands, state, threads, lines);
+    return new Simulation<>(machines, commands, state, hosts, threads, lines);
   }
 
   /**
@@ -148,7 +163,8 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
     if (runs < 1) {
       throw new IllegalArgumentException("runs: " + runs + " (expected: at least 1)");
     }
-    return new Runner(applications(), trace).run(firstSeed, runs, trace == null ? threads : 1);
+    Runner runner = hosts ? Runner.ofHosts(trace) : Runner.ofNodes(applications(), trace);
+    return runner.run(firstSeed, runs, trace == null ? threads : 1);
   }
 
   private Function<RandomGenerator, Application<?, ?, ?>> applications() {

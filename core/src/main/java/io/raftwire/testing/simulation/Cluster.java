@@ -3,14 +3,13 @@
 package io.raftwire.testing.simulation;
 
 import io.raftwire.MemberId;
-import io.raftwire.PeerUrls;
-import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raftpb.Message;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.io.IOException;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -87,7 +86,7 @@ final class Cluster {
 
   /** Returns the host of a member, whose id may have an incarnation in its high bits. */
   Host host(MemberId id) {
-    return hosts.get((int) id.value() - 1);
+    return hosts.get((int) RaftHost.hostOf(id).value() - 1);
   }
 
   /** Returns the programs that are starting, running or stopping. */
@@ -126,5 +125,39 @@ final class Cluster {
       }
       loop.run(timeouts(1));
     }
+  }
+
+  /** Returns the processes in which a request or a stop is in progress. */
+  List<SimulatedProcess> busy() {
+    return incarnations.stream()
+        .filter(each -> each.stops > 0 || each.started.stream().anyMatch(Node::busy))
+        .map(each -> each.process)
+        .toList();
+  }
+
+  /** Describes the directories that exceed their limits although the cluster is idle. */
+  List<String> oversized(int largestCommand) {
+    // Compaction deletes whole segments, and a segment holds at least one whole command.
+    long limit = 2 * settings.maxLogBytes + 4L * largestCommand + 4096;
+    List<String> oversized = new ArrayList<>();
+    for (Incarnation each : up()) {
+      Inode log = each.host.disk.find(List.of(Incarnation.DIRECTORY, "log"));
+      Inode snapshots = each.host.disk.find(List.of(Incarnation.DIRECTORY, "snapshots"));
+      long bytes = log == null ? 0 : log.files().stream().mapToLong(Inode::size).sum();
+      if (each.running && bytes > limit) {
+        oversized.add(each.process + " has a log of " + bytes + " bytes");
+      }
+      if (each.running && snapshots != null) {
+        snapshots.children.forEach(
+            (name, group) -> {
+              // Without a node, the group was removed.
+              if (group.children.size() > 4 || !each.nodes.containsKey(Long.parseLong(name, 16))) {
+                oversized.add(
+                    each.process + " has the snapshots " + name + group.children.keySet());
+              }
+            });
+      }
+    }
+    return oversized;
   }
 }

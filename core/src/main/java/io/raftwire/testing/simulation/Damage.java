@@ -79,7 +79,9 @@ final class Damage {
 
   private void replaceStore(Incarnation target) {
     Host host = target.host;
-    if (target.started.get(0).replica instanceof DurableReplica && intact(host) && operator.doom(host)) {
+    if (target.started.get(0).replica instanceof DurableReplica
+        && intact(host)
+        && operator.doom(host)) {
       nemesis.note(target, Counter.STORE_AHEAD);
       host.crash(false);
       host.disk.storeAhead = true;

@@ -17,10 +17,7 @@ final class DurableReplica<C, R extends @Nullable Object, S extends StateMachine
   private boolean open;
 
   DurableReplica(
-      Application<C, R, S> application,
-      S machine,
-      DurableStateMachine<?, ?> store,
-      Node node) {
+      Application<C, R, S> application, S machine, DurableStateMachine<?, ?> store, Node node) {
     super(application, machine, node);
     this.store = store;
     this.disk = node.host.disk;

@@ -58,7 +58,8 @@ final class Host {
     String state =
         current == null
             ? "member " + id + ": down (" + downCause + ")"
-            : current.nodes.values().stream().map(Node::raft).toList() + (current.running ? "" : ", starting (before: " + downCause + ")");
+            : current.nodes.values().stream().map(Node::raft).toList()
+                + (current.running ? "" : ", starting (before: " + downCause + ")");
     return state
         + ", priority "
         + priority

@@ -58,6 +58,9 @@ abstract class Incarnation {
   /** Returns whether the program may terminate with an error that was not injected. */
   abstract boolean excuses(Throwable error);
 
+  /** Called when a state machine has returned a snapshot writer. */
+  void onSnapshot() {}
+
   final void start() {
     loop.note(process + " starts");
     cluster.incarnations.add(this);

@@ -12,10 +12,21 @@ final class InjectedFault extends IOException {
 
   private final boolean fatal;
 
+  /** The node whose state machine threw this, or null. */
+  transient @Nullable Node owner;
+
   /** Creates a fault; only a fatal one entitles the node to stop. */
   InjectedFault(String message, boolean fatal) {
     super(message);
     this.fatal = fatal;
+  }
+
+  /** Returns the node whose state machine's injected fault is among an error's causes. */
+  static @Nullable Node owner(@Nullable Throwable error) {
+    if (error == null) {
+      return null;
+    }
+    return error instanceof InjectedFault fault ? fault.owner : owner(error.getCause());
   }
 
   /** Returns whether a fatal injected fault is among an error's causes. */

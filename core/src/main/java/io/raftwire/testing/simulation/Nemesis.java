@@ -8,15 +8,14 @@ import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** Injects the kinds of faults that the seed has enabled. */
 final class Nemesis {
 
   private final Cluster cluster;
   private final EventLoop loop;
+  private final List<Consumer<Incarnation>> faults = new ArrayList<>();
   private final List<Consumer<Incarnation>> enabled = new ArrayList<>();
   private double crashAtRareState;
   private boolean active = true;
@@ -28,7 +27,7 @@ final class Nemesis {
 
   /** Picks the kinds of faults, from those that suit every program and some more. */
   void enable(List<Consumer<Incarnation>> more) {
-    List<Consumer<Incarnation>> faults =
+    faults.addAll(
         List.of(
             this::isolate,
             this::partition,
@@ -42,9 +41,10 @@ final class Nemesis {
             this::fillDisk,
             this::hangDisk,
             this::hangStateMachine,
-            this::failStateMachine);
+            this::failStateMachine));
+    faults.addAll(more);
     double share = loop.pick(List.of(0.15, 0.4, 1.0));
-    Stream.concat(faults.stream(), more.stream()).filter(fault -> loop.chance(share)).forEach(enabled::add);
+    faults.stream().filter(fault -> loop.chance(share)).forEach(enabled::add);
     crashAtRareState = loop.pick(List.of(0.0, 0.0, 0.03, 0.15));
     cluster.onEvent = this::rareState;
     cluster.onSend = this::sent;
@@ -53,7 +53,7 @@ final class Nemesis {
   void start() {
     int faults = loop.pick(List.of(0, 2, 4, 4, 8, 8, 20));
     if (faults > 0 && !enabled.isEmpty()) {
-      loop.repeat(cluster.settings.duration / faults, this::active, this::inject);
+      loop.repeat(cluster.settings.duration / faults, this::active, () -> inject(enabled));
     }
   }
 
@@ -92,11 +92,17 @@ final class Nemesis {
     }
   }
 
-  private void inject() {
+  /** Injects one fault of any kind, enabled or not. */
+  void injectAny() {
+    inject(faults);
+  }
+
+  private void inject(List<Consumer<Incarnation>> kinds) {
     List<Incarnation> up = cluster.up();
-    List<Incarnation> leaders = up.stream().filter(each -> each.nodes.values().stream().anyMatch(Node::leads)).toList();
+    List<Incarnation> leaders =
+        up.stream().filter(each -> each.nodes.values().stream().anyMatch(Node::leads)).toList();
     if (!up.isEmpty()) {
-      loop.pick(enabled).accept(loop.pick(!leaders.isEmpty() && loop.chance(0.4) ? leaders : up));
+      loop.pick(kinds).accept(loop.pick(!leaders.isEmpty() && loop.chance(0.4) ? leaders : up));
     }
   }
 
@@ -209,14 +215,17 @@ final class Nemesis {
   private void failStateMachine(Incarnation target) {
     List<Node> nodes = List.copyOf(target.nodes.values());
     if (!nodes.isEmpty()) {
-      (nodes.size() == 1 ? nodes.get(0) : loop.pick(nodes)).replica.throwAt((int) loop.between(1, 6));
+      (nodes.size() == 1 ? nodes.get(0) : loop.pick(nodes))
+          .replica.throwAt((int) loop.between(1, 6));
     }
   }
 
   private void hang(Incarnation target, Pool pool) {
     loop.note(target.process + " hangs in " + pool);
-    target.process.scheduler(pool).hang();
-    later(target.process.scheduler(pool)::resume);
+    int threads = pool == Pool.APPLY ? cluster.settings.threads : 1;
+    SimulatedScheduler worker =
+        target.process.scheduler(pool, threads == 1 ? 0 : loop.random.nextInt(threads));
+    worker.hang();
+    later(worker::resume);
   }
-
 }

@@ -15,8 +15,9 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.ObjLongConsumer;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
@@ -27,6 +28,10 @@ final class Network {
   /** One direction between two hosts. */
   static final class Link {
     boolean blocked;
+
+    /** Whether a multiplexed connection has failed, which its sender has yet to notice. */
+    boolean broken;
+
     long extraDelay;
     int inFlight;
     private long lastArrival;
@@ -35,11 +40,16 @@ final class Network {
     boolean greeted;
   }
 
+  private record Address(MemberId host, long group) {}
+
   final EventLoop loop;
   final Settings settings;
   private final ObjLongConsumer<Message> observer;
   private final Map<Long, Link> links = new HashMap<>();
-  private final Map<String, SimulatedTransport> listeners = new HashMap<>();
+  private final Map<Address, SimulatedTransport> listeners = new HashMap<>();
+
+  /** The latest transport of each host that has many groups. */
+  final Map<MemberId, SimulatedMultiplex> multiplexers = new TreeMap<>();
 
   /** Whether messages are lost, duplicated and reordered at the rates of the settings. */
   boolean faulty = true;
@@ -62,12 +72,12 @@ final class Network {
     return links.computeIfAbsent(from.value() * 1024 + to.value(), key -> new Link());
   }
 
-  void listen(PeerUrls urls, SimulatedTransport transport) {
-    listeners.put(urls.urls().get(0).host(), transport);
+  void listen(SimulatedTransport transport) {
+    listeners.put(new Address(transport.host, transport.group), transport);
   }
 
-  @Nullable SimulatedTransport listener(PeerUrl url) {
-    SimulatedTransport transport = listeners.get(url.host());
+  @Nullable SimulatedTransport listener(PeerUrl url, long group) {
+    SimulatedTransport transport = listeners.get(new Address(host(url), group));
     return transport != null && transport.running() ? transport : null;
   }
 
@@ -79,16 +89,22 @@ final class Network {
     return link.extraDelay + loop.skewed(settings.networkLatency);
   }
 
+  /** Returns a delay with which nothing overtakes what was sent before. */
+  long delayInOrder(Link link) {
+    link.lastArrival = Math.max(link.lastArrival, loop.now() + delay(link));
+    return link.lastArrival - loop.now();
+  }
+
   SendOutcome send(SimulatedTransport sender, PeerUrl url, Message message) {
-    Link link = link(sender.id(), host(url));
+    Link link = link(sender.host, host(url));
     if (faulty && link.inFlight >= settings.laneCapacity && !MessageClass.of(message).urgent()) {
       loop.count(Counter.LANE_FULL);
       return SendOutcome.FULL;
     }
-    observer.accept(message, 0);
+    observer.accept(message, sender.group);
     if (link.blocked || fault(settings.loss)) {
       loop.count(Counter.MESSAGE_LOST);
-      trace("lost", message);
+      trace("lost", sender.group, message);
       if (loop.chance(0.3)) {
         loop.after(delay(link), () -> sender.unreachable(MemberId.of(message.getTo())));
       }
@@ -99,8 +115,7 @@ final class Network {
       loop.count(Counter.MESSAGE_REORDERED);
       delay = delay(link) + loop.skewed(3 * settings.electionTimeout);
     } else {
-      link.lastArrival = Math.max(link.lastArrival, loop.now() + delay(link));
-      delay = link.lastArrival - loop.now();
+      delay = delayInOrder(link);
     }
     link.inFlight++;
     loop.after(
@@ -118,15 +133,15 @@ final class Network {
   }
 
   private void deliver(SimulatedTransport sender, PeerUrl url, Message message) {
-    SimulatedTransport receiver = listener(url);
+    SimulatedTransport receiver = listener(url, sender.group);
     if (receiver == null) {
-      sender.unreachable(MemberId.of(message.getTo()));
+      sender.refused(MemberId.of(message.getTo()));
     } else {
       receiver.process.run(() -> receiver.receive(sender, message));
     }
   }
 
-  void trace(String what, Message message) {
+  void trace(String what, long group, Message message) {
     loop.hash(message.getType().getNumber() + 32 * (message.getFrom() + 1024 * message.getTo()));
     loop.hash(message.getTerm() + (message.getIndex() << 16) + (message.getCommit() << 32));
     loop.hash(message.getSerializedSize());
@@ -134,7 +149,8 @@ final class Network {
       loop.print(
           String.format(
               Locale.ROOT,
-              "  %x>%x %s %s term=%d logTerm=%d index=%d commit=%d entries=%d%s",
+              "  %s%x>%x %s %s term=%d logTerm=%d index=%d commit=%d entries=%d%s",
+              multiplexers.isEmpty() ? "" : "g" + group + " ",
               message.getFrom(),
               message.getTo(),
               what,
@@ -153,28 +169,39 @@ final class Network {
     return new TransportFactory() {
       @Override
       public RaftTransport create(Context context) {
-        return new SimulatedTransport(Network.this, process, context);
+        return new SimulatedTransport(Network.this, process, context, context.urls(), 0);
       }
 
       @Override
       public Mono<ByteString> request(PeerUrl url, ByteString request) {
-        return Mono.create(sink -> new ControlRequest(id, process, url, sink).send(request));
+        return Network.this.request(id, process, 0, url, request);
       }
     };
+  }
+
+  Mono<ByteString> request(
+      MemberId host, SimulatedProcess process, long group, PeerUrl url, ByteString request) {
+    return Mono.create(sink -> new ControlRequest(host, process, group, url, sink).send(request));
   }
 
   /** A control request. It or its response may be lost, with or without an error. */
   private final class ControlRequest {
     private final MemberId from;
     private final SimulatedProcess process;
+    private final long group;
     private final PeerUrl url;
     private final MonoSink<ByteString> sink;
     private boolean cancelled;
 
     ControlRequest(
-        MemberId from, SimulatedProcess process, PeerUrl url, MonoSink<ByteString> sink) {
+        MemberId from,
+        SimulatedProcess process,
+        long group,
+        PeerUrl url,
+        MonoSink<ByteString> sink) {
       this.from = from;
       this.process = process;
+      this.group = group;
       this.url = url;
       this.sink = sink;
       sink.onCancel(() -> cancelled = true);
@@ -187,7 +214,7 @@ final class Network {
     }
 
     private void handle(ByteString request) {
-      SimulatedTransport receiver = listener(url);
+      SimulatedTransport receiver = listener(url, group);
       Function<ByteString, Mono<ByteString>> handler =
           receiver == null ? null : receiver.context.controlHandler();
       if (receiver == null || handler == null) {
@@ -196,7 +223,7 @@ final class Network {
       }
       loop.hash(request.hashCode());
       if (loop.tracing()) {
-        loop.print("  " + from + ">" + receiver.id() + " control request");
+        loop.print("  " + from + ">" + receiver.id() + " control request, group " + group);
       }
       receiver.process.run(
           () ->
@@ -210,11 +237,11 @@ final class Network {
     private void respond(SimulatedTransport receiver, ByteString response) {
       if (receiver.running()) {
         travel(
-            link(receiver.id(), from),
+            link(receiver.host, from),
             () ->
                 signal(
                     () -> {
-                      link(from, receiver.id()).greeted = true;
+                      link(from, receiver.host).greeted = true;
                       sink.success(response);
                     }));
       }

@@ -25,6 +25,12 @@ final class Node implements NodeRecorder {
   private long readyTerm;
   private Members members = Members.NONE;
 
+  /** The member id, which on a host is known once the node has created its transport. */
+  MemberId id = MemberId.of(0);
+
+  /** Whether the node is quiescent. */
+  boolean asleep;
+
   /** Whether {@code start()} has completed. */
   boolean running;
 
@@ -53,10 +59,6 @@ final class Node implements NodeRecorder {
 
   RaftNode<ByteString, @Nullable ByteString, Replica<?, ?, ?>> raft() {
     return Objects.requireNonNull(raft);
-  }
-
-  MemberId id() {
-    return host.id;
   }
 
   boolean leads() {
@@ -92,19 +94,18 @@ final class Node implements NodeRecorder {
       group.consensus.tookEffect(members);
     }
     // The term is 0 until the log has been read.
-    long voted = group.consensus.votedTerm(id());
+    long voted = group.consensus.votedTerm(id);
     if (status.term() > 0 && status.term() < voted && !host.damaged) {
       violation("has forgotten its vote in term " + voted);
     }
     if (!process.alive() || !status.isLeader()) {
       return;
     }
-    group.consensus.leads(id().value(), status.term());
+    group.consensus.leads(id.value(), status.term());
     if (host.priority == 0
         && status.readyToLead()
         && status.members().all().values().stream()
-            .anyMatch(
-                other -> other.voter() && other.priority() > 0 && !other.id().equals(id()))) {
+            .anyMatch(other -> other.voter() && other.priority() > 0 && !other.id().equals(id))) {
       violation("is ready to lead with priority 0");
     }
     if (status.readyToLead() && readyTerm != status.term()) {

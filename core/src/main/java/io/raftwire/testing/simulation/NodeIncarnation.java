@@ -22,6 +22,7 @@ final class NodeIncarnation extends Incarnation {
     super(host, name);
     this.group = group;
     this.node = new Node(group, this, name);
+    node.id = host.id;
     RaftNodeBuilder<ByteString, @Nullable ByteString, Replica<?, ?, ?>> builder =
         RaftNode.builder(host.id, node.replica, Codec.BYTES, Codec.BYTES);
     cluster.settings.configure(builder);

@@ -84,7 +84,9 @@ class Replica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
       failed |= fatal;
       cluster.loop.count(Counter.STATE_MACHINE_THREW);
       cluster.loop.note(node + " state machine throws");
-      throw new InjectedFault("the state machine failed", fatal);
+      InjectedFault fault = new InjectedFault("the state machine failed", fatal);
+      fault.owner = node;
+      throw fault;
     }
   }
 
@@ -167,6 +169,7 @@ class Replica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
     try {
       Writer writer = new Writer(machine.snapshot(), index);
       writers.add(writer);
+      node.incarnation.onSnapshot();
       return writer;
     } catch (Exception e) {
       node.violation("snapshot failed", e);
@@ -187,6 +190,10 @@ class Replica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
     } else {
       recovered(cluster.realFiles.restore(snapshot, machine), true);
     }
+  }
+
+  final int openWriters() {
+    return writers.size();
   }
 
   /** Returns whether everything that the node opened was closed. */

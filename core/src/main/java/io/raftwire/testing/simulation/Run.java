@@ -57,7 +57,7 @@ final class Run {
     cluster.onStart =
         incarnation -> {
           Node node = incarnation.started.get(0);
- String machine = node.replica.machine.getClass().getSimpleName();
+          String machine = node.replica.machine.getClass().getSimpleName();
           loop.print("  priority " + incarnation.host.priority + ", " + machine);
           workload.subscribe(node);
           nemesis.rareState(incarnation);
@@ -68,7 +68,8 @@ final class Run {
           }
         };
     cluster.supervise();
-    workload.start(nemesis::active);
+    long interval = cluster.settings.duration / loop.pick(List.of(10, 30, 30, 60, 60, 150));
+    workload.start(interval, nemesis::active);
     operator.start(nemesis::active);
     nemesis.start();
     loop.run(cluster.settings.duration);
@@ -154,34 +155,12 @@ final class Run {
               .forEach(host -> workload.probe(host, served));
           return operator.remedied() && !served.isEmpty() && served.containsAll(members);
         });
-    cluster.await(() -> "requests do not terminate on " + busy(), () -> busy().isEmpty());
+    cluster.await(
+        () -> "requests do not terminate on " + cluster.busy(), () -> cluster.busy().isEmpty());
     cluster.await(() -> "disk use is not bounded: " + oversized(), () -> oversized().isEmpty());
   }
 
-  private List<SimulatedProcess> busy() {
-    return cluster.incarnations.stream()
-        .filter(each -> each.stops > 0 || each.started.stream().anyMatch(Node::busy))
-        .map(each -> each.process)
-        .toList();
-  }
-
-  /** Describes the directories that exceed their limits although the cluster is idle. */
   private List<String> oversized() {
-    // Compaction deletes whole segments, and a segment holds at least one whole command.
-    long limit = 2 * cluster.settings.maxLogBytes + 4L * workload.largestCommand() + 4096;
-    List<String> oversized = new ArrayList<>();
-    for (Node each : group.up()) {
-      Inode log = each.host.disk.find(List.of(Incarnation.DIRECTORY, "log"));
-      Inode snapshots =
-          each.host.disk.find(List.of(Incarnation.DIRECTORY, "snapshots", "0".repeat(16)));
-      long bytes = log == null ? 0 : log.files().stream().mapToLong(Inode::size).sum();
-      if (each.running && bytes > limit) {
-        oversized.add(each.process + " has a log of " + bytes + " bytes");
-      }
-      if (each.running && snapshots != null && snapshots.children.size() > 4) {
-        oversized.add(each.process + " has the snapshots " + snapshots.children.keySet());
-      }
-    }
-    return oversized;
+    return cluster.oversized(workload.largestCommand());
   }
 }

@@ -27,25 +27,64 @@ public final class Runner {
   private static final ThreadLocal<EventLoop> CURRENT = new ThreadLocal<>();
   private static int runners; // guarded by Runner.class
 
-  private final Function<RandomGenerator, Application<?, ?, ?>> applications;
+  private final Scenario scenario;
   private final @Nullable Consumer<String> trace;
   private final List<Violation> violations = new ArrayList<>();
   private final Map<String, Long> counters = new TreeMap<>();
   private long digest;
 
+  private interface Scenario {
+    void execute(EventLoop loop) throws IOException;
+  }
+
+  private Runner(Scenario scenario, Enum<?>[] expected, @Nullable Consumer<String> trace) {
+    this.scenario = scenario;
+    this.trace = trace;
+    Stream.of(expected).forEach(counter -> counters.put(counter.name(), 0L));
+  }
+
   /**
-   * Creates a runner for one call of {@link #run}.
+   * Returns a runner of single nodes, for one call of {@link #run}.
    *
    * @param applications picks a run's application
    * @param trace receives the lines of the traces, if any
    */
-  public Runner(
+  public static Runner ofNodes(
       Function<RandomGenerator, Application<?, ?, ?>> applications,
       @Nullable Consumer<String> trace) {
-    this.applications = applications;
-    this.trace = trace;
-    Stream.<Enum<?>>concat(Stream.of(Counter.values()), Stream.of(NodeRecorder.Event.values()))
-        .forEach(counter -> counters.put(counter.name(), 0L));
+    return new Runner(
+        loop -> new Run(loop, applications.apply(loop.random)).execute(),
+        Stream.of(Counter.values(), NodeRecorder.Event.values())
+            .flatMap(Stream::of)
+            .toArray(Enum<?>[]::new),
+        trace);
+  }
+
+  /** Returns a runner of hosts with many groups, for one call of {@link #run}. */
+  public static Runner ofHosts(@Nullable Consumer<String> trace) {
+    return ofHosts(settings -> {}, hosts -> new HostRun(hosts).execute(), trace);
+  }
+
+  /**
+   * Returns a runner of a script on hosts with many groups.
+   *
+   * @param settings overrides some of the settings that the seed has picked
+   */
+  static Runner ofHosts(
+      Consumer<Settings> settings, Consumer<Hosts> script, @Nullable Consumer<String> trace) {
+    return new Runner(
+        loop -> {
+          Settings picked = Settings.forHosts(loop);
+          settings.accept(picked);
+          Hosts hosts = new Hosts(loop, picked);
+          try {
+            script.accept(hosts);
+          } finally {
+            hosts.cluster.close();
+          }
+        },
+        HostCounter.values(),
+        trace);
   }
 
   /** Runs the seeds on the calling thread and {@code threads - 1} others. */
@@ -79,7 +118,7 @@ public final class Runner {
     CURRENT.set(loop);
     try {
       loop.print("seed " + seed);
-      new Run(loop, applications.apply(loop.random)).execute();
+      scenario.execute(loop);
     } catch (IOException | RuntimeException | AssertionError e) {
       loop.violation("the run failed", e);
     } finally {

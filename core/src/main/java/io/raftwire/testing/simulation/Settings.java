@@ -2,41 +2,50 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation;
 
+import io.raftwire.raft.node.RaftHostBuilder;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** What a seed picks for a whole run. Times are in nanoseconds. */
+/**
+ * What a seed picks for a whole run; a script may change it beforehand. Times are in nanoseconds.
+ */
 final class Settings {
 
-  final int size;
-  final long heartbeat;
-  final long electionTimeout;
-  final long requestTimeout;
-  final int maxCommandBytes;
-  final long memoryBytes;
-  final int retainedRequestIds;
-  final long snapshotCount;
-  final long snapshotCatchUpEntries;
-  final long maxLogBytes;
-  final boolean priorities;
+  int size;
+  long heartbeat;
+  long electionTimeout;
+  long requestTimeout;
+  int maxCommandBytes;
+  long memoryBytes;
+  int retainedRequestIds;
+  long snapshotCount;
+  long snapshotCatchUpEntries;
+  long maxLogBytes;
+  boolean priorities;
 
-  final long networkLatency;
-  final int laneCapacity;
-  final double loss;
-  final double duplication;
-  final double reordering;
-  final double clockDrift;
-  final double restoreFailure;
+  // Only for hosts with many groups.
+  int threads = 1;
+  int maxConcurrentSnapshots = 1;
+  boolean quiescence;
+  boolean balanceLeaders;
+
+  long networkLatency;
+  int laneCapacity;
+  double loss;
+  double duplication;
+  double reordering;
+  double clockDrift;
+  double restoreFailure;
   private final long threadLatency;
   private final long diskLatency;
   private final long applyLatency;
   private final long snapshotLatency;
 
   /** The length of the phase with faults. */
-  final long duration;
+  long duration;
 
   Settings(EventLoop loop, boolean smallCommands) {
     size = loop.pick(List.of(1, 1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 4, 5, 5, 6, 7));
@@ -64,6 +73,24 @@ final class Settings {
     duration = electionTimeout * loop.between(8, loop.chance(0.2) ? 40 : 20);
   }
 
+  /** Picks the settings for hosts with many groups, whose links are ordered connections. */
+  static Settings forHosts(EventLoop loop) {
+    Settings settings = new Settings(loop, true);
+    settings.size = loop.pick(List.of(3, 3, 4, 4, 4, 5));
+    settings.priorities = false;
+    settings.laneCapacity = loop.pick(List.of(32, 4096, 4096));
+    settings.maxLogBytes = loop.pick(List.of(4096, 8192, 16_384, 65_536));
+    settings.loss = loop.pick(List.of(0.0, 0.0, 0.01, 0.03));
+    settings.duplication = 0;
+    settings.reordering = loop.pick(List.of(0.0, 0.0, 0.01));
+    settings.restoreFailure = loop.pick(List.of(0.0, 0.0, 0.0, 0.1));
+    settings.threads = (int) loop.between(1, 3);
+    settings.maxConcurrentSnapshots = (int) loop.between(1, 2);
+    settings.quiescence = loop.chance(0.75);
+    settings.balanceLeaders = loop.chance(0.5);
+    return settings;
+  }
+
   /** Returns the maximum time that a pool's task takes without a fault. */
   long latency(Pool pool) {
     return switch (pool) {
@@ -85,6 +112,34 @@ final class Settings {
         .snapshotCount(snapshotCount)
         .snapshotCatchUpEntries(snapshotCatchUpEntries)
         .maxLogBytes(maxLogBytes);
+  }
+
+  void configure(RaftHostBuilder<?, ?, ?> builder) {
+    builder
+        .heartbeatInterval(Duration.ofNanos(heartbeat))
+        .electionTimeout(Duration.ofNanos(electionTimeout))
+        .requestTimeout(Duration.ofNanos(requestTimeout))
+        .maxCommandBytes(maxCommandBytes)
+        .memoryBytes(memoryBytes)
+        .retainedRequestIds(retainedRequestIds)
+        .snapshotCount(snapshotCount)
+        .snapshotCatchUpEntries(snapshotCatchUpEntries)
+        .maxLogBytes(maxLogBytes)
+        .threads(threads)
+        .maxConcurrentSnapshots(maxConcurrentSnapshots)
+        .quiescence(quiescence)
+        .balanceLeaders(balanceLeaders);
+  }
+
+  String describeHosts() {
+    return String.format(
+        Locale.ROOT,
+        "%s threads=%d maxConcurrentSnapshots=%d quiescence=%b balanceLeaders=%b",
+        this,
+        threads,
+        maxConcurrentSnapshots,
+        quiescence,
+        balanceLeaders);
   }
 
   @Override

@@ -4,10 +4,10 @@ package io.raftwire.testing.simulation;
 
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.Environment.Pool;
-import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,8 @@ final class SimulatedProcess implements Environment {
   private final SplittableRandom random;
   private final long clockOffset;
   private final double clockRate;
-  private final Map<Pool, SimulatedScheduler> schedulers = new EnumMap<>(Pool.class);
+  private final Settings settings;
+  private final Map<Integer, SimulatedScheduler> schedulers = new TreeMap<>();
   private boolean alive = true;
   private long pausedUntil = -1;
 
@@ -29,14 +30,19 @@ final class SimulatedProcess implements Environment {
     this.random = loop.random.split();
     this.clockOffset = loop.random.nextLong();
     this.clockRate = 1 + settings.clockDrift * loop.between(-1, 1);
-    for (Pool pool : Pool.values()) {
-      schedulers.put(pool, new SimulatedScheduler(this, pool, settings.latency(pool)));
-    }
+    this.settings = settings;
   }
 
   @Override
   public SimulatedScheduler scheduler(Pool pool) {
-    return Objects.requireNonNull(schedulers.get(pool));
+    return scheduler(pool, 0);
+  }
+
+  @Override
+  public SimulatedScheduler scheduler(Pool pool, int worker) {
+    return schedulers.computeIfAbsent(
+        worker * Pool.values().length + pool.ordinal(),
+        key -> new SimulatedScheduler(this, pool, settings.latency(pool)));
   }
 
   @Override
@@ -68,10 +74,18 @@ final class SimulatedProcess implements Environment {
     boolean busy = true;
     for (int round = 0; busy && round < 10_000; round++) {
       busy = false;
-      for (SimulatedScheduler scheduler : schedulers.values()) {
+      for (SimulatedScheduler scheduler : List.copyOf(schedulers.values())) {
         busy |= scheduler.drainOne();
       }
     }
+  }
+
+  boolean paused() {
+    return pausedUntil > loop.now();
+  }
+
+  boolean hangs() {
+    return schedulers.values().stream().anyMatch(SimulatedScheduler::hangs);
   }
 
   /** Lets all hanging threads continue. */
@@ -92,7 +106,7 @@ final class SimulatedProcess implements Environment {
     if (!alive) {
       return;
     }
-    if (pausedUntil > loop.now()) {
+    if (paused()) {
       loop.after(pausedUntil - loop.now(), () -> run(task));
       return;
     }

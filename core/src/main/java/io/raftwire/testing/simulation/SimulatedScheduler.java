@@ -34,6 +34,10 @@ final class SimulatedScheduler implements Scheduler {
     hangs++;
   }
 
+  boolean hangs() {
+    return hangs > 0;
+  }
+
   void resume() {
     hangs = Math.max(0, hangs - 1);
     wake();

@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.raftwire.ClusterId;
 import io.raftwire.Delivery;
+import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
 import io.raftwire.MemberId;
 import io.raftwire.MessageClass;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -37,11 +39,14 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /** A transport on the simulated {@link Network} that behaves like the HTTP one. */
-final class SimulatedTransport implements RaftTransport {
+class SimulatedTransport implements RaftTransport {
 
   final SimulatedProcess process;
   final TransportFactory.Context context;
-  private final Network network;
+  final MemberId host;
+  final long group;
+  final Network network;
+  private final PeerUrls ownUrls;
   private final Map<MemberId, PeerUrls> peers = new TreeMap<>();
   private final Map<MemberId, PeerUrls> remotes = new TreeMap<>();
   private final Sinks.Many<Delivery> inbound = Sinks.many().unicast().onBackpressureBuffer();
@@ -51,10 +56,18 @@ final class SimulatedTransport implements RaftTransport {
   private boolean started;
   private boolean stopped;
 
-  SimulatedTransport(Network network, SimulatedProcess process, TransportFactory.Context context) {
+  SimulatedTransport(
+      Network network,
+      SimulatedProcess process,
+      TransportFactory.Context context,
+      PeerUrls urls,
+      long group) {
     this.network = network;
     this.process = process;
     this.context = context;
+    this.ownUrls = urls;
+    this.host = Network.host(urls.urls().get(0));
+    this.group = group;
   }
 
   boolean running() {
@@ -67,10 +80,14 @@ final class SimulatedTransport implements RaftTransport {
         () -> {
           if (!started && process.alive()) {
             started = true;
-            network.listen(context.urls(), this);
-            network.loop.repeat(network.settings.electionTimeout, this::running, this::redial);
+            network.listen(this);
+            connect();
           }
         });
+  }
+
+  void connect() {
+    network.loop.repeat(network.settings.electionTimeout, this::running, this::redial);
   }
 
   @Override
@@ -87,8 +104,8 @@ final class SimulatedTransport implements RaftTransport {
   /** Dials each peer's streams, through which even an idle member learns of its removal. */
   private void redial() {
     for (PeerUrls urls : List.copyOf(peers.values())) {
-      SimulatedTransport peer = network.listener(urls.urls().get(0));
-      if (peer != null && !network.link(id(), peer.id()).blocked) {
+      SimulatedTransport peer = network.listener(urls.urls().get(0), group);
+      if (peer != null && !network.link(host, peer.host).blocked) {
         peer.process.run(() -> peer.admit(this));
       }
     }
@@ -99,8 +116,8 @@ final class SimulatedTransport implements RaftTransport {
     if (!running() || !sender.clusterId().equals(clusterId())) {
       return false;
     }
-    if (removed.test(sender.id())) {
-      Network.Link back = network.link(id(), sender.id());
+    if (isRemoved(sender.id())) {
+      Network.Link back = network.link(host, sender.host);
       if (!back.blocked) {
         TransportEvent event =
             new TransportEvent.MemberRemoved(id(), failure(LinkFailure.Reason.REMOVED));
@@ -108,13 +125,13 @@ final class SimulatedTransport implements RaftTransport {
       }
       return false;
     }
-    addRemote(sender.id(), sender.context.urls());
+    addRemote(sender.id(), sender.ownUrls);
     return true;
   }
 
   void receive(SimulatedTransport sender, Message message) {
     if (message.getTo() == id().value() && admit(sender)) {
-      network.trace("delivered", message);
+      network.trace("delivered", group, message);
       (message.getType() == MessageType.MsgProp ? proposals : inbound)
           .tryEmitNext(new StreamDelivery(message));
     }
@@ -124,7 +141,36 @@ final class SimulatedTransport implements RaftTransport {
     emit(new TransportEvent.PeerUnreachable(peer, failure(LinkFailure.Reason.CONNECT)));
   }
 
-  private void emit(TransportEvent event) {
+  /** Notes that a message has not found its member. */
+  void refused(MemberId peer) {
+    unreachable(peer);
+  }
+
+  final boolean isRemoved(MemberId member) {
+    return removed.test(member);
+  }
+
+  /** Returns the ids of the peers and remotes. */
+  final List<MemberId> members() {
+    return Stream.concat(peers.keySet().stream(), remotes.keySet().stream()).toList();
+  }
+
+  /** Returns whether a message can be queued for a URL. */
+  boolean canSend(PeerUrl url) {
+    return true;
+  }
+
+  /** Returns whether a transfer may start, and if so counts it against the limits. */
+  boolean permit(SnapshotTransfer transfer, PeerUrl url) {
+    return true;
+  }
+
+  boolean isActive(MemberId peer, PeerUrl url) {
+    // Streams close when the peer stops, but a partition goes unnoticed for a while.
+    return network.listener(url, group) != null;
+  }
+
+  final void emit(TransportEvent event) {
     process.run(() -> events.tryEmitNext(event));
   }
 
@@ -155,6 +201,9 @@ final class SimulatedTransport implements RaftTransport {
     if (message.getSerializedSize() > context.maxMessageBytes()) {
       return SendOutcome.TOO_LARGE;
     }
+    if (!canSend(url)) {
+      return SendOutcome.FULL;
+    }
     return network.send(
         this,
         url,
@@ -172,7 +221,12 @@ final class SimulatedTransport implements RaftTransport {
           } else if (url == null) {
             sink.error(new UnknownPeerException(to));
           } else {
-            new SnapshotTransfer(network, this, url, snapshot, sink).start(body);
+            SnapshotTransfer transfer = new SnapshotTransfer(network, this, url, snapshot, sink);
+            if (permit(transfer, url)) {
+              transfer.start(body);
+            } else {
+              sink.error(new LinkException(to, failure(LinkFailure.Reason.LOCAL)));
+            }
           }
         });
   }
@@ -270,9 +324,7 @@ final class SimulatedTransport implements RaftTransport {
       implements Peer {
     @Override
     public Optional<Instant> activeSince() {
-      // Streams close when the peer stops, but a partition goes unnoticed for a while.
-      return Optional.ofNullable(transport.network.listener(urls.urls().get(0)))
-          .map(peer -> Instant.EPOCH);
+      return Optional.of(Instant.EPOCH).filter(since -> transport.isActive(id, urls.urls().get(0)));
     }
 
     @Override

@@ -50,10 +50,14 @@ final class SnapshotTransfer extends BaseSubscriber<ByteBuf> {
     this.network = network;
     this.loop = network.loop;
     this.sender = sender;
-    this.receiver = network.listener(url);
-    this.link = network.link(sender.id(), Network.host(url));
+    this.receiver = network.listener(url, sender.group);
+    this.link = network.link(sender.host, Network.host(url));
     this.message = message;
     this.result = result;
+  }
+
+  boolean finished() {
+    return finished;
   }
 
   void start(Publisher<ByteBuf> body) {
@@ -70,7 +74,7 @@ final class SnapshotTransfer extends BaseSubscriber<ByteBuf> {
         });
     travel(
         target -> {
-          if (!target.admit(sender)) {
+          if (message.getTo() != target.id().value() || !target.admit(sender)) {
             abort();
             return;
           }

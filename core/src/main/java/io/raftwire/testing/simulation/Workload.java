@@ -46,9 +46,8 @@ final class Workload {
     return largestCommand;
   }
 
-  /** Sends requests, sometimes in bursts, as long as a condition holds. */
-  void start(BooleanSupplier active) {
-    long interval = cluster.settings.duration / loop.pick(List.of(10, 30, 30, 60, 60, 150));
+  /** Sends requests around a mean interval, sometimes in bursts, as long as a condition holds. */
+  void start(long interval, BooleanSupplier active) {
     loop.repeat(
         interval,
         active,
@@ -70,7 +69,7 @@ final class Workload {
     }
   }
 
-  void request(Node target) {
+  private void request(Node target) {
     int kind = loop.random.nextInt(100);
     if (kind < 55) {
       propose(target, () -> {});
@@ -88,7 +87,12 @@ final class Workload {
   void snapshot(Node target) {
     loop.note(target + " snapshot()");
     target.outstanding++;
-    target.raft().snapshot().doFinally(signal -> target.outstanding--).onErrorComplete().subscribe();
+    target
+        .raft()
+        .snapshot()
+        .doFinally(signal -> target.outstanding--)
+        .onErrorComplete()
+        .subscribe();
   }
 
   /** Requests a snapshot with the first change of status of a node that is about to start. */

@@ -31,6 +31,9 @@ final class Simulate implements Callable<Integer> {
   @Option(names = "--runs", paramLabel = "M", description = "The number of seeds. Default: 1.")
   private long runs = 1;
 
+  @Option(names = "--hosts", description = "Runs hosts with many groups instead of single nodes.")
+  private boolean hosts;
+
   @Option(names = "--trace", description = "Prints each message, request, fault and log line.")
   private boolean trace;
 
@@ -42,7 +45,8 @@ final class Simulate implements Callable<Integer> {
     }
     PrintWriter out = spec.commandLine().getOut();
     Simulation<?, ?, ?> simulation =
-        Simulation.builtIn().threads(Runtime.getRuntime().availableProcessors());
+        (hosts ? Simulation.builtInHosts() : Simulation.builtIn())
+            .threads(Runtime.getRuntime().availableProcessors());
     Logger logger = (Logger) LoggerFactory.getLogger("io.raftwire");
     Level level = logger.getLevel();
     logger.setLevel(trace ? Level.INFO : Level.OFF);
@@ -55,7 +59,12 @@ final class Simulate implements Callable<Integer> {
     report.counters().forEach((name, count) -> out.printf("%-30s %d%n", name, count));
     for (Simulation.Violation violation : report.violations()) {
       out.println(violation);
-      out.println("  replay: simulate --seed " + violation.seed() + " --runs 1 --trace");
+      out.println(
+          "  replay: simulate"
+              + (hosts ? " --hosts" : "")
+              + " --seed "
+              + violation.seed()
+              + " --runs 1 --trace");
       if (trace && violation.cause() != null) {
         violation.cause().printStackTrace(out);
       }

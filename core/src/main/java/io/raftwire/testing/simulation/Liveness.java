@@ -1,0 +1,125 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.testing.simulation;
+
+import io.raftwire.MemberId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Checks throughout a run that a group with a healthy, connected majority gets a leader. */
+final class Liveness {
+
+  /** In election timeouts; far below the interval at which a host sweeps its sleeping groups. */
+  static final int BOUND = 20;
+
+  private final Group group;
+  private final Cluster cluster;
+  private List<Node> waiting = List.of();
+  private long since;
+
+  Liveness(Group group) {
+    this.group = group;
+    this.cluster = group.cluster;
+  }
+
+  /** Returns whether the group has a leader or cannot have one, and fails if it takes too long. */
+  boolean check() {
+    if (leader() != null) {
+      if (!waiting.isEmpty() && !cluster.hosts.stream().allMatch(Liveness::healthy)) {
+        cluster.loop.count(HostCounter.ELECTED_DURING_FAULTS);
+      }
+      waiting = List.of();
+    } else if (!isQuorum(waiting)) {
+      waiting = quorum();
+      since = cluster.loop.now();
+    } else if (cluster.loop.now() - since > cluster.timeouts(BOUND)) {
+      cluster.loop.violation(
+          group
+              + " has had no leader for "
+              + BOUND
+              + " election timeouts, although "
+              + waiting
+              + " are healthy and connected"
+              + cluster.describe());
+    }
+    return waiting.isEmpty();
+  }
+
+  /** Returns the leader that a majority of its term can reach, if there is one. */
+  @Nullable Node leader() {
+    for (Node leader : group.leaders()) {
+      long term = leader.raft().status().term();
+      Predicate<Node> follows =
+          node ->
+              !node.process.paused()
+                  && node.raft().status().term() == term
+                  && !link(leader, node).blocked
+                  && !link(node, leader).blocked;
+      if (follows.test(leader) && isMajority(voters(leader), follows)) {
+        return leader;
+      }
+    }
+    return null;
+  }
+
+  /** Returns healthy, connected nodes that can elect a leader, or none. */
+  List<Node> quorum() {
+    List<Node> up = group.up();
+    for (int subset = (1 << up.size()) - 1; subset > 0; subset--) {
+      List<Node> nodes = new ArrayList<>();
+      for (int i = 0; i < up.size(); i++) {
+        if ((subset >> i & 1) == 1) {
+          nodes.add(up.get(i));
+        }
+      }
+      if (isQuorum(nodes)) {
+        return nodes;
+      }
+    }
+    return List.of();
+  }
+
+  /** Requires a majority of the latest configuration, and of any that one of the nodes has. */
+  private boolean isQuorum(List<Node> nodes) {
+    for (Node node : nodes) {
+      if (!node.equals(group.node(node.host))
+          || !healthy(node.host)
+          || !isMajority(voters(node), nodes::contains)
+          || nodes.stream()
+              .map(other -> link(node, other))
+              .anyMatch(link -> link.blocked || link.extraDelay > 0)) {
+        return false;
+      }
+    }
+    return isMajority(group.voters(), nodes::contains);
+  }
+
+  private boolean isMajority(List<MemberId> voters, Predicate<Node> condition) {
+    int count = 0;
+    for (MemberId id : voters) {
+      Node node = group.node(cluster.host(id));
+      count += node != null && node.id.equals(id) && condition.test(node) ? 1 : 0;
+    }
+    return count > voters.size() / 2;
+  }
+
+  private List<MemberId> voters(Node node) {
+    return group.voters(node.raft().status().members());
+  }
+
+  private Network.Link link(Node from, Node to) {
+    return cluster.network.link(from.host.id, to.host.id);
+  }
+
+  static boolean healthy(Host host) {
+    Incarnation current = host.current;
+    return current != null
+        && current.running
+        && !current.stopping
+        && !current.process.paused()
+        && !current.process.hangs()
+        && !host.disk.full;
+  }
+}
