@@ -4,15 +4,17 @@ package io.raftwire.testing.simulation;
 
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.Environment.Pool;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** One start of a node: its threads, clock and randomness. */
 final class SimulatedProcess implements Environment {
+
+  private record Worker(Pool pool, int index) {}
 
   final EventLoop loop;
   private final String name;
@@ -20,7 +22,7 @@ final class SimulatedProcess implements Environment {
   private final long clockOffset;
   private final double clockRate;
   private final Settings settings;
-  private final Map<Integer, SimulatedScheduler> schedulers = new TreeMap<>();
+  private final Map<Worker, SimulatedScheduler> schedulers = new LinkedHashMap<>();
   private boolean alive = true;
   private long pausedUntil = -1;
 
@@ -41,7 +43,7 @@ final class SimulatedProcess implements Environment {
   @Override
   public SimulatedScheduler scheduler(Pool pool, int worker) {
     return schedulers.computeIfAbsent(
-        worker * Pool.values().length + pool.ordinal(),
+        new Worker(pool, worker),
         key -> new SimulatedScheduler(this, pool, settings.latency(pool)));
   }
 
