@@ -7,7 +7,7 @@ import io.raftwire.MemberId;
 import io.raftwire.MultiplexTransport;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
-import io.raftwire.RaftwireException;
+import io.raftwire.SnapshotStore;
 import io.raftwire.TransportEvent;
 import io.raftwire.TransportFactory;
 import io.raftwire.TransportRecorder;
@@ -119,11 +119,6 @@ final class HostMonitor {
     this.self = self;
   }
 
-  /** Returns the host of a member. */
-  static MemberId hostOf(MemberId member) {
-    return MemberId.of(member.value() & RaftHost.MAX_ID);
-  }
-
   /** Starts the heartbeats on a started transport, which also stops the monitor's view. */
   Mono<Void> start(MultiplexTransport transport, PeerUrls urls) {
     return Mono.defer(
@@ -136,8 +131,7 @@ final class HostMonitor {
                           id,
                           CLUSTER,
                           urls,
-                          (snapshot, body) ->
-                              Mono.error(new RaftwireException("hosts exchange no snapshots")),
+                          SnapshotStore.refusing(),
                           TransportRecorder.noop(),
                           MAX_MESSAGE_BYTES,
                           null));
@@ -167,14 +161,14 @@ final class HostMonitor {
 
   /** Monitors a member's host until the matching {@link #release}. */
   synchronized void retain(MemberId member, PeerUrls urls) {
-    MemberId host = hostOf(member);
+    MemberId host = RaftHost.hostOf(member);
     if (host.value() != 0 && !host.equals(id)) {
       remotes.computeIfAbsent(host, key -> new Remote()).references.merge(urls, 1, Integer::sum);
     }
   }
 
   synchronized void release(MemberId member, PeerUrls urls) {
-    Remote remote = remotes.get(hostOf(member));
+    Remote remote = remotes.get(RaftHost.hostOf(member));
     if (remote != null) {
       remote.references.computeIfPresent(urls, (key, count) -> count == 1 ? null : count - 1);
     }
@@ -182,7 +176,7 @@ final class HostMonitor {
 
   /** Returns the status of a member's host, or null if that is silent, unknown or this host. */
   @Nullable Status status(MemberId member) {
-    Remote remote = remotes.get(hostOf(member));
+    Remote remote = remotes.get(RaftHost.hostOf(member));
     return remote == null ? null : remote.status;
   }
 
