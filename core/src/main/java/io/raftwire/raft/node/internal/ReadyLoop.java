@@ -94,10 +94,7 @@ final class ReadyLoop {
         new RaftState(new RawNode(raftConfig(snapshot.getIndex())), storage.hardState(), snapshot);
     appender = new LogAppender(config, parts.host(), storage, raftThread);
     // Even with an empty log, an admitted member may have responded to a leader.
-    restarted =
-        !Objects.requireNonNull(parts.host().directory().identity())
-            .cluster()
-            .equals(Bootstrap.NO_CLUSTER);
+    restarted = !Objects.requireNonNull(storage.identity()).cluster().equals(Bootstrap.NO_CLUSTER);
     lease = new Lease(config, state, restarted);
     proposals = new Proposals(config, state, applier::appliedIndex);
     reads = new Reads(config, state, lease, applier::appliedIndex);
@@ -220,12 +217,12 @@ final class ReadyLoop {
         && invalid.type() != MessageType.MsgHeartbeat) {
       log.warn(
           "{}: ignoring {} from {}: {}",
-          config.id(),
+          config,
           invalid.type(),
           MemberId.of(invalid.from()),
           invalid.detail());
     }
-    log.debug("{}: {}", config.id(), event);
+    log.debug("{}: {}", config, event);
   }
 
   /** Does all pending work; called after each burst of tasks. */
@@ -253,8 +250,8 @@ final class ReadyLoop {
     state.update(ready);
     if (state.leader != leader || state.term != term) {
       if (state.leader != 0) {
-        log.info(
-            "{}: the leader is {} in term {}", config.id(), MemberId.of(state.leader), state.term);
+        log.atLevel(config.routine())
+            .log("{}: the leader is {} in term {}", config, MemberId.of(state.leader), state.term);
         config.recorder().leaderChanged();
       }
       onStatus.accept(status());
@@ -373,7 +370,7 @@ final class ReadyLoop {
     } catch (RuntimeException refusal) {
       log.info(
           "{}: refused the configuration change at index {}: {}",
-          config.id(),
+          config,
           entry.getIndex(),
           refusal.getMessage());
       return new Applier.RaftEntry(
@@ -383,12 +380,13 @@ final class ReadyLoop {
     peers.update(next, entry.getIndex());
     // Term 1 only adds the initial members, one by one.
     if (entry.getTerm() > 1) {
-      log.info(
-          "{}: as of index {}, the voters are {} and the learners {}",
-          config.id(),
-          entry.getIndex(),
-          next.voters(),
-          next.learners());
+      log.atLevel(config.routine())
+          .log(
+              "{}: as of index {}, the voters are {} and the learners {}",
+              config,
+              entry.getIndex(),
+              next.voters(),
+              next.learners());
     }
     lease.reset();
     config.recorder().event(NodeRecorder.Event.MEMBERS_CHANGED);
