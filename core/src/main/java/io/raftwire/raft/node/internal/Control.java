@@ -158,8 +158,8 @@ final class Control implements Membership {
     if (config.foreign() != null || !config.initialMembers().isEmpty()) {
       return Disposables.disposed();
     }
-    return Mono.delay(config.electionTimeout(), config.scheduler(Environment.Pool.RAFT))
-        .flatMapIterable(tick -> missingFounders())
+    return raft.delayWhileAsleep(config.electionTimeout())
+        .thenMany(Flux.defer(() -> Flux.fromIterable(missingFounders())))
         .flatMap(
             founder ->
                 OperationCall.send(

@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.PeerProgress;
+import io.raftwire.raft.RaftEvent;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.spi.NodeRecorder;
@@ -61,6 +62,7 @@ final class Leadership {
   private long previousCommit;
   private @Nullable Runnable onResigned;
   private boolean stopping;
+  private boolean yielded;
 
   Leadership(
       NodeConfig config,
@@ -108,13 +110,41 @@ final class Leadership {
     return config.priority() > 0 || (config.foreign() == null && !hasSuccessor());
   }
 
-  /** Notes that a candidate did not get this member's vote, because its log is shorter. */
-  void refusedShorterLog() {
-    blockingTicks = Math.max(blockingTicks, 0);
+  void voted(RaftEvent.VoteDecided vote) {
+    if (!vote.request().last().isUpToDateWith(vote.last())) {
+      blockingTicks = Math.max(blockingTicks, 0);
+    }
+    yielded |= vote.granted() && vote.request().from() < config.id().value();
+  }
+
+  void campaignStarted() {
+    yielded = false;
+  }
+
+  /**
+   * Returns whether this member has supported a rival with a lower id since its own pre-vote began.
+   * It then lets that pre-vote lapse, so that the two do not split the vote. Such ties would be
+   * common between hosts, since all groups of a worker tick at the same time.
+   */
+  boolean hasYielded() {
+    return yielded;
+  }
+
+  /** Returns whether there is nothing for {@link #tick} to do. */
+  boolean isIdle() {
+    return transfers.isEmpty()
+        && !stalled
+        && !stopping
+        && !isDiskStalled()
+        && blockingTicks < 0
+        && (!state.isLeader()
+            || peers.members().all().values().stream()
+                .noneMatch(member -> member.voter() && member.priority() > config.priority()));
   }
 
   boolean isDiskStalled() {
-    return appender.stalledNanos() > MAX_DISK_STALL * config.electionNanos();
+    return appender.stalledNanos() > MAX_DISK_STALL * config.electionNanos()
+        || config.host().monitor.isLogStalled();
   }
 
   private void detectStall() {

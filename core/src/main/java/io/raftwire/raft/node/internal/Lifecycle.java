@@ -29,7 +29,6 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
-import reactor.core.scheduler.Scheduler;
 
 /**
  * Opens a node's parts in order, and closes them in reverse: after a stop, a failed start or a
@@ -174,7 +173,6 @@ final class Lifecycle<C, R extends @Nullable Object> {
       raft.execute(ReadyLoop::activate);
     }
     Sinks.Empty<Void> firstRound = Sinks.empty();
-    Scheduler timers = config.scheduler(Environment.Pool.RAFT);
     subscriptions.add(
         bootstrap
             .greet()
@@ -190,11 +188,11 @@ final class Lifecycle<C, R extends @Nullable Object> {
                 rounds ->
                     rounds.concatMap(
                         round ->
-                            Mono.delay(
-                                bootstrap.isAdmitted()
-                                    ? config.electionTimeout()
-                                    : config.heartbeatInterval(),
-                                timers)))
+                            raft.delayWhileAsleep(
+                                    bootstrap.isAdmitted()
+                                        ? config.electionTimeout()
+                                        : config.heartbeatInterval())
+                                .thenReturn(round)))
             .takeUntilOther(terminating.asMono())
             .subscribe(null, this::fail));
     return admitted ? Mono.empty() : firstRound.asMono().takeUntilOther(terminating.asMono());

@@ -137,6 +137,10 @@ final class LogAppender {
     done.actions.forEach(Runnable::run);
   }
 
+  boolean isIdle() {
+    return pending.isEmpty() && !commitChanged;
+  }
+
   /** Returns whether the disk is so far behind that messages from the leader should be dropped. */
   boolean isFull() {
     return pendingBytes > config.budgetBytes();

@@ -87,10 +87,28 @@ final class Peers {
     wanted.keySet().removeAll(members.removed());
     wanted.forEach(
         (id, urls) -> {
-          if (!urls.equals(added.put(id, urls)) && !transport.addPeer(id, urls)) {
-            transport.updatePeer(id, urls);
+          PeerUrls previous = added.put(id, urls);
+          if (!urls.equals(previous)) {
+            monitor(id, previous, urls);
+            if (!transport.addPeer(id, urls)) {
+              transport.updatePeer(id, urls);
+            }
           }
         });
+  }
+
+  private void monitor(MemberId id, @Nullable PeerUrls previous, @Nullable PeerUrls next) {
+    if (config.shared() && next != null) {
+      config.host().monitor.retain(id, next);
+    }
+    if (config.shared() && previous != null) {
+      config.host().monitor.release(id, previous);
+    }
+  }
+
+  /** Stops monitoring the peers' hosts. */
+  void close() {
+    added.forEach((id, urls) -> monitor(id, urls, null));
   }
 
   /** Warns once if the others keep dialling this member at other URLs; called on each tick. */
@@ -113,7 +131,7 @@ final class Peers {
     List<MemberId> fresh = removed.stream().filter(all::add).toList();
     banned = all;
     for (MemberId id : fresh) {
-      added.remove(id);
+      monitor(id, added.remove(id), null);
       lastContact.remove(id.value());
       transport.removePeer(id);
     }
@@ -122,6 +140,11 @@ final class Peers {
   /** From any thread. */
   boolean isBanned(MemberId id) {
     return banned.contains(id);
+  }
+
+  /** Returns the transport's peers, which may include members that the log does not have yet. */
+  Set<MemberId> ids() {
+    return added.keySet();
   }
 
   /** Returns the URLs at which a peer is dialled, or null if it is unknown. */

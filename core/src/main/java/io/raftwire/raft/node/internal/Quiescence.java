@@ -91,18 +91,12 @@ final class Quiescence {
   private long leaderlessTicks;
 
   /** Creates the protocol; if disabled, it only discards the calls and farewells of others. */
-  Quiescence(
-      NodeConfig config,
-      RaftState state,
-      Peers peers,
-      HostMonitor monitor,
-      boolean enabled,
-      Replica replica) {
+  Quiescence(NodeConfig config, RaftState state, Peers peers, Replica replica) {
     this.config = config;
     this.state = state;
     this.peers = peers;
-    this.monitor = monitor;
-    this.enabled = enabled;
+    this.monitor = config.host().monitor;
+    this.enabled = config.shared() && config.host().config.quiescence();
     this.replica = replica;
   }
 
@@ -121,7 +115,9 @@ final class Quiescence {
       return true;
     }
     offering = ++idleTicks >= IDLE_TICKS && isSettled(state.raft.status());
-    if (offering && hasQuorum() && peers.members().all().keySet().stream().allMatch(this::mayOmit)) {
+    if (offering
+        && hasQuorum()
+        && peers.members().all().keySet().stream().allMatch(this::mayOmit)) {
       setAsleep(true);
     }
     return !asleep;
@@ -334,6 +330,7 @@ final class Quiescence {
     if (asleep != now) {
       asleep = now;
       replica.setAsleep(now);
+      config.host().config.recorder().quiescent(config.group(), now);
     }
   }
 

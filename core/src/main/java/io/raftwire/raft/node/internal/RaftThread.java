@@ -12,15 +12,14 @@ import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raftpb.Message;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -29,7 +28,7 @@ import reactor.core.publisher.Sinks;
  * The entrance to the {@link ReadyLoop}: passes ticks, received messages and requests to it on the
  * Raft thread, and publishes its status. Methods may be called from any thread.
  */
-final class RaftThread implements Raft {
+final class RaftThread implements Raft, Ticker.Target {
 
   private static final Logger log = LoggerFactory.getLogger(RaftThread.class);
 
@@ -48,7 +47,8 @@ final class RaftThread implements Raft {
   private volatile NodeStatus status;
   private volatile @Nullable ReadyLoop loop;
   private volatile @Nullable Termination termination;
-  private @Nullable Disposable timer;
+  // Unlike the loop, it remains after a failure.
+  private Runnable leaveHost = () -> {};
 
   RaftThread(
       NodeConfig config,
@@ -71,40 +71,66 @@ final class RaftThread implements Raft {
   Mono<Void> start(ReadyLoop.Parts parts) {
     return Mono.<Void>fromRunnable(
             () -> {
-              loop = new ReadyLoop(parts, task -> execute(running -> task.run()), this::publish);
-              scheduleTick();
+              ReadyLoop created =
+                  new ReadyLoop(parts, task -> execute(running -> task.run()), this::publish, this);
+              loop = created;
+              leaveHost = created::leaveHost;
+              config.ticker().add(this);
               executor.wake();
             })
         .subscribeOn(config.scheduler(Environment.Pool.RAFT));
   }
 
-  // A tick is never made up for: on a busy machine, members wait longer for each other.
-  private void scheduleTick() {
-    timer =
-        config
-            .scheduler(Environment.Pool.RAFT)
-            .schedule(
-                () -> execute(this::tick),
-                config.heartbeatInterval().toNanos(),
-                TimeUnit.NANOSECONDS);
+  @Override
+  public void tick() {
+    executor.runNow(ifRunning(this::tick));
   }
 
   private void tick(ReadyLoop running) {
-    running.tick();
-    requests.expire(
-        running.state.leader != 0, running.state.commitIndex - appliedIndex.getAsLong());
-    scheduleTick();
+    if (running.quiescence.tick()) {
+      running.tick();
+      requests.expire(
+          running.state.leader != 0, running.state.commitIndex - appliedIndex.getAsLong());
+    }
   }
 
-  /** Runs a task, unless the loop is not running. */
+  @Override
+  public void check(boolean sweep) {
+    executor.runNow(ifRunning(running -> running.quiescence.check(sweep)));
+  }
+
+  /** Returns whether a request waits whose timeout needs ticks. On the Raft thread. */
+  boolean hasTimedRequests() {
+    return requests.hasTimed();
+  }
+
+  /** Wakes the group and runs a task, unless the loop is not running. */
   void execute(Consumer<ReadyLoop> task) {
-    executor.execute(
-        () -> {
-          ReadyLoop running = loop;
-          if (running != null) {
-            task.accept(running);
-          }
+    inspect(
+        running -> {
+          running.quiescence.wake();
+          task.accept(running);
         });
+  }
+
+  /** Like {@link #execute}, for a task that leaves nothing pending and so lets the group sleep. */
+  void inspect(Consumer<ReadyLoop> task) {
+    executor.execute(ifRunning(task));
+  }
+
+  private Runnable ifRunning(Consumer<ReadyLoop> task) {
+    return () -> {
+      ReadyLoop running = loop;
+      if (running != null) {
+        task.accept(running);
+      }
+    };
+  }
+
+  /** Completes after a delay, or if the group sleeps by then, at its next wake-up or sweep. */
+  Mono<Void> delayWhileAsleep(Duration delay) {
+    return Mono.delay(delay, config.scheduler(Environment.Pool.RAFT))
+        .then(Mono.create(sink -> inspect(running -> running.quiescence.whenAwake(sink::success))));
   }
 
   /** Returns a caller's request, with the request timeout and subject to the memory budget. */
@@ -141,6 +167,7 @@ final class RaftThread implements Raft {
           if (running == null) {
             request.fail(notRunning());
           } else {
+            running.quiescence.wake();
             requests.track(request, withTimeout);
             action.run(running, request);
           }
@@ -177,9 +204,9 @@ final class RaftThread implements Raft {
               ReadyLoop running = loop;
               termination = why;
               loop = null;
-              if (timer != null) {
-                timer.dispose();
-              }
+              config.ticker().remove(this);
+              leaveHost.run();
+              leaveHost = () -> {};
               if (running != null && why.clean()) {
                 running.close();
               }
@@ -289,7 +316,7 @@ final class RaftThread implements Raft {
 
   @Override
   public void reportUnreachable(MemberId id) {
-    execute(running -> running.state.raft.reportUnreachable(id.value()));
+    inspect(running -> running.state.raft.reportUnreachable(id.value()));
   }
 
   // Already on the Raft thread, which emitted the message.

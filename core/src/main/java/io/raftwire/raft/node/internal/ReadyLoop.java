@@ -61,6 +61,7 @@ final class ReadyLoop {
   final Snapshots snapshots;
   final Leadership leadership;
   final Reconfiguration reconfiguration;
+  final Quiescence quiescence;
 
   private final NodeConfig config;
   private final Applier<?, ?> applier;
@@ -81,7 +82,7 @@ final class ReadyLoop {
   private int ticksSinceRemoval;
 
   /** Creates a loop that takes no part in Raft until {@link #activate}. */
-  ReadyLoop(Parts parts, Executor raftThread, Consumer<NodeStatus> onStatus) {
+  ReadyLoop(Parts parts, Executor raftThread, Consumer<NodeStatus> onStatus, RaftThread owner) {
     this.config = parts.config();
     this.applier = parts.applier();
     this.peers = parts.peers();
@@ -102,6 +103,7 @@ final class ReadyLoop {
     snapshots = new Snapshots(parts, state, appender, raftThread);
     leadership = new Leadership(config, state, peers, appender, applier, snapshots);
     reconfiguration = new Reconfiguration(config, state, peers, leadership, snapshots);
+    quiescence = new Quiescence(config, state, peers, new Sleeper(owner));
     peers.update(parts.recovered().members(), snapshot.getIndex());
     peers.ban(peers.members().removed());
     parts.binding().send(outbound.asFlux()).subscribe(null, onFailure);
@@ -172,6 +174,9 @@ final class ReadyLoop {
 
   /** Processes a message from a peer, or drops it, which Raft tolerates. */
   void step(Message message) {
+    if (!quiescence.admit(message)) {
+      return;
+    }
     long now = config.now();
     // A transfer request names its target in place of its sender.
     if (message.getType() != MessageType.MsgTransferLeader) {
@@ -184,6 +189,7 @@ final class ReadyLoop {
               case MsgApp -> !appender.isFull();
               case MsgSnap -> snapshots.isUsable(message);
               case MsgProp -> proposals.isValid(message);
+              case MsgPreVoteResp -> message.getReject() || !leadership.hasYielded();
               default -> true;
             };
     if (accepted
@@ -210,9 +216,10 @@ final class ReadyLoop {
   private void onEvent(RaftEvent event) {
     if (event instanceof RaftEvent.ConfChangeRefused refused) {
       proposals.refused(refused.reason());
-    } else if (event instanceof RaftEvent.VoteDecided vote
-        && !vote.request().last().isUpToDateWith(vote.last())) {
-      leadership.refusedShorterLog();
+    } else if (event instanceof RaftEvent.VoteDecided vote) {
+      leadership.voted(vote);
+    } else if (event instanceof RaftEvent.CampaignStarted) {
+      leadership.campaignStarted();
     } else if (event instanceof RaftEvent.InvalidMessage invalid
         && invalid.type() != MessageType.MsgHeartbeat) {
       log.warn(
@@ -291,7 +298,7 @@ final class ReadyLoop {
     if (message.getType() == MessageType.MsgTimeoutNow) {
       lease.revoke();
     }
-    outbound.tryEmitNext(message);
+    outbound.tryEmitNext(quiescence.mark(message));
   }
 
   private void appended(Message append) {
@@ -439,5 +446,49 @@ final class ReadyLoop {
   /** Writes the commit index; nothing is called afterwards. */
   void close() {
     appender.flush();
+  }
+
+  /** Gives up what the loop holds of its host, even after a failure. */
+  void leaveHost() {
+    quiescence.close();
+    peers.close();
+  }
+
+  /** The loop as {@link Quiescence} sees it. Whatever {@link #tick} advances must be idle. */
+  private final class Sleeper implements Quiescence.Replica {
+
+    private final RaftThread owner;
+
+    Sleeper(RaftThread owner) {
+      this.owner = owner;
+    }
+
+    @Override
+    public boolean isIdle() {
+      return active
+          && !owner.hasTimedRequests()
+          && proposals.size() == 0
+          && appender.isIdle()
+          && applier.progress() < 0
+          && snapshots.isIdle()
+          && leadership.isIdle()
+          && !peers.members().removed().contains(config.id());
+    }
+
+    @Override
+    public void send(Message message) {
+      outbound.tryEmitNext(message);
+    }
+
+    @Override
+    public void setAsleep(boolean asleep) {
+      if (asleep) {
+        config.ticker().sleep(owner);
+      } else {
+        config.ticker().add(owner);
+        // The throttle needs a recent sample.
+        proposals.tick();
+      }
+    }
   }
 }

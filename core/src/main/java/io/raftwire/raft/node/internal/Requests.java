@@ -93,6 +93,10 @@ final class Requests {
     }
   }
 
+  boolean hasTimed() {
+    return !timed.stream().allMatch(Request::isDone);
+  }
+
   void failAll(Termination termination) {
     timed.forEach(termination::fail);
     untimed.forEach(termination::fail);

@@ -50,11 +50,22 @@ final class SerialExecutor implements Executor {
     }
   }
 
-  private void drain() {
+  /** Runs a burst that ends with a task. Only from another task of the same scheduler. */
+  void runNow(Runnable task) {
+    runQueued();
+    run(task);
+    run(afterBurst);
+  }
+
+  private void runQueued() {
     Runnable task;
     for (int i = 0; i < MAX_BURST && (task = tasks.poll()) != null; i++) {
       run(task);
     }
+  }
+
+  private void drain() {
+    runQueued();
     woken = false;
     run(afterBurst);
     scheduled.set(false);

@@ -97,6 +97,16 @@ final class Snapshots {
     return latest.getMetadata().getIndex();
   }
 
+  /** Returns whether no snapshot is in progress or waits for a retry. */
+  boolean isIdle() {
+    return !taking
+        && failures == 0
+        && wanted.isEmpty()
+        && waiting.isEmpty()
+        && sending.isEmpty()
+        && installing.isEmpty();
+  }
+
   // ---- taking
 
   /** Requests a snapshot that covers an index, or everything so far if that is less. */
