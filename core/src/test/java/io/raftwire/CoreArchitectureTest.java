@@ -20,6 +20,7 @@ import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.raftwire.raft.RawNode;
+import io.raftwire.raft.node.RaftHostBuilder;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.internal.SystemEnvironment;
 import io.raftwire.testing.TestCluster;
@@ -108,9 +109,12 @@ class CoreArchitectureTest {
   }
 
   @Test
-  void onlyTheBuilderDependsOnTheImplementationOfTheNode() {
+  void onlyTheBuildersDependOnTheImplementationOfTheNode() {
     noClasses()
-        .that(not(resideInAPackage(INTERNAL).or(belongToAnyOf(RaftNodeBuilder.class))))
+        .that(
+            not(
+                resideInAPackage(INTERNAL)
+                    .or(belongToAnyOf(RaftNodeBuilder.class, RaftHostBuilder.class))))
         .should()
         .dependOnClassesThat(resideInAPackage(INTERNAL))
         .check(CLASSES);

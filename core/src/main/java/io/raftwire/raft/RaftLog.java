@@ -236,6 +236,10 @@ final class RaftLog {
     return entries;
   }
 
+  void limitApplying(long bytes) {
+    budget.limit = bytes;
+  }
+
   private long maxAppliable(boolean unsaved) {
     return unsaved ? committed : Unsigned.min(committed, unstable.offset() - 1);
   }
@@ -280,6 +284,7 @@ final class RaftLog {
   private static final class Applying {
 
     private final long max;
+    private long limit = Long.MAX_VALUE;
     private long taken;
     private boolean spent;
 
@@ -288,11 +293,11 @@ final class RaftLog {
     }
 
     boolean isSpent() {
-      return spent;
+      return spent || limit <= 0;
     }
 
     long left() {
-      return max - taken;
+      return Math.min(limit, max - taken);
     }
 
     void take(long bytes, boolean all) {

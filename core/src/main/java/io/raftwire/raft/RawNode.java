@@ -105,6 +105,14 @@ public final class RawNode {
     core.setMayLead(mayLead);
   }
 
+  /**
+   * Lowers {@link RaftConfig#maxApplyingBytes()} for each following {@link Ready}, so that groups
+   * can share a budget. It still has at least one committed entry, unless the limit is 0.
+   */
+  public void limitApplying(long bytes) {
+    core.log().limitApplying(bytes);
+  }
+
   /** Makes a leader a follower in the same term, so that the others elect a new one. */
   public void stepDown() {
     if (core.role().name() == RaftRole.LEADER) {

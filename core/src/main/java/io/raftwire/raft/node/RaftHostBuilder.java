@@ -10,6 +10,9 @@ import static io.raftwire.raft.node.Arguments.required;
 import io.raftwire.MemberId;
 import io.raftwire.MultiplexTransport;
 import io.raftwire.PeerUrls;
+import io.raftwire.raft.node.internal.DefaultRaftHost;
+import io.raftwire.raft.node.internal.HostConfig;
+import io.raftwire.raft.node.internal.SystemEnvironment;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.HostRecorder;
 import java.nio.file.Path;
@@ -40,7 +43,7 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
   private Duration electionTimeout = Duration.ofSeconds(1);
   private Duration requestTimeout = Duration.ofSeconds(7);
   private int maxCommandBytes = 4 << 20;
-  private long memoryBytes = Math.min(512L << 20, Runtime.getRuntime().maxMemory() / 8);
+  private long memoryBytes = Math.min(1L << 30, Runtime.getRuntime().maxMemory() / 4);
   private int retainedRequestIds = 100_000;
   private long snapshotCount = 100_000;
   private long snapshotCatchUpEntries = 5_000;
@@ -104,8 +107,8 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
 
   /**
    * Sets the heap budget in bytes for the requests and entries of all groups together, at least
-   * 4096. Nothing is allocated in advance, and one group can take only a part. Default: an eighth
-   * of the maximum heap, up to 512 MiB.
+   * 4096. Nothing is allocated in advance, and one group can take only a part. Default: a quarter
+   * of the maximum heap, up to 1 GiB.
    */
   public RaftHostBuilder<C, R, S> memoryBytes(long bytes) {
     this.memoryBytes = atLeast(4096, "memoryBytes", bytes);
@@ -189,7 +192,29 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
   /** Builds a host that is not started. Opens nothing and does not block. */
   public RaftHost<C, R, S> build() {
     Arguments.checkTicks(heartbeatInterval, electionTimeout);
-    required("directory", directory);
-    throw new UnsupportedOperationException("RaftHost is not implemented yet");
+    HostConfig config =
+        new HostConfig(
+            id,
+            /* shared= */ true,
+            required("directory", directory),
+            null,
+            required("urls", urls),
+            heartbeatInterval,
+            electionTimeout,
+            requestTimeout,
+            maxCommandBytes,
+            memoryBytes,
+            retainedRequestIds,
+            snapshotCount,
+            snapshotCatchUpEntries,
+            maxLogBytes,
+            maxConcurrentSnapshots,
+            threads,
+            balanceLeaders,
+            quiescence,
+            recorder,
+            environment != null ? environment : new SystemEnvironment(id));
+    return new DefaultRaftHost<>(
+        config, required("transport", transport), stateMachines, commands, results);
   }
 }

@@ -15,8 +15,7 @@ import io.raftwire.raft.node.internal.proto.ControlResponse;
 import io.raftwire.raft.node.internal.proto.MemberRecord;
 import io.raftwire.raft.node.internal.proto.MembersRecord;
 import io.raftwire.raft.node.internal.proto.Operation;
-import io.raftwire.raft.node.spi.Environment;
-import io.raftwire.raft.storage.DataDirectory;
+import io.raftwire.raft.storage.GroupLog;
 import io.raftwire.raft.storage.Identity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +26,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,18 +47,18 @@ final class Bootstrap {
   static final ClusterId NO_CLUSTER = ClusterId.of(0);
 
   private final NodeConfig config;
-  private final DataDirectory directory;
+  private final GroupLog storage;
   private final Supplier<Members> members;
   private final Set<MemberId> accepting = new HashSet<>();
   private boolean waitingLogged;
-  // Unlike the log's, always durable.
+  // Changed on the log's thread, and durable when that change completes.
   private volatile Identity identity;
+  private volatile boolean closed;
 
-  Bootstrap(NodeConfig config, DataDirectory directory, Supplier<Members> members) {
+  Bootstrap(NodeConfig config, GroupLog storage, Supplier<Members> members) {
     this.config = config;
-    this.directory = directory;
-    this.identity =
-        Objects.requireNonNull(directory.log().group(DataDirectory.DEFAULT_GROUP).identity());
+    this.storage = storage;
+    this.identity = Objects.requireNonNull(storage.identity());
     this.members = members;
   }
 
@@ -89,8 +87,8 @@ final class Bootstrap {
   }
 
   private void write(Identity next) throws IOException {
-    directory.log().group(DataDirectory.DEFAULT_GROUP).writeIdentity(next);
-    directory.log().sync();
+    storage.writeIdentity(next);
+    config.host().log().requireSync();
     identity = next;
   }
 
@@ -109,9 +107,24 @@ final class Bootstrap {
             config.id(), config.urls(), voter, false, config.priority(), identity().directoryId()));
   }
 
-  /** Serializes the changes of the identity. */
-  private <T> Mono<T> change(Callable<T> work) {
-    return config.call(Environment.Pool.IO, work);
+  /** Serializes the changes of the identity, and emits once they are durable. */
+  private <T> Mono<T> change(LogWriter.Call<T> work) {
+    return config
+        .host()
+        .log()
+        .call(
+            () -> {
+              // The identity may belong to the group's next node by now.
+              if (closed) {
+                throw Termination.STOPPED.toException(false);
+              }
+              return work.run();
+            });
+  }
+
+  /** Prevents further changes. */
+  void close() {
+    closed = true;
   }
 
   private void admit(ClusterId cluster) throws IOException {
@@ -166,9 +179,6 @@ final class Bootstrap {
    * @return whether there is nothing left to do; fails if this member must not take part
    */
   Mono<Boolean> greet() {
-    if (config.foreign() != null) {
-      return Mono.just(true);
-    }
     return Flux.defer(() -> Flux.fromIterable(toGreet()))
         .flatMap(id -> greet(id).map(response -> Map.entry(id, response)))
         .collectList()
@@ -226,7 +236,12 @@ final class Bootstrap {
               config,
               config.initialMembers());
     }
-    return isAdmitted() && toGreet().isEmpty();
+    return isFinished();
+  }
+
+  /** Returns whether {@link #greet} has nothing left to do. */
+  boolean isFinished() {
+    return config.foreign() != null || (isAdmitted() && toGreet().isEmpty());
   }
 
   /**

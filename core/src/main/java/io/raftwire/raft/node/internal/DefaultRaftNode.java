@@ -31,20 +31,30 @@ import reactor.core.publisher.Mono;
 public final class DefaultRaftNode<C, R extends @Nullable Object, S extends StateMachine<C, R>>
     implements RaftNode<C, R, S> {
 
+  final Lifecycle<C, R> lifecycle;
+
   private final NodeConfig config;
   private final S machine;
   private final Codec<C> commands;
   private final Codec<R> results;
-  private final Lifecycle<C, R> lifecycle;
   private final RaftThread raft;
 
-  /** Creates a node that is not started. */
+  /** Creates a node that is not started, and has its host to itself. */
   public DefaultRaftNode(NodeConfig config, S machine, Codec<C> commands, Codec<R> results) {
+    this(config, machine, commands, results, why -> config.host().close(why.clean()));
+  }
+
+  DefaultRaftNode(
+      NodeConfig config,
+      S machine,
+      Codec<C> commands,
+      Codec<R> results,
+      Function<Termination, Mono<Void>> onReleased) {
     this.config = config;
     this.machine = machine;
     this.commands = commands;
     this.results = results;
-    this.lifecycle = new Lifecycle<>(config, machine, commands, results);
+    this.lifecycle = new Lifecycle<>(config, machine, commands, results, onReleased);
     this.raft = lifecycle.raft;
   }
 
@@ -72,17 +82,17 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
 
   @Override
   public Mono<Void> start() {
-    return lifecycle.start(false);
+    return lifecycle.start(Lifecycle.Mode.NORMAL);
   }
 
   @Override
   public Mono<Void> forceNewCluster() {
-    return lifecycle.start(true);
+    return lifecycle.start(Lifecycle.Mode.FORCE);
   }
 
   @Override
   public Mono<Void> stop() {
-    return lifecycle.stop();
+    return lifecycle.stop(lifecycle.resign());
   }
 
   @Override

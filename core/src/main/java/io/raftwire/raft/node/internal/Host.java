@@ -11,11 +11,11 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * Owns what the groups of a process share: the directory with the write-ahead log, the threads, the
@@ -48,8 +48,8 @@ public final class Host implements HostMonitor.Self {
   /** The groups that this host leads. */
   final NavigableMap<Long, RaftThread> leading = new ConcurrentSkipListMap<>();
 
-  /** The number of groups that have a Raft loop. */
-  final AtomicInteger groups = new AtomicInteger();
+  /** The groups that have a Raft loop. */
+  final NavigableMap<Long, RaftThread> running = new ConcurrentSkipListMap<>();
 
   /** Whether all stored groups were started. */
   volatile boolean started;
@@ -90,7 +90,15 @@ public final class Host implements HostMonitor.Self {
 
   /** Opens and locks the directory; blocks. */
   void open(Consumer<Throwable> onLogFailure) throws IOException {
-    log = new LogWriter(config, onLogFailure);
+    log = new LogWriter(config, onLogFailure, this::compact);
+  }
+
+  // The entries of a stopped group stay, and are rewritten.
+  private void compact(long group) {
+    RaftThread raft = running.get(group);
+    if (raft != null) {
+      raft.execute(loop -> loop.snapshots.reclaim());
+    }
   }
 
   /** Requires {@link #open}. */
@@ -108,6 +116,21 @@ public final class Host implements HostMonitor.Self {
     return (int) ((((group * 0x9e3779b97f4a7c15L) >>> 32) * config.threads()) >>> 32);
   }
 
+  /** Returns a group's worker of the RAFT, IO or RESULTS pool. */
+  Scheduler scheduler(Environment.Pool pool, long group) {
+    return config.environment().scheduler(pool, worker(group));
+  }
+
+  /**
+   * Returns how many more bytes of committed entries a group may pass to its applier; at least one
+   * entry unless it is 0. Batches shrink as the first half of the budget fills, so groups that are
+   * stuck leave the second half to single entries of the others.
+   */
+  long applyAllowance() {
+    long used = applying.usedBytes();
+    return used >= applying.maxBytes() ? 0 : Math.max(1, (applying.maxBytes() / 2 - used) / 4);
+  }
+
   long transportBytes() {
     return config.memoryBytes() / 8;
   }
@@ -115,7 +138,7 @@ public final class Host implements HostMonitor.Self {
   /** Returns a group's part for stored results. They outlive its activity, so parts are equal. */
   long resultBytes() {
     return config.shared()
-        ? Math.max(MIN_RESULT_BYTES, config.memoryBytes() / 8 / Math.max(1, groups.get()))
+        ? Math.max(MIN_RESULT_BYTES, config.memoryBytes() / 8 / Math.max(1, running.size()))
         : config.groupBytes();
   }
 

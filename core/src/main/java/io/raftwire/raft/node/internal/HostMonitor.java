@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -178,6 +179,13 @@ final class HostMonitor {
   @Nullable Status status(MemberId member) {
     Remote remote = remotes.get(RaftHost.hostOf(member));
     return remote == null ? null : remote.status;
+  }
+
+  /** Returns the statuses of all live hosts. */
+  Map<MemberId, Status> liveHosts() {
+    Map<MemberId, Status> live = new TreeMap<>();
+    remotes.forEach((host, remote) -> live.compute(host, (key, none) -> remote.status));
+    return live;
   }
 
   /** Returns the {@link Status#generation} of a member's host, or 0 if it has no status. */

@@ -86,7 +86,8 @@ final class Leadership {
       blockingTicks = -1;
     }
     boolean lastResort = config.foreign() == null && blockingTicks > config.electionTicks();
-    state.raft.setMayLead((isEligible() || lastResort) && !stalled && !stopping);
+    state.raft.setMayLead(
+        (isEligible() || lastResort) && !stalled && !stopping && !config.host().stopping);
     boolean unfit = stalled || !isEligible();
     unfitLeaderTicks = unfit && state.isLeader() ? unfitLeaderTicks + 1 : 0;
     if (unfitLeaderTicks > TRANSFER_TIMEOUT * config.electionTicks() && hasSuccessor()) {
@@ -175,13 +176,24 @@ final class Leadership {
     postponedAt = config.now();
   }
 
-  private void followPriorities() {
+  /** Returns whether a transfer that is not urgent may start. Failed ones back off. */
+  private boolean isCalm() {
     long now = config.now();
-    long backoff =
-        (PRIORITY_DELAY * config.electionNanos()) << Math.min(attempts, MAX_BACKOFF_SHIFT);
-    if (config.foreign() != null
-        || now - lastAttempt < backoff
-        || now - postponedAt < PRIORITY_DELAY * config.electionNanos()) {
+    long delay = PRIORITY_DELAY * config.electionNanos();
+    return now - lastAttempt >= delay << Math.min(attempts, MAX_BACKOFF_SHIFT)
+        && now - postponedAt >= delay;
+  }
+
+  /** Transfers the leadership for the sake of balance, if the voter has caught up. */
+  void offer(MemberId to) {
+    if (state.isReadyToLead() && transfers.isEmpty() && isCalm()) {
+      Map<Long, PeerProgress> progress = state.raft.status().progress();
+      attempt(member -> member.id().equals(to) && match(progress, member) >= previousCommit);
+    }
+  }
+
+  private void followPriorities() {
+    if (config.foreign() != null || !isCalm()) {
       return;
     }
     if (peers.members().all().values().stream()
@@ -211,6 +223,7 @@ final class Leadership {
             .filter(
                 member ->
                     peers.isActive(member.id()) && (!stopping || peers.isConnected(member.id())))
+            .filter(member -> !isDraining(member.id()))
             .filter(suitable)
             .sorted(
                 Comparator.comparing((Member member) -> match(progress, member) >= previousCommit)
@@ -236,6 +249,11 @@ final class Leadership {
     state.raft.transferLeadership(config.id().value());
     state.raft.transferLeadership(to.value());
     return true;
+  }
+
+  private boolean isDraining(MemberId member) {
+    HostMonitor.Status status = config.host().monitor.status(member);
+    return status != null && status.draining();
   }
 
   private boolean hasSuccessor() {

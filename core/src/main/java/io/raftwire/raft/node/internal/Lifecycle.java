@@ -5,25 +5,21 @@ package io.raftwire.raft.node.internal;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.RaftBinding;
 import io.raftwire.RaftTransport;
-import io.raftwire.RaftwireException;
 import io.raftwire.TransportFactory;
 import io.raftwire.raft.node.Codec;
 import io.raftwire.raft.node.RaftNode;
-import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.spi.Environment;
-import io.raftwire.raft.storage.CorruptedDataException;
 import io.raftwire.raft.storage.SnapshotDirectory;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
@@ -41,12 +37,22 @@ final class Lifecycle<C, R extends @Nullable Object> {
   // The maximum number of received messages that are queued for the Raft thread.
   private static final int INBOUND_MESSAGES = 256;
 
+  /** How a node starts. */
+  enum Mode {
+    NORMAL,
+    /** Forces a new cluster. */
+    FORCE,
+    /** Without waiting for the initial members' responses, as one of many groups. */
+    RESUME
+  }
+
   final Applier<C, R> applier;
   final RaftThread raft;
   final Control control;
 
   private final NodeConfig config;
   private final SerialExecutor results;
+  private final Function<Termination, Mono<Void>> onReleased;
   private final AtomicBoolean begun = new AtomicBoolean();
   private final AtomicBoolean stopping = new AtomicBoolean();
   private final AtomicReference<@Nullable Termination> termination = new AtomicReference<>();
@@ -57,10 +63,21 @@ final class Lifecycle<C, R extends @Nullable Object> {
   private final Disposable.Composite subscriptions = Disposables.composite();
   private volatile @Nullable SnapshotDirectory snapshots;
   private volatile @Nullable RaftTransport transport;
+  private volatile @Nullable Bootstrap bootstrap;
   private volatile boolean running;
 
+  /**
+   * Creates a node that is not started.
+   *
+   * @param onReleased the last step of the shutdown, when the node no longer uses its host
+   */
   Lifecycle(
-      NodeConfig config, StateMachine<C, R> machine, Codec<C> commands, Codec<R> resultCodec) {
+      NodeConfig config,
+      StateMachine<C, R> machine,
+      Codec<C> commands,
+      Codec<R> resultCodec,
+      Function<Termination, Mono<Void>> onReleased) {
+    this.onReleased = onReleased;
     this.config = config;
     results =
         new SerialExecutor(
@@ -76,7 +93,7 @@ final class Lifecycle<C, R extends @Nullable Object> {
 
   // ---- starting
 
-  Mono<Void> start(boolean force) {
+  Mono<Void> start(Mode mode) {
     return Mono.defer(
         () -> {
           Termination why = termination.get();
@@ -84,10 +101,10 @@ final class Lifecycle<C, R extends @Nullable Object> {
             return Mono.error(why.toException(false));
           }
           if (begun.compareAndSet(false, true)) {
-            open(force)
+            open(mode)
                 .doFinally(signal -> opened.tryEmitEmpty())
                 .subscribe(null, this::fail, this::onOpened);
-          } else if (force) {
+          } else if (mode == Mode.FORCE) {
             return Mono.error(
                 new IllegalStateException("the node was started before forceNewCluster()"));
           }
@@ -95,13 +112,13 @@ final class Lifecycle<C, R extends @Nullable Object> {
         });
   }
 
-  private Mono<Void> open(boolean force) {
-    return Host.call(config.host().applyPool, () -> recover(force))
+  private Mono<Void> open(Mode mode) {
+    return Host.call(config.host().applyPool, () -> recover(mode == Mode.FORCE))
         .flatMap(
             recovered -> {
               Bootstrap bootstrap =
-                  new Bootstrap(
-                      config, config.host().log().directory(), () -> raft.status().members());
+                  new Bootstrap(config, recovered.log(), () -> raft.status().members());
+              this.bootstrap = bootstrap;
               return bootstrap
                   .join()
                   .takeUntilOther(terminating.asMono())
@@ -109,7 +126,8 @@ final class Lifecycle<C, R extends @Nullable Object> {
                   .flatMap(
                       known ->
                           config.call(
-                              Environment.Pool.IO, () -> connect(recovered, bootstrap, known)))
+                              Environment.Pool.IO,
+                              () -> connect(recovered, bootstrap, known, mode)))
                   .flatMap(starting -> starting);
             });
   }
@@ -135,7 +153,7 @@ final class Lifecycle<C, R extends @Nullable Object> {
   }
 
   private Mono<Void> connect(
-      Recovery.Recovered recovered, Bootstrap bootstrap, NodeConfig.Known known) {
+      Recovery.Recovered recovered, Bootstrap bootstrap, NodeConfig.Known known, Mode mode) {
     control.setBootstrap(bootstrap);
     RaftTransport created =
         config
@@ -163,39 +181,32 @@ final class Lifecycle<C, R extends @Nullable Object> {
             new Peers(config, created, known),
             binding,
             this::fail);
-    return created.start().then(raft.start(parts)).then(Mono.defer(() -> admit(bootstrap)));
+    return created
+        .start()
+        .then(raft.start(parts))
+        .then(Mono.defer(() -> admit(bootstrap, created, mode)));
   }
 
   /** Waits for the first round with the initial members only, since the others may start later. */
-  private Mono<Void> admit(Bootstrap bootstrap) {
+  private Mono<Void> admit(Bootstrap bootstrap, RaftTransport created, Mode mode) {
     boolean admitted = bootstrap.isAdmitted();
     if (admitted) {
       raft.execute(ReadyLoop::activate);
     }
-    Sinks.Empty<Void> firstRound = Sinks.empty();
-    subscriptions.add(
-        bootstrap
-            .greet()
-            .doOnNext(
-                finished -> {
-                  if (bootstrap.isAdmitted()) {
-                    raft.execute(ReadyLoop::activate);
-                  }
-                  firstRound.tryEmitEmpty();
-                })
-            .filter(finished -> finished)
-            .repeatWhenEmpty(
-                rounds ->
-                    rounds.concatMap(
-                        round ->
-                            raft.delayWhileAsleep(
-                                    bootstrap.isAdmitted()
-                                        ? config.electionTimeout()
-                                        : config.heartbeatInterval())
-                                .thenReturn(round)))
-            .takeUntilOther(terminating.asMono())
-            .subscribe(null, this::fail));
-    return admitted ? Mono.empty() : firstRound.asMono().takeUntilOther(terminating.asMono());
+    if (bootstrap.isFinished()) {
+      return Mono.empty();
+    }
+    Greeter greeter =
+        new Greeter(config, bootstrap, () -> raft.execute(ReadyLoop::activate), this::fail);
+    subscriptions.add(greeter::stop);
+    Mono<Void> firstRound = greeter.start(created);
+    return admitted || mode == Mode.RESUME
+        ? Mono.empty()
+        : firstRound.takeUntilOther(terminating.asMono());
+  }
+
+  boolean isRunning() {
+    return running && !stopping.get() && termination.get() == null;
   }
 
   private void onOpened() {
@@ -209,13 +220,18 @@ final class Lifecycle<C, R extends @Nullable Object> {
 
   // ---- stopping
 
-  Mono<Void> stop() {
+  Mono<Void> resign() {
+    return prepare(
+        config.electionTimeout().multipliedBy(3).dividedBy(2),
+        (loop, done) -> loop.leadership.resign(done));
+  }
+
+  /** Stops cleanly after a first step, unless the node is stopping already. */
+  Mono<Void> stop(Mono<Void> first) {
     return Mono.defer(
         () -> {
           if (stopping.compareAndSet(false, true)) {
-            prepare(
-                    config.electionTimeout().multipliedBy(3).dividedBy(2),
-                    (loop, done) -> loop.leadership.resign(done))
+            first
                 .then(prepare(config.requestTimeout().dividedBy(2), ReadyLoop::drain))
                 .subscribe(null, null, () -> terminate(Termination.STOPPED));
           }
@@ -243,22 +259,8 @@ final class Lifecycle<C, R extends @Nullable Object> {
   }
 
   private Mono<Void> awaitTermination() {
-    Duration timeout = config.requestTimeout().plusSeconds(30);
-    return terminated
-        .asMono()
-        .onErrorComplete()
-        .timeout(
-            timeout,
-            Mono.error(
-                () ->
-                    new RequestException(
-                        RequestException.Reason.TIMEOUT,
-                        true,
-                        "the state machine or the disk has not returned within "
-                            + timeout.toSeconds()
-                            + " s",
-                        null)),
-            config.scheduler(Environment.Pool.RESULTS));
+    return Termination.await(
+        terminated.asMono(), config.requestTimeout(), config.scheduler(Environment.Pool.RESULTS));
   }
 
   Mono<Void> onTermination() {
@@ -266,39 +268,25 @@ final class Lifecycle<C, R extends @Nullable Object> {
   }
 
   private void fail(Throwable failure) {
-    Throwable cause = explain(failure);
+    Throwable cause =
+        Termination.explain(
+            failure, config.shared() ? config.toString() : "member " + config, config.directory());
     if (!terminate(new Termination(cause, false))) {
       if (Termination.STOPPED.equals(termination.get())) {
         log.warn("{}: error while stopping: {}", config, cause.getMessage());
       }
     } else if (running) {
       if (cause instanceof MemberRemovedException) {
-        log.warn("{}: this member was removed from the cluster, stopping", config);
+        log.atLevel(config.shared() ? Level.INFO : Level.WARN)
+            .log("{}: this member was removed from the cluster, stopping", config);
       } else {
         log.error("{}: fatal error, stopping: {}", config, cause.getMessage(), cause.getCause());
       }
     }
   }
 
-  private Throwable explain(Throwable failure) {
-    Throwable cause =
-        failure instanceof UncheckedIOException wrapper
-            ? Objects.requireNonNull(wrapper.getCause())
-            : failure;
-    if (cause instanceof RaftwireException) {
-      return cause;
-    }
-    if (cause instanceof CorruptedDataException) {
-      return new RaftwireException(cause.getMessage() + "; " + Recovery.REPLACE_MEMBER, cause);
-    }
-    String problem =
-        cause.getClass() == IOException.class ? cause.getMessage() : String.valueOf(cause);
-    return new RaftwireException(
-        "member %s in %s failed: %s".formatted(config.id(), config.directory(), problem), cause);
-  }
-
   /** Starts the shutdown, and returns whether this was the first reason for it. */
-  private boolean terminate(Termination why) {
+  boolean terminate(Termination why) {
     if (!termination.compareAndSet(null, why)) {
       return false;
     }
@@ -314,13 +302,18 @@ final class Lifecycle<C, R extends @Nullable Object> {
             applier.close(why.clean()),
             Mono.<Void>fromRunnable(this::closeSnapshots)
                 .subscribeOn(config.scheduler(Environment.Pool.IO)),
-            config.shared() ? Mono.empty() : config.host().close(why.clean()))
+            // The group's next node must find all of this one's writes in the log.
+            config.shared() ? Mono.defer(config.host().log()::awaitWrites) : Mono.empty(),
+            Mono.defer(() -> onReleased.apply(why)))
         .subscribe(null, e -> closed(why, e), () -> closed(why, null));
     return true;
   }
 
   private Mono<Void> closeTransport() {
     subscriptions.dispose();
+    if (bootstrap != null) {
+      bootstrap.close();
+    }
     RaftTransport created = transport;
     return created == null ? Mono.empty() : created.stop();
   }
@@ -339,7 +332,9 @@ final class Lifecycle<C, R extends @Nullable Object> {
     Throwable cause = why.cause();
     results.execute(
         () -> {
-          config.environment().release();
+          if (!config.shared()) {
+            config.environment().release();
+          }
           started.tryEmitError(cause != null ? cause : why.toException(false));
           if (cause == null) {
             terminated.tryEmitEmpty();

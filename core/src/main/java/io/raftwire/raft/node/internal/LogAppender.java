@@ -36,15 +36,16 @@ final class LogAppender {
   private final GroupLog log;
   private final Executor raftThread;
   private final ArrayDeque<Pending> pending = new ArrayDeque<>();
+  private final Budget.Share pendingBytes;
   private HardState hardState;
   private boolean commitChanged;
-  private long pendingBytes;
   private long lastProgress;
 
   LogAppender(NodeConfig config, LogWriter host, GroupLog log, Executor raftThread) {
     this.config = config;
     this.host = host;
     this.log = log;
+    this.pendingBytes = config.host().unwritten.share();
     this.raftThread = raftThread;
     this.hardState = log.hardState();
   }
@@ -73,7 +74,7 @@ final class LogAppender {
     for (Entry entry : message.getEntriesList()) {
       bytes += entry.getSerializedSize();
     }
-    pendingBytes += bytes;
+    pendingBytes.add(bytes);
     pending.getLast().bytes += bytes;
     pending.getLast().actions.add(onDurable);
   }
@@ -132,7 +133,7 @@ final class LogAppender {
 
   private void written() {
     Pending done = pending.remove();
-    pendingBytes -= done.bytes;
+    pendingBytes.release(done.bytes);
     lastProgress = config.now();
     done.actions.forEach(Runnable::run);
   }
@@ -143,7 +144,12 @@ final class LogAppender {
 
   /** Returns whether the disk is so far behind that messages from the leader should be dropped. */
   boolean isFull() {
-    return pendingBytes > config.budgetBytes();
+    return pendingBytes.isFull();
+  }
+
+  /** Returns the memory to the host. */
+  void release() {
+    pendingBytes.close();
   }
 
   /** Returns for how many nanoseconds writes have been pending without one completing. */

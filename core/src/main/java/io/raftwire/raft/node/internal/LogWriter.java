@@ -10,9 +10,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.MonoSink;
 
 /** Writes the log of all groups of a host on one thread, with one fsync per batch. */
 final class LogWriter {
@@ -24,9 +28,15 @@ final class LogWriter {
     void run() throws IOException;
   }
 
+  /** Work on the log's thread. An {@link IOException} fails the log, any other only the call. */
+  interface Call<T> {
+    T run() throws IOException;
+  }
+
   private final DataDirectory directory;
   private final HostConfig config;
   private final Consumer<Throwable> onFailure;
+  private final LongConsumer compact;
   private final SerialExecutor writer;
 
   private final AtomicInteger pending = new AtomicInteger();
@@ -34,12 +44,20 @@ final class LogWriter {
 
   // Accessed on the log's thread.
   private final List<Runnable> completions = new ArrayList<>();
+  private final List<MonoSink<?>> calls = new ArrayList<>();
+  private @Nullable Throwable failure;
+  private boolean compactionScheduled;
   private boolean mustSync;
   private int unsyncedEntries;
   private boolean stopped;
 
-  /** Opens and locks the directory; blocks. */
-  LogWriter(HostConfig config, Consumer<Throwable> onFailure) throws IOException {
+  /**
+   * Opens and locks the directory; blocks.
+   *
+   * @param compact asks a group to discard its old entries; called on the log's thread
+   */
+  LogWriter(HostConfig config, Consumer<Throwable> onFailure, LongConsumer compact)
+      throws IOException {
     int segmentBytes = (int) Math.max(1024, Math.min(MAX_SEGMENT_BYTES, config.maxLogBytes() / 16));
     DirectoryLock lock = config.lock();
     this.directory =
@@ -47,6 +65,7 @@ final class LogWriter {
             ? DataDirectory.open(config.directory(), segmentBytes, config.memoryBytes() / 4)
             : DataDirectory.open(lock, segmentBytes, config.memoryBytes() / 4);
     this.config = config;
+    this.compact = compact;
     this.onFailure = onFailure;
     this.writer =
         new SerialExecutor(
@@ -65,10 +84,7 @@ final class LogWriter {
    * @param onWritten runs on the log's thread after the batch, unless the log fails
    */
   void write(Write write, int entries, boolean sync, Runnable onWritten) {
-    if (pending.get() == 0) {
-      lastProgress = now();
-    }
-    pending.incrementAndGet();
+    enqueued();
     writer.execute(
         () -> {
           if (attempt(write)) {
@@ -77,6 +93,53 @@ final class LogWriter {
             completions.add(onWritten);
           }
         });
+  }
+
+  /** Runs work in order with the writes, and emits after its batch, on the log's thread. */
+  <T> Mono<T> call(Call<T> work) {
+    return Mono.create(
+        sink -> {
+          enqueued();
+          writer.execute(
+              () -> {
+                calls.add(sink);
+                attempt(
+                    () -> {
+                      try {
+                        T result = work.run();
+                        completions.add(() -> sink.success(result));
+                      } catch (RuntimeException e) {
+                        completions.add(() -> sink.error(e));
+                      }
+                    });
+              });
+        });
+  }
+
+  /** Has the current batch synced. On the log's thread. */
+  void requireSync() {
+    mustSync = true;
+  }
+
+  Mono<Void> writeAndSync(Write write) {
+    return call(() -> {
+          write.run();
+          requireSync();
+          return true;
+        })
+        .then();
+  }
+
+  /** Completes once the queued writes are done or have failed. */
+  Mono<Void> awaitWrites() {
+    return call(() -> true).onErrorComplete().then();
+  }
+
+  private void enqueued() {
+    if (pending.get() == 0) {
+      lastProgress = now();
+    }
+    pending.incrementAndGet();
   }
 
   /** Returns for how many nanoseconds writes have been pending without one completing. */
@@ -89,12 +152,44 @@ final class LogWriter {
   }
 
   private void commit() {
-    if (!completions.isEmpty() && attempt(mustSync ? this::sync : directory.log()::flush)) {
+    if ((mustSync || !completions.isEmpty())
+        && attempt(mustSync ? this::sync : directory.log()::flush)) {
       lastProgress = now();
       pending.addAndGet(-completions.size());
       completions.forEach(Runnable::run);
+      calls.clear();
+      if (config.shared()) {
+        attempt(this::reclaim);
+      }
     }
     completions.clear();
+    for (MonoSink<?> call : calls) {
+      call.error(failure != null ? failure : Termination.STOPPED.toException(false));
+    }
+    calls.clear();
+  }
+
+  // What is rewritten shares the fsync of the next batch.
+  private void reclaim() throws IOException {
+    if (directory.log().reclaim(config.maxLogBytes())) {
+      mustSync = true;
+      writer.wake();
+    }
+    if (!compactionScheduled && directory.log().bytes() > config.maxLogBytes()) {
+      compactionScheduled = true;
+      config
+          .environment()
+          .scheduler(Environment.Pool.LOG)
+          .schedule(
+              () -> writer.execute(this::askToCompact),
+              config.electionTimeout().toNanos() / 2,
+              TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void askToCompact() {
+    compactionScheduled = false;
+    attempt(() -> directory.log().groupsToCompact(config.maxLogBytes()).forEach(compact::accept));
   }
 
   private void sync() throws IOException {
@@ -123,11 +218,17 @@ final class LogWriter {
         cause instanceof IOException && cause.getCause() instanceof IOException inner
             ? inner
             : cause;
-    onFailure.accept(
+    failure =
         new RaftwireException(
-            "cannot write the log in %s: %s; remove the cause, and start this member again"
-                .formatted(config.directory(), Termination.describe(problem)),
-            cause));
+            "cannot write the log in %s: %s; remove the cause, and start this %s again"
+                .formatted(
+                    config.directory(),
+                    Termination.describe(problem),
+                    config.shared() ? "host" : "member"),
+            cause);
+    onFailure.accept(failure);
+    // An exception from a commit leaves calls to be failed.
+    writer.wake();
   }
 
   /** Closes the directory after the queued writes. */

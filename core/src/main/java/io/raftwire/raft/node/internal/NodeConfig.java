@@ -134,7 +134,7 @@ public record NodeConfig(
 
   /** Returns the worker of the RAFT, IO or RESULTS pool to which this node is pinned. */
   Scheduler scheduler(Environment.Pool pool) {
-    return environment().scheduler(pool, host.worker(group));
+    return host.scheduler(pool, group);
   }
 
   Ticker ticker() {

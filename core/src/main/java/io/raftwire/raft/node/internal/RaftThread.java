@@ -43,6 +43,7 @@ final class RaftThread implements Raft, Ticker.Target {
   private final Executor results;
   private final SerialExecutor executor;
   private final Requests requests;
+  private final Budget.Share received;
   private final Sinks.Many<NodeStatus> statuses = Sinks.many().replay().latest();
   private volatile NodeStatus status;
   private volatile @Nullable ReadyLoop loop;
@@ -62,6 +63,7 @@ final class RaftThread implements Raft, Ticker.Target {
     this.executor =
         new SerialExecutor(
             config.scheduler(Environment.Pool.RAFT)::schedule, this::afterBurst, this::failed);
+    this.received = config.host().unwritten.share();
     this.requests = new Requests(config, results);
     this.status = new NodeStatus(RaftRole.FOLLOWER, Optional.empty(), 0, 0, 0, false, Members.NONE);
     statuses.tryEmitNext(status);
@@ -76,6 +78,7 @@ final class RaftThread implements Raft, Ticker.Target {
               loop = created;
               leaveHost = created::leaveHost;
               config.ticker().add(this);
+              config.host().running.put(config.group(), this);
               executor.wake();
             })
         .subscribeOn(config.scheduler(Environment.Pool.RAFT));
@@ -87,7 +90,13 @@ final class RaftThread implements Raft, Ticker.Target {
   }
 
   private void tick(ReadyLoop running) {
-    if (running.quiescence.tick()) {
+    if (config.shared()
+        && !running.isActive()
+        && running.snapshots.isIdle()
+        && !hasTimedRequests()) {
+      // Thousands of groups may be waiting for their initial members.
+      config.ticker().remove(this);
+    } else if (running.quiescence.tick()) {
       running.tick();
       requests.expire(
           running.state.leader != 0, running.state.commitIndex - appliedIndex.getAsLong());
@@ -108,7 +117,7 @@ final class RaftThread implements Raft, Ticker.Target {
   void execute(Consumer<ReadyLoop> task) {
     inspect(
         running -> {
-          running.quiescence.wake();
+          wake(running);
           task.accept(running);
         });
   }
@@ -116,6 +125,13 @@ final class RaftThread implements Raft, Ticker.Target {
   /** Like {@link #execute}, for a task that leaves nothing pending and so lets the group sleep. */
   void inspect(Consumer<ReadyLoop> task) {
     executor.execute(ifRunning(task));
+  }
+
+  private void wake(ReadyLoop running) {
+    running.quiescence.wake();
+    if (!running.isActive()) {
+      config.ticker().add(this);
+    }
   }
 
   private Runnable ifRunning(Consumer<ReadyLoop> task) {
@@ -167,7 +183,7 @@ final class RaftThread implements Raft, Ticker.Target {
           if (running == null) {
             request.fail(notRunning());
           } else {
-            running.quiescence.wake();
+            wake(running);
             requests.track(request, withTimeout);
             action.run(running, request);
           }
@@ -205,6 +221,7 @@ final class RaftThread implements Raft, Ticker.Target {
               termination = why;
               loop = null;
               config.ticker().remove(this);
+              config.host().running.remove(config.group(), this);
               leaveHost.run();
               leaveHost = () -> {};
               if (running != null && why.clean()) {
@@ -279,26 +296,36 @@ final class RaftThread implements Raft, Ticker.Target {
 
   @Override
   public Mono<Void> process(Message message) {
+    // A single node's transport stops reading instead. Raft tolerates the loss.
+    long bytes = config.shared() && message.getEntriesCount() > 0 ? message.getSerializedSize() : 0;
     return Mono.create(
-        sink ->
-            executor.execute(
-                () -> {
-                  MemberId from = MemberId.of(message.getFrom());
-                  if (isIdRemoved(from)) {
-                    // The error stops the sender, which may only have forwarded the message.
-                    if (mayBeForwarded(message)) {
-                      sink.success();
-                    } else {
-                      sink.error(new MemberRemovedException(from));
-                    }
-                    return;
+        sink -> {
+          if (bytes > 0 && !received.tryAdd(bytes)) {
+            sink.success();
+            return;
+          }
+          executor.execute(
+              () -> {
+                if (bytes > 0) {
+                  received.release(bytes);
+                }
+                MemberId from = MemberId.of(message.getFrom());
+                if (isIdRemoved(from)) {
+                  // The error stops the sender, which may only have forwarded the message.
+                  if (mayBeForwarded(message)) {
+                    sink.success();
+                  } else {
+                    sink.error(new MemberRemovedException(from));
                   }
-                  sink.success();
-                  ReadyLoop running = loop;
-                  if (running != null) {
-                    running.step(message);
-                  }
-                }));
+                  return;
+                }
+                sink.success();
+                ReadyLoop running = loop;
+                if (running != null) {
+                  running.step(message);
+                }
+              });
+        });
   }
 
   private static boolean mayBeForwarded(Message message) {

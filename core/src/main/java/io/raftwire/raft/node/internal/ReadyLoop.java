@@ -43,6 +43,9 @@ final class ReadyLoop {
 
   private static final Logger log = LoggerFactory.getLogger(ReadyLoop.class);
 
+  // The heap of an entry on its way to the applier, besides its data.
+  private static final int ENTRY_OVERHEAD_BYTES = 200;
+
   /** What a started node consists of. The failure callback may be called from any thread. */
   record Parts(
       NodeConfig config,
@@ -73,6 +76,7 @@ final class ReadyLoop {
   private final Consumer<NodeStatus> onStatus;
   private final LogAppender appender;
   private final Lease lease;
+  private final Budget.Share applying;
   // The binding's demand is unbounded.
   private final Sinks.Many<Message> outbound =
       Sinks.unsafe().many().unicast().onBackpressureError();
@@ -80,6 +84,8 @@ final class ReadyLoop {
   private boolean active;
   private boolean dispatching = true;
   private int ticksSinceRemoval;
+  // For how many more ticks this member tries to be the first leader.
+  private int foundingTicks;
 
   /** Creates a loop that takes no part in Raft until {@link #activate}. */
   ReadyLoop(Parts parts, Executor raftThread, Consumer<NodeStatus> onStatus, RaftThread owner) {
@@ -96,6 +102,7 @@ final class ReadyLoop {
     appender = new LogAppender(config, parts.host(), storage, raftThread);
     // Even with an empty log, an admitted member may have responded to a leader.
     restarted = !Objects.requireNonNull(storage.identity()).cluster().equals(Bootstrap.NO_CLUSTER);
+    applying = config.host().applying.share();
     lease = new Lease(config, state, restarted);
     proposals = new Proposals(config, state, applier::appliedIndex);
     reads = new Reads(config, state, lease, applier::appliedIndex);
@@ -135,6 +142,16 @@ final class ReadyLoop {
     if (storage.lastIndex() == 0 && !config.initialMembers().isEmpty()) {
       state.raft.bootstrap(MemberChanges.initial(config));
     }
+    if (config.shared()) {
+      // The initial members take turns by group id; the others wait for their election timeout.
+      List<MemberId> initial = List.copyOf(config.initialMembers().keySet());
+      if (!restarted
+          && !initial.isEmpty()
+          && initial.get((int) (config.group() % initial.size())).equals(config.id())) {
+        foundingTicks = 2 * config.electionTicks();
+      }
+      return;
+    }
     // Campaign early (etcd's initial-election-tick-advance), unless a lease may be in effect.
     for (int ticks = 1;
         ticks < config.electionTicks() && (!restarted || config.foreign() != null);
@@ -143,13 +160,17 @@ final class ReadyLoop {
     }
   }
 
+  boolean isActive() {
+    return active;
+  }
+
   void tick() {
     if (active) {
       state.raft.tick();
       process();
       leadership.tick();
       reconfiguration.tick();
-      campaignIfAlone();
+      campaignEarly();
     }
     proposals.tick();
     reads.tick();
@@ -163,8 +184,11 @@ final class ReadyLoop {
     }
   }
 
-  private void campaignIfAlone() {
-    if (state.role == RaftRole.FOLLOWER
+  private void campaignEarly() {
+    if (foundingTicks > 0 && state.term == 1) {
+      foundingTicks--;
+      state.raft.campaign();
+    } else if (state.role == RaftRole.FOLLOWER
         && state.leader == 0
         && state.dispatchedIndex >= state.commitIndex
         && peers.members().voters().equals(List.of(config.id()))) {
@@ -188,7 +212,8 @@ final class ReadyLoop {
             && switch (message.getType()) {
               case MsgApp -> !appender.isFull();
               case MsgSnap -> snapshots.isUsable(message);
-              case MsgProp -> proposals.isValid(message);
+              case MsgProp -> mayAppend() && proposals.isValid(message);
+              case MsgTimeoutNow -> !config.host().stopping;
               case MsgPreVoteResp -> message.getReject() || !leadership.hasYielded();
               default -> true;
             };
@@ -236,15 +261,27 @@ final class ReadyLoop {
   void afterBurst() {
     process();
     do {
-      proposals.send();
+      if (mayAppend()) {
+        proposals.send();
+      }
       reads.send();
     } while (process());
     logReads.serve(state.dispatchedIndex);
   }
 
+  // A single leader's unwritten entries are bounded by its uncommitted ones.
+  private boolean mayAppend() {
+    return !config.shared() || !state.isLeader() || !appender.isFull();
+  }
+
+  private boolean hasReady() {
+    state.raft.limitApplying(config.host().applyAllowance());
+    return state.raft.hasReady();
+  }
+
   private boolean process() {
     boolean any = false;
-    while (state.raft.hasReady()) {
+    while (hasReady()) {
       process(state.raft.ready());
       any = true;
     }
@@ -346,7 +383,10 @@ final class ReadyLoop {
     if (changed) {
       onStatus.accept(status());
     }
-    applier.apply(items, finished -> raftThread.execute(() -> applied(apply, finished, changed)));
+    long heap = bytes + (long) ENTRY_OVERHEAD_BYTES * items.size();
+    applying.add(heap);
+    applier.apply(
+        items, finished -> raftThread.execute(() -> applied(apply, heap, finished, changed)));
     peers.reached(state.dispatchedIndex);
     snapshots.dispatched(bytes);
   }
@@ -403,13 +443,14 @@ final class ReadyLoop {
         entry, next, request == null ? () -> {} : () -> request.complete(entry.getIndex()));
   }
 
-  private void applied(Message apply, boolean finished, boolean hasChange) {
+  private void applied(Message apply, long heap, boolean finished, boolean hasChange) {
     if (finished) {
+      applying.release(heap);
       apply.getResponsesList().forEach(state.raft::stepLocal);
       state.appliedTerm = apply.getEntries(apply.getEntriesCount() - 1).getTerm();
       proposals.unblock();
       if (hasChange) {
-        campaignIfAlone();
+        campaignEarly();
       }
     }
     reads.applied();
@@ -452,6 +493,9 @@ final class ReadyLoop {
   void leaveHost() {
     quiescence.close();
     peers.close();
+    appender.release();
+    applying.close();
+    snapshots.release();
   }
 
   /** The loop as {@link Quiescence} sees it. Whatever {@link #tick} advances must be idle. */

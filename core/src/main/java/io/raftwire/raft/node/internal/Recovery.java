@@ -50,16 +50,19 @@ final class Recovery {
   static Recovered recover(
       NodeConfig config, DataDirectory directory, Applier<?, ?> applier, boolean force)
       throws Exception {
-    directory.checkOwner(Owner.Kind.NODE, config.id());
-    GroupLog log = directory.log().group(DataDirectory.DEFAULT_GROUP);
+    if (!config.shared()) {
+      directory.checkOwner(Owner.Kind.NODE, config.id());
+    }
+    GroupLog log = directory.log().group(config.group());
     Identity identity = log.identity();
     checkIdentity(config, identity);
-    SnapshotDirectory snapshots = directory.snapshots(DataDirectory.DEFAULT_GROUP);
+    SnapshotDirectory snapshots = directory.snapshots(config.group());
     Snapshot snapshot = log.snapshot().orElseThrow();
     long snapshotIndex = snapshot.getMetadata().getIndex();
     Members members = snapshotIndex == 0 ? Members.NONE : config.memberFormat().read(snapshot);
 
-    long storedIndex = applier.open(config.directory().resolve("state"));
+    long storedIndex =
+        applier.open(GroupStore.stateDirectory(config.host().config, config.group(), config.id()));
     if (Long.compareUnsigned(storedIndex, log.lastIndex()) > 0) {
       throw refusal(
           config,
@@ -78,6 +81,7 @@ final class Recovery {
         applier.restore(snapshots, snapshotIndex);
       }
     }
+    // A shared host writes the identity before it starts the node.
     if (identity == null) {
       long directoryId = config.environment().random().nextLong(1, Long.MAX_VALUE);
       ClusterId cluster =

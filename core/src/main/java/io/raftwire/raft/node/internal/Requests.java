@@ -5,7 +5,6 @@ package io.raftwire.raft.node.internal;
 import io.raftwire.raft.node.RequestException;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.MonoSink;
 
@@ -17,7 +16,7 @@ final class Requests {
 
   private final NodeConfig config;
   private final Executor results;
-  private final AtomicLong bytes = new AtomicLong();
+  private final Budget.Share bytes;
 
   // Accessed on the Raft thread. All have the same timeout, so the first one expires first.
   private final ArrayDeque<Request<?>> timed = new ArrayDeque<>();
@@ -26,29 +25,28 @@ final class Requests {
   Requests(NodeConfig config, Executor results) {
     this.config = config;
     this.results = results;
+    this.bytes = config.host().requests.share();
   }
 
   /** Returns a request, or null after failing the sink for lack of memory. From any thread. */
   <T> @Nullable Request<T> admit(MonoSink<T> sink, int commandBytes) {
     long cost = OVERHEAD_BYTES + (long) commandBytes;
-    long before = bytes.getAndAdd(cost);
-    if (before > 0 && before + cost > config.budgetBytes()) {
-      bytes.addAndGet(-cost);
+    if (!bytes.tryAdd(cost)) {
       sink.error(
           new RequestException(
               RequestException.Reason.OVERLOADED,
               false,
               "pending requests use "
-                  + before
+                  + bytes.held()
                   + " of "
-                  + config.budgetBytes()
+                  + Math.max(0, bytes.limit())
                   + " bytes, and this one needs "
                   + cost
                   + "; retry later, send fewer at a time, or raise memoryBytes",
               null));
       return null;
     }
-    return new Request<>(sink, results, () -> bytes.addAndGet(-cost));
+    return new Request<>(sink, results, () -> bytes.release(cost));
   }
 
   /**

@@ -11,6 +11,7 @@ import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raft.storage.CorruptedDataException;
+import io.raftwire.raft.storage.GroupLog;
 import io.raftwire.raft.storage.SnapshotDirectory;
 import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Message;
@@ -58,6 +59,7 @@ final class Snapshots {
   private final SnapshotDirectory directory;
   private final RaftBinding binding;
   private final Executor raftThread;
+  private final GroupLog storage;
   private final LongSupplier logBytes;
   private final Consumer<Throwable> onFailure;
   private final long storedIndex;
@@ -70,6 +72,12 @@ final class Snapshots {
   // By member: the consecutive failures to take or to send a snapshot for it.
   private final Map<Long, Integer> failedAttempts = new TreeMap<>();
   private final ArrayDeque<Long> installing = new ArrayDeque<>();
+  // By member: the permit to send, from the request to the end of the transfer.
+  private final Map<Long, Permits.Permit> sendPermits = new TreeMap<>();
+  private Permits.@Nullable Permit takePermit;
+  private volatile boolean captured;
+  private long takenAt;
+  private boolean reclaiming;
   private Snapshot latest;
   private long bytesSince;
   private boolean taking;
@@ -87,6 +95,7 @@ final class Snapshots {
     this.binding = parts.binding();
     this.raftThread = raftThread;
     this.logBytes = parts.host().directory().log()::bytes;
+    this.storage = parts.recovered().log();
     this.onFailure = parts.onFailure();
     this.storedIndex = parts.recovered().storedIndex();
     this.latest = parts.recovered().log().snapshot().orElseThrow();
@@ -122,6 +131,29 @@ final class Snapshots {
     serve();
   }
 
+  /** Discards old entries, which keep the host from deleting segments. */
+  void reclaim() {
+    reclaiming = true;
+    serve();
+  }
+
+  /** Returns the permits to the host. */
+  void release() {
+    releaseTakePermit();
+    sendPermits.values().forEach(Permits.Permit::release);
+  }
+
+  private void releaseTakePermit() {
+    if (takePermit != null) {
+      takePermit.release();
+      takePermit = null;
+    }
+  }
+
+  private Permits.Permit request(Permits permits) {
+    return permits.request(() -> raftThread.execute(this::serve));
+  }
+
   void dispatched(long bytes) {
     bytesSince += bytes;
     serve();
@@ -137,21 +169,36 @@ final class Snapshots {
         state.dispatchedIndex >= Math.max(1, storedIndex) && config.now() - retryAt >= 0;
     long entriesSince = state.dispatchedIndex - latestIndex();
     if (taking) {
+      // A state machine that hangs must not keep the other groups from their snapshots.
+      if (!captured && config.now() - takenAt > config.electionNanos()) {
+        releaseTakePermit();
+      }
       return;
     }
     if (onFinalCheckpoint != null && (entriesSince == 0 || !possible)) {
+      releaseTakePermit();
       onFinalCheckpoint.run();
       return;
     }
     boolean needsData =
-        !wanted.isEmpty() || waiting.keySet().stream().anyMatch(to -> !sending.containsKey(to));
+        !wanted.isEmpty()
+            || (!waiting.isEmpty() && !sendPermits.keySet().containsAll(waiting.keySet()));
     boolean due =
         entriesSince >= config.snapshotCount()
-            || (entriesSince > 0 && bytesSince >= config.maxLogBytes() / 8)
+            || (entriesSince > 0 && (reclaiming || bytesSince >= config.maxLogBytes() / 8))
             || onFinalCheckpoint != null;
     if (possible && (due || needsData)) {
-      take(needsData || !applier.isDurable());
+      takePermit = takePermit != null ? takePermit : request(config.host().snapshotsTaken);
+      if (takePermit.isGranted()) {
+        take(needsData || !applier.isDurable());
+      }
+      return;
     }
+    releaseTakePermit();
+    if (reclaiming && entriesSince == 0) {
+      appender.compact(latest, keepFrom(latestIndex()), () -> {});
+    }
+    reclaiming = false;
   }
 
   private void serveFromLatest() {
@@ -188,14 +235,31 @@ final class Snapshots {
           && !sending.containsKey(to)
           // A member rejects a snapshot from before it was added.
           && (members.getVotersList().contains(to) || members.getLearnersList().contains(to))) {
+        if (!sendPermits
+            .computeIfAbsent(to, key -> request(config.host().snapshotsSent))
+            .isGranted()) {
+          continue;
+        }
         waiting.remove(to);
         transfer(message);
       }
+      if (!sending.containsKey(to)) {
+        releaseSendPermit(to);
+      }
+    }
+  }
+
+  private void releaseSendPermit(long to) {
+    Permits.Permit permit = sendPermits.remove(to);
+    if (permit != null) {
+      permit.release();
     }
   }
 
   private void take(boolean withData) {
     taking = true;
+    captured = false;
+    takenAt = config.now();
     bytesSince = 0;
     Snapshot snapshot =
         Snapshot.newBuilder()
@@ -214,6 +278,7 @@ final class Snapshots {
 
   // On the snapshot thread.
   private void write(Snapshot snapshot, Applier.Capture capture) {
+    captured = true;
     StateMachine.SnapshotWriter writer = capture.writer();
     AutoCloseable closing = writer == null ? () -> {} : writer::close;
     try (closing) {
@@ -237,6 +302,7 @@ final class Snapshots {
         cause.toString());
     config.recorder().event(NodeRecorder.Event.SNAPSHOT_FAILED);
     taking = false;
+    releaseTakePermit();
     bytesSince = config.maxLogBytes() / 8;
     retryAt = config.now() + (config.electionNanos() << Math.min(failures++, MAX_BACKOFF_SHIFT));
     RaftwireException failure =
@@ -246,24 +312,41 @@ final class Snapshots {
     serve();
   }
 
-  private void compact(Snapshot snapshot) {
-    long index = snapshot.getMetadata().getIndex();
-    long keepFrom = index + 1;
-    if (logBytes.getAsLong() <= config.maxLogBytes()) {
-      keepFrom =
-          Math.min(keepFrom - config.snapshotCatchUpEntries(), config.retainLogFrom().getAsLong());
-      long now = config.now();
-      holds
-          .entrySet()
-          .removeIf(
-              hold -> now - hold.getValue().until() >= 0 && !sending.containsKey(hold.getKey()));
-      for (Hold hold : holds.values()) {
-        keepFrom = Math.min(keepFrom, hold.index() + 1);
-      }
+  /** Returns the first index that stays in the log after a snapshot. */
+  private long keepFrom(long index) {
+    if (isLogTooLarge()) {
+      return index + 1;
     }
+    long keepFrom = index + 1 - config.snapshotCatchUpEntries();
+    if (reclaiming) {
+      // The host asks again if half is not enough, so followers that lag a little need no snapshot.
+      keepFrom = Math.max(keepFrom, Math.min(index + 1, (storage.firstIndex() + index) / 2 + 1));
+    }
+    keepFrom = Math.min(keepFrom, config.retainLogFrom().getAsLong());
+    long now = config.now();
+    holds
+        .entrySet()
+        .removeIf(
+            hold -> now - hold.getValue().until() >= 0 && !sending.containsKey(hold.getKey()));
+    for (Hold hold : holds.values()) {
+      keepFrom = Math.min(keepFrom, hold.index() + 1);
+    }
+    return Math.max(1, keepFrom);
+  }
+
+  // A shared log is normally near its size, since only that starts the reclaiming.
+  private boolean isLogTooLarge() {
+    return logBytes.getAsLong() / (config.shared() ? 2 : 1) > config.maxLogBytes();
+  }
+
+  private void compact(Snapshot snapshot) {
+    releaseTakePermit();
+    long index = snapshot.getMetadata().getIndex();
+    long keepFrom = keepFrom(index);
+    reclaiming = false;
     appender.compact(
         snapshot,
-        Math.max(1, keepFrom),
+        keepFrom,
         () -> {
           log.debug("{}: took a snapshot at index {}", config, index);
           config.recorder().event(NodeRecorder.Event.SNAPSHOT_TAKEN);
@@ -280,7 +363,7 @@ final class Snapshots {
     for (long index : sending.values()) {
       needed = Math.min(needed, index);
     }
-    if (logBytes.getAsLong() <= config.maxLogBytes()) {
+    if (!isLogTooLarge()) {
       needed = Math.min(needed, config.retainLogFrom().getAsLong());
     }
     // The directory compares unsigned indexes.
@@ -312,11 +395,14 @@ final class Snapshots {
   }
 
   private void transfer(Message message) {
-    log.info(
-        "{}: sending the snapshot at index {} to {}",
-        config,
-        latestIndex(),
-        MemberId.of(message.getTo()));
+    // The first hold may have expired during the wait for a permit.
+    holds.putIfAbsent(message.getTo(), new Hold(latestIndex(), config.now()));
+    log.atLevel(config.routine())
+        .log(
+            "{}: sending the snapshot at index {} to {}",
+            config,
+            latestIndex(),
+            MemberId.of(message.getTo()));
     sending.put(message.getTo(), latestIndex());
     AtomicLong bytes = new AtomicLong();
     bytesSent.put(message.getTo(), bytes);
@@ -337,6 +423,7 @@ final class Snapshots {
   void sent(long to, boolean received) {
     bytesSent.remove(to);
     sending.remove(to);
+    releaseSendPermit(to);
     Hold hold = holds.remove(to);
     if (received) {
       config.recorder().event(NodeRecorder.Event.SNAPSHOT_SENT);
@@ -397,7 +484,8 @@ final class Snapshots {
         () ->
             raftThread.execute(
                 () -> {
-                  log.info("{}: installed the leader's snapshot at index {}", config, index);
+                  log.atLevel(config.routine())
+                      .log("{}: installed the leader's snapshot at index {}", config, index);
                   config.recorder().event(NodeRecorder.Event.SNAPSHOT_INSTALLED);
                   installing.remove();
                   deleteUnused();

@@ -6,7 +6,14 @@ import io.raftwire.MemberRemovedException;
 import io.raftwire.RaftwireException;
 import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.storage.CorruptedDataException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * Why a node stops.
@@ -40,6 +47,42 @@ record Termination(@Nullable Throwable cause, boolean clean) {
     if (!request.isDone()) {
       request.fail(toException(request.indeterminate));
     }
+  }
+
+  /** Waits for a termination, whatever its cause, for a time and 30 seconds more. */
+  static Mono<Void> await(Mono<Void> terminated, Duration expected, Scheduler results) {
+    Duration timeout = expected.plusSeconds(30);
+    return terminated
+        .onErrorComplete()
+        .timeout(
+            timeout,
+            Mono.error(
+                () ->
+                    new RequestException(
+                        RequestException.Reason.TIMEOUT,
+                        true,
+                        "the state machine or the disk has not returned within "
+                            + timeout.toSeconds()
+                            + " s",
+                        null)),
+            results);
+  }
+
+  /** Returns a fatal error as the application receives it. */
+  static Throwable explain(Throwable failure, String owner, Path directory) {
+    Throwable cause =
+        failure instanceof UncheckedIOException wrapper
+            ? Objects.requireNonNull(wrapper.getCause())
+            : failure;
+    if (cause instanceof RaftwireException) {
+      return cause;
+    }
+    if (cause instanceof CorruptedDataException) {
+      return new RaftwireException(cause.getMessage() + "; " + Recovery.REPLACE_MEMBER, cause);
+    }
+    String problem =
+        cause.getClass() == IOException.class ? cause.getMessage() : String.valueOf(cause);
+    return new RaftwireException("%s in %s failed: %s".formatted(owner, directory, problem), cause);
   }
 
   static String describe(Throwable cause) {

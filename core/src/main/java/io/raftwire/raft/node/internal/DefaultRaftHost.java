@@ -1,0 +1,360 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node.internal;
+
+import io.raftwire.MemberId;
+import io.raftwire.MemberRemovedException;
+import io.raftwire.MultiplexTransport;
+import io.raftwire.PeerUrl;
+import io.raftwire.PeerUrls;
+import io.raftwire.raft.RaftRole;
+import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.node.RaftNode;
+import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.node.StateMachine;
+import io.raftwire.raft.node.spi.Environment;
+import io.raftwire.raft.storage.Identity;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Scheduler;
+
+/** The public API of a shared host: opens its parts in order, and closes them in reverse. */
+public final class DefaultRaftHost<C, R extends @Nullable Object, S extends StateMachine<C, R>>
+    implements RaftHost<C, R, S> {
+
+  private static final Logger log = LoggerFactory.getLogger(RaftHost.class);
+
+  // How many groups start or stop at a time, so that the others keep their turns on the threads.
+  private static final int PACE = 128;
+
+  private final HostConfig config;
+  private final Host host;
+  private final MultiplexTransport.Factory transports;
+  private final GroupStore store;
+  private final Groups<C, R, S> groups;
+  private final LeaderBalancer balancer;
+  private final Scheduler timers;
+  private final Scheduler results;
+  private final AtomicBoolean begun = new AtomicBoolean();
+  private final AtomicReference<@Nullable Termination> termination = new AtomicReference<>();
+  private final AtomicReference<@Nullable Termination> aborted = new AtomicReference<>();
+  private final Sinks.Empty<Void> opened = Sinks.empty();
+  private final Sinks.Empty<Void> started = Sinks.empty();
+  private final Sinks.Empty<Void> terminated = Sinks.empty();
+  private volatile @Nullable MultiplexTransport transport;
+
+  /** Creates a host that is not started. */
+  public DefaultRaftHost(
+      HostConfig config,
+      MultiplexTransport.Factory transports,
+      LongFunction<S> machines,
+      Codec<C> commands,
+      Codec<R> resultCodec) {
+    this.config = config;
+    this.transports = transports;
+    host = new Host(config);
+    store = new GroupStore(host);
+    groups = new Groups<>(host, store, machines, commands, resultCodec);
+    balancer = new LeaderBalancer(host);
+    timers = config.environment().scheduler(Environment.Pool.RAFT);
+    results = config.environment().scheduler(Environment.Pool.RESULTS);
+  }
+
+  @Override
+  public MemberId id() {
+    return config.id();
+  }
+
+  @Override
+  public String toString() {
+    return "host %s: %d groups, %d leaders".formatted(id(), host.running.size(), host.leaders());
+  }
+
+  static RequestException notRunning(Host host) {
+    String state = host.stopping ? "was stopped" : "is not started";
+    return new RequestException(
+        RequestException.Reason.NOT_RUNNING, false, "host " + host.config.id() + " " + state, null);
+  }
+
+  // ---- starting
+
+  @Override
+  public Mono<Void> start() {
+    return Mono.defer(
+        () -> {
+          if (host.started && host.stopping) {
+            return Mono.error(notRunning(host));
+          }
+          if (begun.compareAndSet(false, true)) {
+            Host.call(config.environment().scheduler(Environment.Pool.IO)::schedule, this::open)
+                .flatMap(made -> made.start().then(host.monitor.start(made, config.urls())))
+                .doOnError(this::fail)
+                .doOnTerminate(opened::tryEmitEmpty)
+                .then(Mono.defer(() -> resume(false)))
+                .subscribe(null, this::fail, this::onResumed);
+          }
+          return started.asMono();
+        });
+  }
+
+  private MultiplexTransport open() throws IOException {
+    host.open(this::fail);
+    store.recover();
+    MultiplexTransport created =
+        transports.create(
+            new MultiplexTransport.Context(
+                id(),
+                config.urls(),
+                config.recorder().transport(),
+                config.maxMessageBytes(),
+                host.transportBytes(),
+                config.maxConcurrentSnapshots()));
+    transport = created;
+    groups.setTransport(created);
+    return created;
+  }
+
+  /** Starts the stored groups that are still joining, or all the others. */
+  private Mono<Void> resume(boolean joining) {
+    return Flux.fromIterable(store.groups())
+        .takeWhile(group -> !host.stopping)
+        .filter(group -> isStored(group, joining))
+        .flatMap(group -> resume(group, joining), PACE)
+        .then();
+  }
+
+  private boolean isStored(long group, boolean joining) {
+    Identity identity = store.identity(group);
+    return identity != null && GroupStore.isJoining(identity) == joining;
+  }
+
+  private Mono<Void> resume(long group, boolean joining) {
+    return groups
+        .serially(
+            group,
+            () ->
+                isStored(group, joining)
+                    ? groups
+                        .start(group, Lifecycle.Mode.RESUME, Mono::empty)
+                        .doOnError(e -> notResumed(group, e))
+                        .onErrorComplete()
+                    : Mono.empty())
+        .onErrorComplete()
+        .then()
+        .timeout(
+            config.requestTimeout(),
+            Mono.fromRunnable(() -> log.warn("host {}: group {} is still starting", id(), group)),
+            timers);
+  }
+
+  private void notResumed(long group, Throwable cause) {
+    if (cause instanceof MemberRemovedException) {
+      log.info("host {}: group {} has removed this host's member", id(), group);
+    } else if (!host.stopping) {
+      log.error(
+          "host {}: group {} stays stopped: {}", id(), group, cause.getMessage(), cause.getCause());
+    }
+  }
+
+  private void onResumed() {
+    if (host.stopping) {
+      return;
+    }
+    host.started = true;
+    log.info("host {}: opened {} with {} groups", id(), config.directory(), host.running.size());
+    if (config.balanceLeaders()) {
+      balancer.start();
+    }
+    resume(true).subscribe();
+    results.schedule(started::tryEmitEmpty);
+  }
+
+  // ---- groups
+
+  @Override
+  public Mono<RaftNode<C, R, S>> createGroup(long group, Map<MemberId, PeerUrls> hosts) {
+    Map<MemberId, PeerUrls> members = new TreeMap<>(hosts);
+    return operate(
+        group,
+        () -> {
+          checkHosts(members);
+          return groups.start(group, Lifecycle.Mode.NORMAL, () -> store.create(group, members));
+        });
+  }
+
+  private void checkHosts(Map<MemberId, PeerUrls> hosts) {
+    List<PeerUrl> all = hosts.values().stream().flatMap(each -> each.urls().stream()).toList();
+    if (!hosts.containsKey(id())
+        || hosts.keySet().stream().anyMatch(id -> id.value() < 1 || id.value() > MAX_ID)
+        || Set.copyOf(all).size() < all.size()) {
+      throw new IllegalArgumentException(
+          "hosts: %s (expected: host %s among them, ids from 1 to ffffffffffff, and each URL once; another host uses joinGroup)"
+              .formatted(hosts, id()));
+    }
+  }
+
+  @Override
+  public Mono<RaftNode<C, R, S>> joinGroup(long group, String url) {
+    Objects.requireNonNull(url, "url");
+    return operate(
+        group,
+        () -> {
+          PeerUrls seeds = PeerUrls.parse(url);
+          return groups.start(group, Lifecycle.Mode.NORMAL, () -> store.join(group, seeds));
+        });
+  }
+
+  @Override
+  public Mono<RaftNode<C, R, S>> startGroup(long group) {
+    return operate(group, () -> groups.start(group, Lifecycle.Mode.NORMAL, Mono::empty));
+  }
+
+  @Override
+  public Mono<Void> stopGroup(long group) {
+    return operate(group, () -> groups.stop(group));
+  }
+
+  @Override
+  public Mono<Void> removeGroup(long group) {
+    return operate(group, () -> groups.stop(group).then(Mono.defer(() -> store.remove(group))));
+  }
+
+  private <T> Mono<T> operate(long group, Supplier<Mono<T>> operation) {
+    return Mono.defer(
+        () -> {
+          if (group < 0) {
+            return Mono.error(
+                new IllegalArgumentException("group: " + group + " (expected: at least 0)"));
+          }
+          return host.draining()
+              ? Mono.error(notRunning(host))
+              : groups
+                  .serially(group, operation)
+                  .publishOn(host.scheduler(Environment.Pool.RESULTS, group));
+        });
+  }
+
+  @Override
+  public Optional<RaftNode<C, R, S>> group(long group) {
+    return Optional.ofNullable(groups.running(group));
+  }
+
+  @Override
+  public Map<Long, RaftNode<C, R, S>> groups() {
+    return Collections.unmodifiableMap(groups.running());
+  }
+
+  @Override
+  public Set<Long> storedGroups() {
+    return transport == null
+        ? Set.of()
+        : Collections.unmodifiableSet(new TreeSet<>(store.groups()));
+  }
+
+  // ---- stopping
+
+  @Override
+  public Mono<Void> stop() {
+    return Mono.fromRunnable(() -> terminate(Termination.STOPPED)).then(awaitTermination());
+  }
+
+  @Override
+  public Mono<Void> kill() {
+    return Mono.fromRunnable(() -> terminate(Termination.KILLED)).then(awaitTermination());
+  }
+
+  private Mono<Void> awaitTermination() {
+    return Termination.await(terminated.asMono(), config.requestTimeout().multipliedBy(2), results);
+  }
+
+  @Override
+  public Mono<Void> onTermination() {
+    return terminated.asMono();
+  }
+
+  private void fail(Throwable failure) {
+    Throwable cause = Termination.explain(failure, "host " + id(), config.directory());
+    if (host.started && aborted.get() == null) {
+      log.error("host {}: fatal error, stopping: {}", id(), cause.getMessage(), cause.getCause());
+    }
+    terminate(new Termination(cause, false));
+  }
+
+  /** Starts the shutdown. An unclean reason also cuts a clean shutdown short. */
+  private void terminate(Termination why) {
+    host.stopping = true;
+    List<Lifecycle<C, R>> nodes = groups.close();
+    boolean first = termination.compareAndSet(null, why);
+    if (!why.clean() && aborted.compareAndSet(null, why)) {
+      nodes.forEach(node -> node.terminate(why));
+    }
+    if (!first) {
+      return;
+    }
+    if (begun.compareAndSet(false, true)) {
+      opened.tryEmitEmpty();
+    }
+    Flux.concatDelayError(
+            opened.asMono(),
+            why.clean() ? drain(nodes) : Mono.empty(),
+            Flux.fromIterable(nodes)
+                .concatMap(node -> node.onTermination().onErrorComplete())
+                .then(),
+            Mono.defer(groups::idle),
+            Mono.defer(this::closeTransport),
+            Mono.defer(() -> host.close(aborted.get() == null)))
+        .subscribe(null, e -> closed(why, e), () -> closed(why, null));
+  }
+
+  // Followers stop last, since a successor's election may need their votes.
+  private Mono<Void> drain(List<Lifecycle<C, R>> nodes) {
+    return Flux.fromIterable(nodes)
+        .filter(node -> node.raft.status().role() == RaftRole.LEADER)
+        .flatMap(Lifecycle::resign, PACE)
+        .take(config.requestTimeout(), timers)
+        .thenMany(Flux.fromIterable(nodes))
+        .flatMap(node -> node.stop(Mono.empty()).onErrorComplete(), PACE)
+        .then();
+  }
+
+  private Mono<Void> closeTransport() {
+    host.monitor.stop();
+    MultiplexTransport created = transport;
+    return created == null ? Mono.empty() : created.stop();
+  }
+
+  private void closed(Termination why, @Nullable Throwable closeFailure) {
+    if (closeFailure != null) {
+      log.warn("host {}: unclean shutdown: {}", id(), closeFailure.toString());
+    }
+    Throwable cause = why.cause();
+    results.schedule(
+        () -> {
+          config.environment().release();
+          started.tryEmitError(cause != null ? cause : notRunning(host));
+          if (cause == null) {
+            terminated.tryEmitEmpty();
+          } else {
+            terminated.tryEmitError(cause);
+          }
+        });
+  }
+}

@@ -1,0 +1,158 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node.internal;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftwire.MemberId;
+import io.raftwire.MemberRemovedException;
+import io.raftwire.PeerUrls;
+import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.node.internal.proto.GroupRecord;
+import io.raftwire.raft.node.internal.proto.MemberRecord;
+import io.raftwire.raft.node.spi.Environment;
+import io.raftwire.raft.storage.DataDirectory;
+import io.raftwire.raft.storage.DurableFiles;
+import io.raftwire.raft.storage.GroupLog;
+import io.raftwire.raft.storage.Identity;
+import io.raftwire.raft.storage.Owner;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * The replicas that a shared host has stored. Each starts with one record in the log, which holds
+ * all that a restart needs, and ends with a tombstone. The caller serializes the changes of a
+ * group.
+ */
+final class GroupStore {
+
+  private final Host host;
+
+  GroupStore(Host host) {
+    this.host = host;
+  }
+
+  /** How a replica enters its group: as an initial member, or by joining. */
+  record Origin(Map<MemberId, PeerUrls> initialMembers, NodeConfig.@Nullable Join join) {}
+
+  /** Returns the directory of a replica's durable state machine. */
+  static Path stateDirectory(HostConfig config, long group, MemberId member) {
+    Path all = config.directory().resolve("state");
+    return config.shared() ? all.resolve(HexFormat.of().toHexDigits(group) + "." + member) : all;
+  }
+
+  private DataDirectory directory() {
+    return host.log().directory();
+  }
+
+  /** Claims the open directory, and completes the removals that a crash has interrupted; blocks. */
+  void recover() throws IOException {
+    directory().claim(new Owner(Owner.Kind.HOST, host.config.id(), Bootstrap.NO_CLUSTER, newId()));
+    for (Map.Entry<Long, MemberId> removed : directory().log().tombstones().entrySet()) {
+      DurableFiles.deleteRecursively(
+          stateDirectory(host.config, removed.getKey(), removed.getValue()));
+    }
+  }
+
+  private long newId() {
+    return host.config.environment().random().nextLong(1, Long.MAX_VALUE);
+  }
+
+  List<Long> groups() {
+    return directory().log().groups();
+  }
+
+  /** Returns the identity of a group's replica, or null if it has none here. */
+  @Nullable Identity identity(long group) {
+    return directory().log().group(group).identity();
+  }
+
+  static Origin origin(Identity identity) throws InvalidProtocolBufferException {
+    GroupRecord stored = GroupRecord.parseFrom(identity.context());
+    Map<MemberId, PeerUrls> members = new TreeMap<>();
+    for (MemberRecord member : stored.getInitialMembersList()) {
+      members.put(MemberId.of(member.getId()), PeerUrls.parse(member.getUrls()));
+    }
+    return new Origin(
+        members,
+        members.isEmpty() ? new NodeConfig.Join(PeerUrls.parse(stored.getSeeds()), true) : null);
+  }
+
+  /** Returns whether a replica has yet to be accepted by the group that it joins. */
+  static boolean isJoining(Identity identity) {
+    try {
+      return identity.cluster().equals(Bootstrap.NO_CLUSTER) && origin(identity).join() != null;
+    } catch (InvalidProtocolBufferException e) {
+      return false; // Starting the group reports it.
+    }
+  }
+
+  /** Stores an initial member, unless the group has or had a replica here. */
+  Mono<Void> create(long group, Map<MemberId, PeerUrls> members) {
+    GroupLog log = directory().log().group(group);
+    if (log.identity() != null) {
+      return Mono.empty();
+    }
+    MemberId removed = log.tombstone();
+    if (removed != null) {
+      return Mono.error(new MemberRemovedException(removed));
+    }
+    GroupRecord.Builder origin = GroupRecord.newBuilder();
+    members.forEach(
+        (id, urls) ->
+            origin.addInitialMembers(
+                MemberRecord.newBuilder().setId(id.value()).setUrls(urls.toString())));
+    return write(log, host.config.id(), newId(), origin);
+  }
+
+  /** Stores a joining member, or the new seeds of one that has not been accepted yet. */
+  Mono<Void> join(long group, PeerUrls seeds) {
+    GroupLog log = directory().log().group(group);
+    GroupRecord.Builder origin = GroupRecord.newBuilder().setSeeds(seeds.toString());
+    Identity stored = log.identity();
+    if (stored != null) {
+      // The group may know the member and its directory id, if only the response was lost.
+      return isJoining(stored)
+          ? write(log, stored.member(), stored.directoryId(), origin)
+          : Mono.empty();
+    }
+    MemberId removed = log.tombstone();
+    MemberId id =
+        removed == null ? host.config.id() : MemberId.of(removed.value() + RaftHost.MAX_ID + 1);
+    return write(log, id, newId(), origin);
+  }
+
+  private Mono<Void> write(
+      GroupLog log, MemberId id, long directoryId, GroupRecord.Builder origin) {
+    Identity identity =
+        new Identity(
+            id, Bootstrap.NO_CLUSTER, directoryId, Map.of(), origin.build().toByteString());
+    return host.log().writeAndSync(() -> log.writeIdentity(identity));
+  }
+
+  /** Replaces a stopped replica, if there is one, with a tombstone, and deletes its files. */
+  Mono<Void> remove(long group) {
+    Identity identity = identity(group);
+    if (identity == null) {
+      return Mono.empty();
+    }
+    return host.log()
+        .writeAndSync(directory().log().group(group)::remove)
+        .then(
+            Host.call(
+                host.scheduler(Environment.Pool.IO, group)::schedule,
+                () -> {
+                  host.config.recorder().groupRemoved(group);
+                  directory().deleteRemoved(group);
+                  DurableFiles.deleteRecursively(
+                      stateDirectory(host.config, group, identity.member()));
+                  return true;
+                }))
+        .then();
+  }
+}

@@ -1,0 +1,99 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node.internal;
+
+import io.raftwire.MemberId;
+import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.node.spi.Environment;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Transfers leaderships to live hosts that lead at least two groups fewer than this one, so each
+ * transfer makes the counts more even and none is undone. All hosts do this without coordination:
+ * each covers only its part of a difference per round, and rounds are at random times and further
+ * apart than a transfer and a heartbeat take. Accessed on the first Raft worker.
+ */
+final class LeaderBalancer {
+
+  private static final int MAX_TRANSFERS_PER_ROUND = 200;
+
+  /** Another host during one round. */
+  private static final class Target {
+    int leaders;
+    int quota;
+  }
+
+  private final Host host;
+  // Groups take turns, so that those that refuse do not use up every round.
+  private long lastGroup = -1;
+
+  LeaderBalancer(Host host) {
+    this.host = host;
+  }
+
+  /** Runs rounds until the host stops. From any thread. */
+  void start() {
+    Environment environment = host.config.environment();
+    long election = host.config.electionTimeout().toNanos();
+    environment
+        .scheduler(Environment.Pool.RAFT)
+        .schedule(
+            () -> {
+              if (!host.stopping) {
+                round();
+                start();
+              }
+            },
+            election + environment.random().nextLong(election),
+            TimeUnit.NANOSECONDS);
+  }
+
+  private void round() {
+    int own = host.leaders();
+    Map<MemberId, HostMonitor.Status> live = host.monitor.liveHosts();
+    Map<MemberId, Target> targets = new TreeMap<>();
+    live.forEach(
+        (id, status) -> {
+          if (!status.draining() && own - status.leaders() >= 2) {
+            Target target = new Target();
+            target.leaders = status.leaders();
+            target.quota = Math.max(1, (own - status.leaders()) / (live.size() + 1));
+            targets.put(id, target);
+          }
+        });
+    int transfers = 0;
+    for (int visits = own; visits > 0 && transfers < MAX_TRANSFERS_PER_ROUND; visits--) {
+      int remaining = own - transfers;
+      targets.values().removeIf(target -> target.quota == 0 || remaining - target.leaders < 2);
+      Map.Entry<Long, RaftThread> next = host.leading.higherEntry(lastGroup);
+      next = next != null ? next : host.leading.firstEntry();
+      if (next == null || targets.isEmpty()) {
+        return;
+      }
+      lastGroup = next.getKey();
+      transfers += offer(next.getValue(), targets) ? 1 : 0;
+    }
+  }
+
+  private static boolean offer(RaftThread group, Map<MemberId, Target> targets) {
+    MemberId best = null;
+    Target fewest = null;
+    for (MemberId voter : group.status().members().voters()) {
+      Target target = targets.get(RaftHost.hostOf(voter));
+      if (target != null && (fewest == null || target.leaders < fewest.leaders)) {
+        best = voter;
+        fewest = target;
+      }
+    }
+    if (best == null || fewest == null) {
+      return false;
+    }
+    fewest.leaders++;
+    fewest.quota--;
+    MemberId to = best;
+    group.execute(loop -> loop.leadership.offer(to));
+    return true;
+  }
+}
