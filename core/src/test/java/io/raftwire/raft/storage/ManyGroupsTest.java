@@ -1,0 +1,234 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.storage;
+
+import static io.raftwire.raft.storage.Fixtures.IDENTITY;
+import static io.raftwire.raft.storage.Fixtures.OWNER;
+import static io.raftwire.raft.storage.Fixtures.all;
+import static io.raftwire.raft.storage.Fixtures.entries;
+import static io.raftwire.raft.storage.Fixtures.hardState;
+import static io.raftwire.raft.storage.Fixtures.openDirectory;
+import static io.raftwire.raft.storage.Fixtures.segments;
+import static io.raftwire.raft.storage.Fixtures.snapshot;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.MemberId;
+import io.raftwire.raftpb.Entry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Removal and reclamation. {@code StorageCrashTest} adds crashes. */
+@Timeout(120)
+class ManyGroupsTest {
+
+  private static final int SEGMENT = 32 << 10;
+  private static final int THRESHOLD = 2 * SEGMENT;
+  private static final long BUSY = 1_000_000;
+  private static final Identity SECOND =
+      new Identity(MemberId.of(1L << 48 | 1), IDENTITY.cluster(), 3, Map.of(), ByteString.EMPTY);
+
+  @TempDir Path directory;
+  private DataDirectory data;
+  private WriteAheadLog log;
+
+  @BeforeEach
+  void open() throws IOException {
+    open(SEGMENT);
+  }
+
+  private void open(int segmentBytes) throws IOException {
+    if (data != null) {
+      data.close(true);
+    }
+    data = openDirectory(directory, segmentBytes, 0);
+    log = data.log();
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    data.close(false);
+  }
+
+  /** tikv/raft-engine#54. */
+  @Test
+  void raftEngine54ATombstoneOutlivesItsSegment() throws Exception {
+    create(7, 3, 100);
+    log.sync();
+    data.snapshots(7).save(2, ByteString.EMPTY, Files::createFile);
+    log.group(7).remove();
+    data.deleteRemoved(7);
+    assertThat(directory.resolve("snapshots")).isEmptyDirectory();
+    replaceAllSegments();
+    open();
+
+    assertThat(log.groups()).isEmpty();
+    assertThat(log.tombstones()).isEqualTo(Map.of(7L, IDENTITY.member()));
+    assertThat(log.group(7).lastIndex()).isZero();
+    assertThatThrownBy(() -> log.group(7).append(entries(1, 1, 1, 1), null))
+        .hasMessage("group 7 was removed");
+    assertThatThrownBy(() -> log.group(7).writeIdentity(IDENTITY))
+        .hasMessage("member of group 7: 1 (expected: greater than 1, which was removed)");
+  }
+
+  /** tikv/raft-engine#142. */
+  @Test
+  void raftEngine142AnOldTombstoneDoesNotEraseANewReplica() throws Exception {
+    create(7, 5, 100);
+    log.sync();
+    data.snapshots(7).save(2, ByteString.EMPTY, Files::createFile);
+    log.group(7).remove();
+    writeGarbage(SEGMENT);
+    log.group(7).writeIdentity(SECOND);
+    log.group(7).append(entries(1, 3, 2, 10), hardState(2, 3));
+    log.sync();
+    assertThat(data.snapshots(7).hasData(2)).isFalse();
+    data.snapshots(7).save(3, ByteString.EMPTY, Files::createFile);
+    data.deleteRemoved(7);
+    replaceAllSegments();
+    open();
+
+    assertThat(log.groups()).containsExactly(7L);
+    assertThat(log.group(7).identity()).isEqualTo(SECOND);
+    assertThat(log.group(7).tombstone()).isEqualTo(IDENTITY.member());
+    assertThat(all(log.group(7))).isEqualTo(entries(1, 3, 2, 10));
+    data.snapshots(7).verify(3);
+  }
+
+  /** tikv/raft-engine#193. */
+  @Test
+  void raftEngine193IdleGroupsDoNotPinOldSegments() throws IOException {
+    for (int id = 0; id < 20; id++) {
+      create(id, id % 4, 100);
+    }
+    for (int round = 0; round < 12; round++) {
+      writeGarbage(SEGMENT);
+      reclaim();
+      assertThat(log.bytes()).isLessThan(THRESHOLD + SEGMENT);
+    }
+    open();
+
+    for (int id = 0; id < 20; id++) {
+      assertThat(all(log.group(id))).isEqualTo(entries(1, id % 4, 1, 100));
+      assertThat(log.group(id).hardState()).isEqualTo(hardState(1, 0));
+      assertThat(log.group(id).identity()).isEqualTo(IDENTITY);
+    }
+  }
+
+  @Test
+  void liveDataAboveTheThresholdIsRewrittenRarelyAndItsGroupIsReported() throws IOException {
+    create(1, 1, 100);
+    create(2, 0, 0);
+    assertThat(log.groupsToCompact(THRESHOLD)).isEmpty();
+    for (int index = 1; index <= 8; index++) {
+      log.group(2).append(entries(index, 1, 1, SEGMENT), null);
+    }
+    assertThat(log.reclaim(THRESHOLD)).isFalse();
+    assertThat(log.groupsToCompact(THRESHOLD)).containsExactly(2L);
+
+    for (int round = 0; round < 24; round++) {
+      writeGarbage(SEGMENT);
+      reclaim();
+      assertThat(log.bytes()).isLessThan(20L * SEGMENT);
+    }
+    // Each appended entry fills a segment.
+    List<Path> files = segments(directory);
+    assertThat(Segment.numberOf(DurableFiles.name(files.get(files.size() - 1))))
+        .isBetween(8 + 24 + 8, 2 * (8 + 24));
+  }
+
+  @Test
+  void aLargeGroupIsRewrittenInSmallTurnsWhileItIsRead() throws Exception {
+    open(4 << 20);
+    create(1, 300, 10_000);
+    List<Entry> expected = entries(1, 300, 1, 10_000);
+    writeGarbage(4 << 20);
+    // Below its threshold, a call only consumes the allowance for what was appended.
+    assertThat(log.reclaim(Long.MAX_VALUE)).isFalse();
+    AtomicBoolean done = new AtomicBoolean();
+    CompletableFuture<Void> reader =
+        CompletableFuture.runAsync(
+            () -> {
+              do {
+                assertThat(all(log.group(1)).equals(expected)).isTrue();
+              } while (!done.get());
+            });
+    try {
+      assertThat(reclaim()).isBetween(5, 8);
+    } finally {
+      done.set(true);
+    }
+    reader.get();
+    assertThat(segments(directory)).hasSize(1);
+  }
+
+  @Test
+  void idleGroupsHaveNoFilesAndAddNothingToANewSegment() throws IOException {
+    open(1 << 20);
+    for (int id = 0; id < 1000; id++) {
+      create(id, 3, 20);
+      data.snapshots(id).deleteBefore(0);
+    }
+    writeGarbage(1 << 20);
+    open();
+
+    assertThat(log.groups()).hasSize(1000);
+    assertThat(directory.resolve("snapshots")).doesNotExist();
+    assertThat(segments(directory)).hasSize(2);
+    assertThat(Files.size(segments(directory).get(1))).isLessThan(256);
+  }
+
+  @Test
+  void anotherOwnerIsRefused() {
+    assertThatThrownBy(() -> data.checkOwner(Owner.Kind.NODE, OWNER.id()))
+        .hasMessage(
+            directory
+                + " belongs to host 1, which runs many groups (expected: the directory of member 1)");
+    assertThatThrownBy(
+            () -> data.claim(new Owner(OWNER.kind(), MemberId.of(2), OWNER.cluster(), 3)))
+        .hasMessageEndingWith("(expected: the directory of host 2)");
+  }
+
+  private void create(long id, int count, int entryBytes) throws IOException {
+    log.group(id).writeIdentity(IDENTITY);
+    log.group(id).append(entries(1, count, 1, entryBytes), hardState(1, 0));
+  }
+
+  private void writeGarbage(int bytes) throws IOException {
+    GroupLog busy = log.group(BUSY);
+    long index = busy.lastIndex() + 1;
+    busy.append(entries(index, 1, 1, bytes), null);
+    busy.compact(snapshot(index, 1), index + 1);
+    log.sync();
+  }
+
+  /** Returns the number of turns. */
+  private int reclaim() throws IOException {
+    int turns = 0;
+    while (log.reclaim(THRESHOLD)) {
+      log.sync();
+      assertThat(++turns).isLessThan(100);
+    }
+    return turns;
+  }
+
+  private void replaceAllSegments() throws IOException {
+    List<Path> before = segments(directory);
+    for (int round = 0; round < 4; round++) {
+      writeGarbage(SEGMENT);
+      reclaim();
+    }
+    assertThat(segments(directory)).doesNotContainAnyElementsOf(before);
+  }
+}
