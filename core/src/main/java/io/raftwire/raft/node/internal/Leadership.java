@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.PeerProgress;
+import io.raftwire.raft.RaftEvent;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.spi.NodeRecorder;
@@ -61,6 +62,7 @@ final class Leadership {
   private long previousCommit;
   private @Nullable Runnable onResigned;
   private boolean stopping;
+  private boolean yielded;
 
   Leadership(
       NodeConfig config,
@@ -89,7 +91,7 @@ final class Leadership {
     unfitLeaderTicks = unfit && state.isLeader() ? unfitLeaderTicks + 1 : 0;
     if (unfitLeaderTicks > TRANSFER_TIMEOUT * config.electionTicks() && hasSuccessor()) {
       // The member that could take over may be out of reach, while heartbeats prevent its election.
-      log.warn("{}: the leadership could not be transferred; stepping down", config.id());
+      log.warn("{}: the leadership could not be transferred; stepping down", config);
       state.raft.stepDown();
     } else if (state.isLeader()) {
       if (unfit || stopping) {
@@ -108,13 +110,41 @@ final class Leadership {
     return config.priority() > 0 || (config.foreign() == null && !hasSuccessor());
   }
 
-  /** Notes that a candidate did not get this member's vote, because its log is shorter. */
-  void refusedShorterLog() {
-    blockingTicks = Math.max(blockingTicks, 0);
+  void voted(RaftEvent.VoteDecided vote) {
+    if (!vote.request().last().isUpToDateWith(vote.last())) {
+      blockingTicks = Math.max(blockingTicks, 0);
+    }
+    yielded |= vote.granted() && vote.request().from() < config.id().value();
+  }
+
+  void campaignStarted() {
+    yielded = false;
+  }
+
+  /**
+   * Returns whether this member has supported a rival with a lower id since its own pre-vote began.
+   * It then lets that pre-vote lapse, so that the two do not split the vote. Such ties would be
+   * common between hosts, since all groups of a worker tick at the same time.
+   */
+  boolean hasYielded() {
+    return yielded;
+  }
+
+  /** Returns whether there is nothing for {@link #tick} to do. */
+  boolean isIdle() {
+    return transfers.isEmpty()
+        && !stalled
+        && !stopping
+        && !isDiskStalled()
+        && blockingTicks < 0
+        && (!state.isLeader()
+            || peers.members().all().values().stream()
+                .noneMatch(member -> member.voter() && member.priority() > config.priority()));
   }
 
   boolean isDiskStalled() {
-    return appender.stalledNanos() > MAX_DISK_STALL * config.electionNanos();
+    return appender.stalledNanos() > MAX_DISK_STALL * config.electionNanos()
+        || config.host().monitor.isLogStalled();
   }
 
   private void detectStall() {
@@ -132,10 +162,10 @@ final class Leadership {
               : apply
                   ? "the state machine or a subscriber of applied()"
                   : "replication to a quorum";
-      log.warn("{}: {} makes no progress; this member avoids leading for now", config.id(), what);
+      log.warn("{}: {} makes no progress; this member avoids leading for now", config, what);
       config.recorder().event(NodeRecorder.Event.STALLED);
     } else if (stalled && !now) {
-      log.info("{}: this member may lead again", config.id());
+      log.atLevel(config.routine()).log("{}: this member may lead again", config);
     }
     stalled = now;
   }
@@ -199,7 +229,7 @@ final class Leadership {
     tried.add(to);
     lastAttempt = config.now();
     if (attempts++ == 0) {
-      log.info("{}: transferring the leadership to {}", config.id(), to);
+      log.atLevel(config.routine()).log("{}: transferring the leadership to {}", config, to);
     }
     config.recorder().event(NodeRecorder.Event.LEADERSHIP_TRANSFER);
     // A transfer to itself aborts the previous one, so that the same member is asked again.
