@@ -4,6 +4,7 @@ package io.raftwire.raft.storage;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
@@ -48,7 +49,8 @@ record Segment(Path file, long logId, int number) {
   record Header(long logId, int previous, int checksum) {}
 
   static Segment of(Path directory, long logId, int number) {
-    return new Segment(directory.resolve("%016x.seg".formatted(number)), logId, number);
+    return new Segment(
+        directory.resolve(HexFormat.of().toHexDigits((long) number) + ".seg"), logId, number);
   }
 
   /** Returns the number in a segment's file name, or -1 for any other name. */

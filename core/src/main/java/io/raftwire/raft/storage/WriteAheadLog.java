@@ -33,7 +33,7 @@ public final class WriteAheadLog {
   // more.
   private static final int MIN_TURN_COST = 512 << 10;
   private static final int MAX_TURN_COST = 16 << 20;
-  private static final int RECORD_COST = 1 << 10;
+  private static final int RECORD_COST = 4 << 10;
 
   private final Path directory;
   private final IdentityFile identityFile;

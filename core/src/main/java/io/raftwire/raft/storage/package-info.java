@@ -2,9 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /**
- * What a member keeps on disk: its identity, the write-ahead log and snapshots, all with checksums.
- * Files are accessed only through the {@link java.nio.file.Path} that the caller supplies, so any
- * file system will do, including a simulated one.
+ * What a node or host keeps on disk: its owner, one write-ahead log with the entries, identities
+ * and tombstones of all groups, and snapshots, all with checksums. Files are accessed only through
+ * the {@link java.nio.file.Path} that the caller supplies, so any file system will do, including a
+ * simulated one.
  */
 @NullMarked
 package io.raftwire.raft.storage;

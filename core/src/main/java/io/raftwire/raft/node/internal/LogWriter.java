@@ -6,10 +6,13 @@ import io.raftwire.RaftwireException;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.storage.DataDirectory;
 import io.raftwire.raft.storage.DirectoryLock;
+import io.raftwire.raft.storage.WriteAheadLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import reactor.core.publisher.Mono;
@@ -28,6 +31,10 @@ final class LogWriter {
   private final HostConfig config;
   private final Consumer<Throwable> onFailure;
   private final SerialExecutor writer;
+  private final int segmentBytes;
+
+  /** By running group: asks it to compact its log. Runs on the log's thread. */
+  final Map<Long, Runnable> compactors = new ConcurrentHashMap<>();
 
   private final AtomicInteger pending = new AtomicInteger();
   private volatile long lastProgress;
@@ -37,10 +44,12 @@ final class LogWriter {
   private boolean mustSync;
   private int unsyncedEntries;
   private boolean stopped;
+  // The least size of the log since groups were last asked to compact.
+  private long leastBytes;
 
   /** Opens and locks the directory; blocks. */
   LogWriter(HostConfig config, Consumer<Throwable> onFailure) throws IOException {
-    int segmentBytes = (int) Math.max(1024, Math.min(MAX_SEGMENT_BYTES, config.maxLogBytes() / 16));
+    segmentBytes = (int) Math.max(1024, Math.min(MAX_SEGMENT_BYTES, config.maxLogBytes() / 16));
     DirectoryLock lock = config.lock();
     this.directory =
         lock == null
@@ -89,12 +98,31 @@ final class LogWriter {
   }
 
   private void commit() {
-    if (!completions.isEmpty() && attempt(mustSync ? this::sync : directory.log()::flush)) {
+    if (config.shared()) {
+      attempt(this::reclaim);
+    }
+    if ((mustSync || !completions.isEmpty())
+        && attempt(mustSync ? this::sync : directory.log()::flush)) {
       lastProgress = now();
       pending.addAndGet(-completions.size());
       completions.forEach(Runnable::run);
     }
     completions.clear();
+  }
+
+  // Begins at half the limit, above which groups give up the entries that lagging members need.
+  private void reclaim() throws IOException {
+    WriteAheadLog log = directory.log();
+    long threshold = config.maxLogBytes() / 2;
+    leastBytes = Math.min(leastBytes, log.bytes());
+    if (log.bytes() - leastBytes >= segmentBytes / 2) {
+      leastBytes = log.bytes();
+      log.groupsToCompact(threshold).forEach(id -> compactors.getOrDefault(id, () -> {}).run());
+    }
+    if (log.reclaim(threshold)) {
+      mustSync = true;
+      writer.wake();
+    }
   }
 
   private void sync() throws IOException {

@@ -71,6 +71,7 @@ final class ReadyLoop {
   private final Executor raftThread;
   // Called before a request can complete that implies a new leader or new members.
   private final Consumer<NodeStatus> onStatus;
+  private final LogWriter writer;
   private final LogAppender appender;
   private final Lease lease;
   // The binding's demand is unbounded.
@@ -104,6 +105,9 @@ final class ReadyLoop {
     leadership = new Leadership(config, state, peers, appender, applier, snapshots);
     reconfiguration = new Reconfiguration(config, state, peers, leadership, snapshots);
     quiescence = new Quiescence(config, state, peers, new Sleeper(owner));
+    writer = parts.host();
+    writer.compactors.put(
+        config.group(), () -> raftThread.execute(() -> snapshots.shrink(storage.firstIndex())));
     peers.update(parts.recovered().members(), snapshot.getIndex());
     peers.ban(peers.members().removed());
     parts.binding().send(outbound.asFlux()).subscribe(null, onFailure);
@@ -450,6 +454,7 @@ final class ReadyLoop {
 
   /** Gives up what the loop holds of its host, even after a failure. */
   void leaveHost() {
+    writer.compactors.remove(config.group());
     quiescence.close();
     peers.close();
   }

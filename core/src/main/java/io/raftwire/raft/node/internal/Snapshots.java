@@ -73,6 +73,8 @@ final class Snapshots {
   private Snapshot latest;
   private long bytesSince;
   private boolean taking;
+  // If the host needs log space: the first index at that time. Otherwise 0.
+  private long shrinkFrom;
   private int failures;
   private long retryAt;
   private @Nullable Runnable onFinalCheckpoint;
@@ -122,6 +124,16 @@ final class Snapshots {
     serve();
   }
 
+  /** Compacts most of the log, which starts at an index, because the host's log is large. */
+  void shrink(long firstIndex) {
+    shrinkFrom = firstIndex;
+    if (!taking && latestIndex() >= firstIndex && latestIndex() == state.dispatchedIndex) {
+      taking = true;
+      compact(latest, false);
+    }
+    serve();
+  }
+
   void dispatched(long bytes) {
     bytesSince += bytes;
     serve();
@@ -147,7 +159,7 @@ final class Snapshots {
         !wanted.isEmpty() || waiting.keySet().stream().anyMatch(to -> !sending.containsKey(to));
     boolean due =
         entriesSince >= config.snapshotCount()
-            || (entriesSince > 0 && bytesSince >= config.maxLogBytes() / 8)
+            || (entriesSince > 0 && (shrinkFrom > 0 || bytesSince >= config.maxLogBytes() / 8))
             || onFinalCheckpoint != null;
     if (possible && (due || needsData)) {
       take(needsData || !applier.isDurable());
@@ -225,7 +237,7 @@ final class Snapshots {
       raftThread.execute(() -> failed(snapshot, e));
       return;
     }
-    raftThread.execute(() -> compact(snapshot));
+    raftThread.execute(() -> compact(snapshot, true));
   }
 
   private void failed(Snapshot snapshot, Throwable cause) {
@@ -246,12 +258,17 @@ final class Snapshots {
     serve();
   }
 
-  private void compact(Snapshot snapshot) {
+  private void compact(Snapshot snapshot, boolean isNew) {
     long index = snapshot.getMetadata().getIndex();
     long keepFrom = index + 1;
+    long catchUp = config.snapshotCatchUpEntries();
+    if (shrinkFrom > 0) {
+      // Some remain, or a member that is one write behind would need a snapshot.
+      catchUp = Math.min(catchUp, Math.max(0, keepFrom - shrinkFrom) / 4);
+      shrinkFrom = 0;
+    }
     if (logBytes.getAsLong() <= config.maxLogBytes()) {
-      keepFrom =
-          Math.min(keepFrom - config.snapshotCatchUpEntries(), config.retainLogFrom().getAsLong());
+      keepFrom = Math.min(keepFrom - catchUp, config.retainLogFrom().getAsLong());
       long now = config.now();
       holds
           .entrySet()
@@ -265,8 +282,10 @@ final class Snapshots {
         snapshot,
         Math.max(1, keepFrom),
         () -> {
-          log.debug("{}: took a snapshot at index {}", config, index);
-          config.recorder().event(NodeRecorder.Event.SNAPSHOT_TAKEN);
+          if (isNew) {
+            log.debug("{}: took a snapshot at index {}", config.id(), index);
+            config.recorder().event(NodeRecorder.Event.SNAPSHOT_TAKEN);
+          }
           taking = false;
           failures = 0;
           latest = index >= latestIndex() ? snapshot : latest;
