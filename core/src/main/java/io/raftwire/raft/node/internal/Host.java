@@ -64,17 +64,8 @@ public final class Host implements HostMonitor.Self {
     this.config = config;
     boolean shared = config.shared();
     tickers =
-        IntStream.range(0, config.threads())
-            .mapToObj(each -> new Ticker(config.environment(), each, config.heartbeatInterval()))
-            .toList();
-    monitor =
-        new HostMonitor(
-            config.id(),
-            config.heartbeatInterval(),
-            config.electionTimeout(),
-            config.environment(),
-            tickers,
-            this);
+        IntStream.range(0, config.threads()).mapToObj(each -> new Ticker(config, each)).toList();
+    monitor = new HostMonitor(config, tickers, this);
     applyPool =
         new SharedPool(
             config, Environment.Pool.APPLY, config.threads(), shared ? SharedPool.MAX_WORKERS : 1);

@@ -15,7 +15,6 @@ import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -104,17 +103,11 @@ final class HostMonitor {
    *
    * @param tickers those of all Raft workers; they are notified when a generation starts or ends
    */
-  HostMonitor(
-      MemberId id,
-      Duration heartbeatInterval,
-      Duration electionTimeout,
-      Environment environment,
-      List<Ticker> tickers,
-      Self self) {
-    this.id = id;
-    this.electionNanos = electionTimeout.toNanos();
-    this.electionTicks = electionNanos / heartbeatInterval.toNanos();
-    this.environment = environment;
+  HostMonitor(HostConfig config, List<Ticker> tickers, Self self) {
+    this.id = config.id();
+    this.electionNanos = config.electionTimeout().toNanos();
+    this.electionTicks = electionNanos / config.heartbeatInterval().toNanos();
+    this.environment = config.environment();
     this.tickers = List.copyOf(tickers);
     this.self = self;
   }

@@ -61,7 +61,7 @@ final class Quiescence {
 
   // Falling asleep costs no more than one round of heartbeats, so there is no reason to wait long.
   private static final int IDLE_TICKS = 3;
-  private static final int CALL_TICKS = 3;
+  private static final int CALL_TICKS = 2;
 
   /** The rest of the replica. */
   interface Replica {
@@ -88,7 +88,7 @@ final class Quiescence {
   private boolean offering;
   private long offeredAt;
   private long idleTicks;
-  private long leaderlessTicks;
+  private int ticksToCall = CALL_TICKS;
 
   /** Creates the protocol; if disabled, it only discards the calls and farewells of others. */
   Quiescence(NodeConfig config, RaftState state, Peers peers, Replica replica) {
@@ -109,7 +109,8 @@ final class Quiescence {
     }
     if (!state.isLeader()) {
       offering = false;
-      if (++leaderlessTicks % CALL_TICKS == CALL_TICKS - 1) {
+      if (--ticksToCall == 0) {
+        ticksToCall = CALL_TICKS;
         broadcast(CALL);
       }
       return true;
@@ -171,19 +172,18 @@ final class Quiescence {
 
   /** Notes a received message, and returns whether Raft should process it. */
   boolean admit(Message message) {
-    switch (message.getType()) {
-      case MsgHeartbeatResp -> {
-        return admitResponse(message);
-      }
-      case MsgHeartbeat, MsgApp -> leaderlessTicks = 0;
-      default -> {}
+    MessageType type = message.getType();
+    if (type == MessageType.MsgHeartbeatResp) {
+      return admitResponse(message);
     }
-    if (message.getType() == MessageType.MsgHeartbeat
-        && message.getRejectHint() == OFFER
-        && agree(message)) {
+    if (type == MessageType.MsgHeartbeat && message.getRejectHint() == OFFER && agree(message)) {
+      ticksToCall = 1;
       setAsleep(true);
     } else {
       wake();
+      if (type == MessageType.MsgHeartbeat || type == MessageType.MsgApp) {
+        ticksToCall = CALL_TICKS;
+      }
     }
     return true;
   }

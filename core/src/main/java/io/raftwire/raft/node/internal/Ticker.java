@@ -3,7 +3,6 @@
 package io.raftwire.raft.node.internal;
 
 import io.raftwire.raft.node.spi.Environment;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,7 +26,9 @@ final class Ticker {
   // Per tick. Each check may start an election, and a host's failure concerns all of its groups.
   private static final int MAX_CHECKS = 200;
   private static final int MAX_SWEEPS = 4;
-  private static final int MIN_SWEEP_TICKS = 100;
+
+  // In election timeouts.
+  private static final int MIN_SWEEP_INTERVAL = 10;
 
   /** A group, or anything else that needs ticks. Its methods must not throw. */
   interface Target {
@@ -41,6 +42,7 @@ final class Ticker {
   private final Environment environment;
   private final Scheduler worker;
   private final long intervalNanos;
+  private final long sweepTicks;
   private final Set<Target> awake = new LinkedHashSet<>();
   // With the tick of their next sweep, in that order.
   private final Map<Target, Long> asleep = new LinkedHashMap<>();
@@ -51,10 +53,11 @@ final class Ticker {
   private volatile boolean hostsChanged;
 
   /** Creates the ticker of a Raft worker. It has a timer only while it has a target. */
-  Ticker(Environment environment, int worker, Duration interval) {
-    this.environment = environment;
+  Ticker(HostConfig config, int worker) {
+    this.environment = config.environment();
     this.worker = environment.scheduler(Environment.Pool.RAFT, worker);
-    this.intervalNanos = interval.toNanos();
+    this.intervalNanos = config.heartbeatInterval().toNanos();
+    this.sweepTicks = MIN_SWEEP_INTERVAL * (config.electionTimeout().toNanos() / intervalNanos);
   }
 
   /** From any thread. */
@@ -76,7 +79,7 @@ final class Ticker {
   void sleep(Target target) {
     awake.remove(target);
     asleep.remove(target);
-    asleep.put(target, ticks + MIN_SWEEP_TICKS);
+    asleep.put(target, ticks + sweepTicks);
   }
 
   void remove(Target target) {
