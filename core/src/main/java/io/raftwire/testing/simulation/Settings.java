@@ -39,10 +39,10 @@ final class Settings {
   double reordering;
   double clockDrift;
   double restoreFailure;
-  private final long threadLatency;
-  private final long diskLatency;
-  private final long applyLatency;
-  private final long snapshotLatency;
+  long threadLatency;
+  long diskLatency;
+  long applyLatency;
+  long snapshotLatency;
 
   /** The length of the phase with faults. */
   long duration;

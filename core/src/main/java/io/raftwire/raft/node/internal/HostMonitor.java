@@ -18,6 +18,7 @@ import io.raftwire.raftpb.MessageType;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -220,7 +221,7 @@ final class HostMonitor {
             view.removePeer(host);
             return;
           }
-          if (!urls.equals(remote.dialled) && !view.addPeer(host, urls)) {
+          if (!Objects.equals(urls, remote.dialled) && !view.addPeer(host, urls)) {
             view.updatePeer(host, urls);
           }
           remote.dialled = urls;
