@@ -283,7 +283,7 @@ final class Snapshots {
         Math.max(1, keepFrom),
         () -> {
           if (isNew) {
-            log.debug("{}: took a snapshot at index {}", config.id(), index);
+            log.debug("{}: took a snapshot at index {}", config, index);
             config.recorder().event(NodeRecorder.Event.SNAPSHOT_TAKEN);
           }
           taking = false;
