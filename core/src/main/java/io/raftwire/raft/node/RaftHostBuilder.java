@@ -134,8 +134,9 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
   }
 
   /**
-   * Sets the size in bytes of the shared log, at least 4096, near which its oldest segments are
-   * reclaimed: their groups take a snapshot, and what remains is rewritten. Default 2 GiB.
+   * Sets the intended maximum size in bytes of the shared log, at least 4096. From half of it on,
+   * the oldest segments are reclaimed: groups with many entries there take a snapshot, and what
+   * remains is rewritten. The entries of stopped groups stay. Default 2 GiB.
    */
   public RaftHostBuilder<C, R, S> maxLogBytes(long bytes) {
     this.maxLogBytes = atLeast(4096, "maxLogBytes", bytes);

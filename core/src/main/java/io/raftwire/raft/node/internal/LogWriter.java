@@ -6,11 +6,11 @@ import io.raftwire.RaftwireException;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.storage.DataDirectory;
 import io.raftwire.raft.storage.DirectoryLock;
+import io.raftwire.raft.storage.WriteAheadLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -38,6 +38,7 @@ final class LogWriter {
   private final Consumer<Throwable> onFailure;
   private final LongConsumer compact;
   private final SerialExecutor writer;
+  private final int segmentBytes;
 
   private final AtomicInteger pending = new AtomicInteger();
   private volatile long lastProgress;
@@ -46,10 +47,11 @@ final class LogWriter {
   private final List<Runnable> completions = new ArrayList<>();
   private final List<MonoSink<?>> calls = new ArrayList<>();
   private @Nullable Throwable failure;
-  private boolean compactionScheduled;
   private boolean mustSync;
   private int unsyncedEntries;
   private boolean stopped;
+  // The least size of the log since groups were last asked to compact.
+  private long leastBytes;
 
   /**
    * Opens and locks the directory; blocks.
@@ -58,7 +60,7 @@ final class LogWriter {
    */
   LogWriter(HostConfig config, Consumer<Throwable> onFailure, LongConsumer compact)
       throws IOException {
-    int segmentBytes = (int) Math.max(1024, Math.min(MAX_SEGMENT_BYTES, config.maxLogBytes() / 16));
+    segmentBytes = (int) Math.max(1024, Math.min(MAX_SEGMENT_BYTES, config.maxLogBytes() / 16));
     DirectoryLock lock = config.lock();
     this.directory =
         lock == null
@@ -152,15 +154,15 @@ final class LogWriter {
   }
 
   private void commit() {
+    if (config.shared()) {
+      attempt(this::reclaim);
+    }
     if ((mustSync || !completions.isEmpty())
         && attempt(mustSync ? this::sync : directory.log()::flush)) {
       lastProgress = now();
       pending.addAndGet(-completions.size());
       completions.forEach(Runnable::run);
       calls.clear();
-      if (config.shared()) {
-        attempt(this::reclaim);
-      }
     }
     completions.clear();
     for (MonoSink<?> call : calls) {
@@ -169,27 +171,19 @@ final class LogWriter {
     calls.clear();
   }
 
-  // What is rewritten shares the fsync of the next batch.
+  // Begins at half the limit, above which groups give up the entries that lagging members need.
   private void reclaim() throws IOException {
-    if (directory.log().reclaim(config.maxLogBytes())) {
+    WriteAheadLog log = directory.log();
+    long threshold = config.maxLogBytes() / 2;
+    leastBytes = Math.min(leastBytes, log.bytes());
+    if (log.bytes() - leastBytes >= segmentBytes / 2) {
+      leastBytes = log.bytes();
+      log.groupsToCompact(threshold).forEach(compact::accept);
+    }
+    if (log.reclaim(threshold)) {
       mustSync = true;
       writer.wake();
     }
-    if (!compactionScheduled && directory.log().bytes() > config.maxLogBytes()) {
-      compactionScheduled = true;
-      config
-          .environment()
-          .scheduler(Environment.Pool.LOG)
-          .schedule(
-              () -> writer.execute(this::askToCompact),
-              config.electionTimeout().toNanos() / 2,
-              TimeUnit.NANOSECONDS);
-    }
-  }
-
-  private void askToCompact() {
-    compactionScheduled = false;
-    attempt(() -> directory.log().groupsToCompact(config.maxLogBytes()).forEach(compact::accept));
   }
 
   private void sync() throws IOException {

@@ -77,10 +77,11 @@ final class Snapshots {
   private Permits.@Nullable Permit takePermit;
   private volatile boolean captured;
   private long takenAt;
-  private boolean reclaiming;
   private Snapshot latest;
   private long bytesSince;
   private boolean taking;
+  // If the host needs log space: the first index at that time. Otherwise 0.
+  private long shrinkFrom;
   private int failures;
   private long retryAt;
   private @Nullable Runnable onFinalCheckpoint;
@@ -131,9 +132,14 @@ final class Snapshots {
     serve();
   }
 
-  /** Discards old entries, which keep the host from deleting segments. */
-  void reclaim() {
-    reclaiming = true;
+  /** Compacts most of the log because the host's log is large. */
+  void shrink() {
+    long firstIndex = storage.firstIndex();
+    shrinkFrom = firstIndex;
+    if (!taking && latestIndex() >= firstIndex && latestIndex() == state.dispatchedIndex) {
+      taking = true;
+      compact(latest, false);
+    }
     serve();
   }
 
@@ -185,7 +191,7 @@ final class Snapshots {
             || (!waiting.isEmpty() && !sendPermits.keySet().containsAll(waiting.keySet()));
     boolean due =
         entriesSince >= config.snapshotCount()
-            || (entriesSince > 0 && (reclaiming || bytesSince >= config.maxLogBytes() / 8))
+            || (entriesSince > 0 && (shrinkFrom > 0 || bytesSince >= config.maxLogBytes() / 8))
             || onFinalCheckpoint != null;
     if (possible && (due || needsData)) {
       takePermit = takePermit != null ? takePermit : request(config.host().snapshotsTaken);
@@ -195,10 +201,6 @@ final class Snapshots {
       return;
     }
     releaseTakePermit();
-    if (reclaiming && entriesSince == 0) {
-      appender.compact(latest, keepFrom(latestIndex()), () -> {});
-    }
-    reclaiming = false;
   }
 
   private void serveFromLatest() {
@@ -290,7 +292,7 @@ final class Snapshots {
       raftThread.execute(() -> failed(snapshot, e));
       return;
     }
-    raftThread.execute(() -> compact(snapshot));
+    raftThread.execute(() -> compact(snapshot, true));
   }
 
   private void failed(Snapshot snapshot, Throwable cause) {
@@ -312,44 +314,35 @@ final class Snapshots {
     serve();
   }
 
-  /** Returns the first index that stays in the log after a snapshot. */
-  private long keepFrom(long index) {
-    if (isLogTooLarge()) {
-      return index + 1;
-    }
-    long keepFrom = index + 1 - config.snapshotCatchUpEntries();
-    if (reclaiming) {
-      // The host asks again if half is not enough, so followers that lag a little need no snapshot.
-      keepFrom = Math.max(keepFrom, Math.min(index + 1, (storage.firstIndex() + index) / 2 + 1));
-    }
-    keepFrom = Math.min(keepFrom, config.retainLogFrom().getAsLong());
-    long now = config.now();
-    holds
-        .entrySet()
-        .removeIf(
-            hold -> now - hold.getValue().until() >= 0 && !sending.containsKey(hold.getKey()));
-    for (Hold hold : holds.values()) {
-      keepFrom = Math.min(keepFrom, hold.index() + 1);
-    }
-    return Math.max(1, keepFrom);
-  }
-
-  // A shared log is normally near its size, since only that starts the reclaiming.
-  private boolean isLogTooLarge() {
-    return logBytes.getAsLong() / (config.shared() ? 2 : 1) > config.maxLogBytes();
-  }
-
-  private void compact(Snapshot snapshot) {
+  private void compact(Snapshot snapshot, boolean isNew) {
     releaseTakePermit();
     long index = snapshot.getMetadata().getIndex();
-    long keepFrom = keepFrom(index);
-    reclaiming = false;
+    long keepFrom = index + 1;
+    long catchUp = config.snapshotCatchUpEntries();
+    if (shrinkFrom > 0) {
+      // Some remain, or a member that is one write behind would need a snapshot.
+      catchUp = Math.min(catchUp, Math.max(0, keepFrom - shrinkFrom) / 4);
+      shrinkFrom = 0;
+    }
+    if (logBytes.getAsLong() <= config.maxLogBytes()) {
+      keepFrom = Math.min(keepFrom - catchUp, config.retainLogFrom().getAsLong());
+      long now = config.now();
+      holds
+          .entrySet()
+          .removeIf(
+              hold -> now - hold.getValue().until() >= 0 && !sending.containsKey(hold.getKey()));
+      for (Hold hold : holds.values()) {
+        keepFrom = Math.min(keepFrom, hold.index() + 1);
+      }
+    }
     appender.compact(
         snapshot,
-        keepFrom,
+        Math.max(1, keepFrom),
         () -> {
-          log.debug("{}: took a snapshot at index {}", config, index);
-          config.recorder().event(NodeRecorder.Event.SNAPSHOT_TAKEN);
+          if (isNew) {
+            log.debug("{}: took a snapshot at index {}", config, index);
+            config.recorder().event(NodeRecorder.Event.SNAPSHOT_TAKEN);
+          }
           taking = false;
           failures = 0;
           latest = index >= latestIndex() ? snapshot : latest;
@@ -363,7 +356,7 @@ final class Snapshots {
     for (long index : sending.values()) {
       needed = Math.min(needed, index);
     }
-    if (!isLogTooLarge()) {
+    if (logBytes.getAsLong() <= config.maxLogBytes()) {
       needed = Math.min(needed, config.retainLogFrom().getAsLong());
     }
     // The directory compares unsigned indexes.
