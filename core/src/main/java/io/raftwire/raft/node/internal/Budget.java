@@ -3,21 +3,24 @@
 package io.raftwire.raft.node.internal;
 
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
 
 /**
- * The bytes that a host's groups may hold for one purpose. Nothing is reserved. Instead a group may
- * hold only as much as is still free (the dynamic threshold of Choudhury and Hahne), so groups that
- * are stuck always leave some to the others. Thread-safe; concurrent callers may exceed a limit by
- * one item each.
+ * The bytes that a host's groups may hold for one purpose; nothing is allocated. Each group has a
+ * right to an equal part of one half, so groups that are stuck cannot crowd it out. Beyond that, it
+ * may hold as much as is still free of the other half (the dynamic threshold of Choudhury and
+ * Hahne). Thread-safe; concurrent callers may exceed a limit by one item each.
  */
 final class Budget {
 
   private final long maxBytes;
   private final long groupBytes;
+  private final IntSupplier groups;
   private final AtomicLong used = new AtomicLong();
 
-  /** Creates a budget. If one group may take all of it, the dynamic threshold does not apply. */
-  Budget(long maxBytes, long groupBytes) {
+  /** Creates a budget. If one group may take all of it, no other limit applies. */
+  Budget(long maxBytes, long groupBytes, IntSupplier groups) {
+    this.groups = groups;
     this.maxBytes = maxBytes;
     this.groupBytes = groupBytes;
   }
@@ -43,7 +46,13 @@ final class Budget {
 
     /** Returns how much this group may hold at present. */
     long limit() {
-      return groupBytes >= maxBytes ? maxBytes : Math.min(groupBytes, maxBytes - used.get());
+      if (groupBytes >= maxBytes) {
+        return maxBytes;
+      }
+      long total = used.get();
+      long half = maxBytes / 2;
+      long part = Math.max(1, half / Math.max(1, groups.getAsInt()));
+      return total >= maxBytes ? 0 : Math.min(groupBytes, Math.max(part, half - total));
     }
 
     synchronized long held() {

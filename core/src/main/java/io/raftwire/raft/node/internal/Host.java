@@ -74,9 +74,9 @@ public final class Host implements HostMonitor.Self {
     snapshotsTaken = new Permits(snapshots);
     snapshotsSent = new Permits(shared ? snapshots : Integer.MAX_VALUE);
     long memory = config.memoryBytes();
-    requests = new Budget(memory / 4, config.groupBytes());
-    unwritten = new Budget(memory / (shared ? 8 : 4), config.groupBytes());
-    applying = new Budget(shared ? memory / 8 : Long.MAX_VALUE, Long.MAX_VALUE);
+    requests = new Budget(memory / 4, config.groupBytes(), running::size);
+    unwritten = new Budget(memory / (shared ? 8 : 4), config.groupBytes(), running::size);
+    applying = new Budget(shared ? memory / 8 : Long.MAX_VALUE, Long.MAX_VALUE, running::size);
   }
 
   /** Opens and locks the directory; blocks. */

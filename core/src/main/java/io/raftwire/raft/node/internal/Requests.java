@@ -39,7 +39,7 @@ final class Requests {
               "pending requests use "
                   + bytes.held()
                   + " of "
-                  + Math.max(0, bytes.limit())
+                  + bytes.limit()
                   + " bytes, and this one needs "
                   + cost
                   + "; retry later, send fewer at a time, or raise memoryBytes",

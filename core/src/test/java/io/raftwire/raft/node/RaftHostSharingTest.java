@@ -1,0 +1,250 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node;
+
+import static io.raftwire.raft.node.ClusterFixture.assertFails;
+import static io.raftwire.raft.node.ClusterFixture.await;
+import static io.raftwire.raft.node.ClusterFixture.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftwire.TransportFactory;
+import io.raftwire.raft.node.RequestException.Reason;
+import io.raftwire.raft.node.spi.NodeRecorder.Event;
+import java.io.File;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** How the groups of a host share its threads, memory, log and snapshot permits. */
+class RaftHostSharingTest extends HostFixture {
+
+  @Test
+  void tikv4200AHotGroupDoesNotStarveTheOthers() {
+    settings = builder -> builder.threads(1);
+    start(1);
+    create(2, 1);
+    Disposable flood =
+        Flux.range(0, Integer.MAX_VALUE)
+            .flatMap(each -> node(1, 0).propose(1L).onErrorComplete(), 4096)
+            .subscribe(null, stopped -> {});
+    await(() -> sum(1, 0).value > 4096);
+
+    for (int i = 1; i <= 10; i++) {
+      assertThat(add(1, 1, 1)).isEqualTo(i);
+    }
+    assertThat(flood.isDisposed()).isFalse();
+    flood.dispose();
+  }
+
+  @Test
+  void blockedStateMachinesOnAllThreadsDoNotStallTheOthers() {
+    start(1);
+    create(5, 1);
+    for (int group = 0; group < 4; group++) {
+      block(1, group);
+    }
+
+    assertThat(add(1, 4, 5)).isEqualTo(5);
+  }
+
+  @Test
+  void aBlockedStateMachineCostsOnlyItsOwnLeadership() {
+    settings = builder -> builder.threads(1);
+    start(1, 2, 3);
+    create(2, 1, 2, 3);
+    moveLeaders(1);
+
+    block(1, 0);
+    assertThat(add(1, 1, 5)).isEqualTo(5);
+
+    await(() -> node(2, 0).status().readyToLead() || node(3, 0).status().readyToLead());
+    assertThat(count(Event.STALLED)).isEqualTo(1);
+  }
+
+  private void block(int host, long group) {
+    Sum sum = sum(host, group);
+    long calls = sum.applyCalls;
+    sum.beforeApply = gate::await;
+    node(host, group).propose(0L).onErrorComplete().subscribe();
+    await(() -> sum.applyCalls > calls);
+  }
+
+  @Test
+  void cockroach87809StuckGroupsShareOneBudgetAndLeaveSomeOfIt() {
+    settings = builder -> builder.memoryBytes(4 << 20);
+    padding = 1000;
+    start(1);
+    create(1, 1);
+    long pending = 0;
+    // Without a quorum, requests stay until their timeout.
+    get(Flux.range(1, 30).flatMap(group -> host(1).createGroup(group, members(1, 2))).then());
+    for (int group = 1; group <= 30; group++) {
+      RaftNode<Long, Long, Sum> stuck = node(1, group);
+      long accepted = 0;
+      while (!stuck.propose(1L).toFuture().isDone()) {
+        accepted += padding;
+      }
+      assertFails(stuck.propose(1L), Reason.OVERLOADED);
+      assertThat(accepted).isBetween(1L, 256L << 10);
+      pending += accepted;
+    }
+
+    assertThat(pending).isLessThan(1 << 20);
+    assertThat(add(1, 0, 5)).isEqualTo(5);
+  }
+
+  @Test
+  void cockroach87809AReplayTakesEntriesWithinTheBudget() {
+    padding = 10_000;
+    start(1);
+    create(20, 1);
+    get(Flux.range(0, 400).flatMap(i -> node(1, i % 20).propose(1L)).then());
+    get(host(1).stop());
+
+    // Each group's entries exceed the host's 32 KiB for applying.
+    settings = builder -> builder.memoryBytes(256 << 10).threads(32);
+    AtomicInteger applying = new AtomicInteger();
+    machines =
+        group -> {
+          Sum sum = new Sum();
+          sum.beforeApply =
+              () -> {
+                applying.incrementAndGet();
+                gate.await();
+              };
+          return sum;
+        };
+    start(1);
+    await(
+        () ->
+            applying.get() >= 4
+                && host(1).groups().values().stream().allMatch(n -> n.status().commitIndex() > 20));
+    assertThat(applying).hasValueLessThan(4 + 8);
+
+    gate.countDown();
+    for (int group = 0; group < 20; group++) {
+      assertThat(read(1, group)).isEqualTo(20);
+    }
+  }
+
+  @Test
+  void tikv17392AStuckFollowerNeitherStopsWritesNorKeepsTheLogs() {
+    settings = builder -> builder.memoryBytes(256 << 10).maxLogBytes(256 << 10);
+    padding = 4000;
+    start(1, 2, 3);
+    create(2, 1, 2, 3);
+    moveLeaders(1);
+    block(3, 0);
+
+    get(Flux.range(0, 200).flatMap(each -> node(1, 0).propose(1L), 2).then());
+
+    assertThat(add(3, 1, 5)).isEqualTo(5);
+    await(() -> logBytes(1) <= 256 << 10);
+    gate.countDown();
+    assertThat(read(3, 0)).isEqualTo(200);
+  }
+
+  @Test
+  void raftEngine193IdleGroupsDoNotKeepOldSegments() {
+    settings = builder -> builder.maxLogBytes(256 << 10);
+    padding = 8000;
+    start(1);
+    create(12, 1);
+    get(host(1).removeGroup(11));
+    add(1, 10, 1);
+    get(host(1).stopGroup(10));
+
+    // Each group writes less than would make it take a snapshot by itself, and then stays idle.
+    for (int i = 0; i < 30; i++) {
+      add(1, i / 3, 1);
+    }
+    for (int i = 0; i < 60; i++) {
+      add(1, 9, 0);
+    }
+
+    await(() -> logBytes(1) <= 256 << 10);
+    get(host(1).kill());
+    start(1);
+    assertThat(host(1).storedGroups()).hasSize(11);
+    for (int group = 0; group <= 10; group++) {
+      assertThat(read(1, group)).isEqualTo(group < 10 ? 3 : 1);
+    }
+  }
+
+  private long logBytes(int host) {
+    File[] segments = directory(host).resolve("log").toFile().listFiles();
+    return Arrays.stream(segments).mapToLong(File::length).sum();
+  }
+
+  @Test
+  void snapshotsAreTakenAFewAtATimeEvenIfAStateMachineHangs() {
+    settings = builder -> builder.maxConcurrentSnapshots(1);
+    AtomicInteger open = new AtomicInteger();
+    AtomicInteger maxOpen = new AtomicInteger();
+    machines =
+        group ->
+            new Sum() {
+              @Override
+              public SnapshotWriter snapshot() {
+                maxOpen.accumulateAndGet(open.incrementAndGet(), Math::max);
+                beforeWrite = open::decrementAndGet;
+                return super.snapshot();
+              }
+            };
+    start(1);
+    create(10, 1);
+    block(1, 0);
+    node(1, 0).snapshot().onErrorComplete().subscribe();
+    get(node(1, 0).log().progress());
+
+    get(Flux.range(1, 9).flatMap(group -> node(1, group).snapshot()).then());
+
+    assertThat(maxOpen).hasValueLessThanOrEqualTo(2);
+  }
+
+  @Test
+  void cockroach73288QueuedSnapshotsAreSentInTurnAndNoneTimesOut() {
+    settings = builder -> builder.maxConcurrentSnapshots(1).snapshotCatchUpEntries(0);
+    start(1, 2, 3);
+    create(8, 1, 2, 3);
+    moveLeaders(1);
+    get(host(3).kill());
+    for (int group = 0; group < 8; group++) {
+      add(1, group, 5);
+      get(node(1, group).snapshot());
+    }
+    moveLeaders(1);
+
+    // Together, the transfers take several election timeouts.
+    AtomicInteger transfers = new AtomicInteger();
+    AtomicInteger open = new AtomicInteger();
+    AtomicInteger maxOpen = new AtomicInteger();
+    views =
+        view ->
+            new TransportFactory.Context(
+                view.id(),
+                view.clusterId(),
+                view.urls(),
+                (snapshot, body) -> {
+                  transfers.incrementAndGet();
+                  maxOpen.accumulateAndGet(open.incrementAndGet(), Math::max);
+                  return Mono.delay(Duration.ofMillis(80))
+                      .then(view.snapshotStore().save(snapshot, body))
+                      .doOnNext(bytes -> open.decrementAndGet());
+                },
+                view.recorder(),
+                view.maxMessageBytes(),
+                view.controlHandler());
+    start(3);
+
+    for (int group = 0; group < 8; group++) {
+      assertThat(read(3, group)).isEqualTo(5);
+    }
+    assertThat(maxOpen).hasValue(1);
+    assertThat(transfers).hasValue(8);
+  }
+}
