@@ -202,7 +202,8 @@ public final class Groups {
     GroupView view = find(address);
     if (view == null) {
       respondAbsent(host, address);
-      return views.containsKey(address.group())
+      GroupView other = views.get(address.group());
+      return other != null && other.isRunning()
           ? DropReason.WRONG_ADDRESS
           : DropReason.UNKNOWN_GROUP;
     }

@@ -6,6 +6,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
@@ -27,6 +29,10 @@ import reactor.core.publisher.MonoSink;
  * reading, because that would let one group delay the others. Confined to the channel's event loop.
  */
 final class IncomingFrames extends ChannelInboundHandlerAdapter implements GroupFrameDecoder.Sink {
+
+  // Of up to 64 KiB each. Netty's default of 16 would hold up the loop's other streams for too
+  // long.
+  private static final int READS_PER_TURN = 4;
 
   private final Host host;
   private final PeerChannel kind;
@@ -69,6 +75,13 @@ final class IncomingFrames extends ChannelInboundHandlerAdapter implements Group
     ScheduledFuture<?> ticks =
         channel.eventLoop().scheduleAtFixedRate(this::tick, period, period, TimeUnit.NANOSECONDS);
     channel.closeFuture().addListener(closed -> ticks.cancel(false));
+    if (kind == PeerChannel.MESSAGE) {
+      channel.config().setOption(ChannelOption.SO_RCVBUF, OutgoingFrames.CONTROL_BUFFER_BYTES);
+    }
+    if (channel.config().getRecvByteBufAllocator()
+        instanceof MaxMessagesRecvByteBufAllocator reads) {
+      reads.maxMessagesPerRead(READS_PER_TURN);
+    }
     channel.config().setAutoRead(true);
   }
 

@@ -7,10 +7,12 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
+import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.http.codec.ChunkWriter;
 import io.raftwire.http.codec.GroupFrames;
@@ -30,6 +32,12 @@ import org.jspecify.annotations.Nullable;
  * Confined to the channel's event loop, except for the methods that the lane calls.
  */
 final class OutgoingFrames extends ChannelInboundHandlerAdapter implements FairLane.Stream {
+
+  /**
+   * The socket buffers of a control stream. The kernel's queue is not fair, and by default it grows
+   * to megabytes, which are 100,000 small messages of a flooded group ahead of a heartbeat.
+   */
+  static final int CONTROL_BUFFER_BYTES = 128 * 1024;
 
   private final Host host;
   private final FairLane lane;
@@ -67,6 +75,9 @@ final class OutgoingFrames extends ChannelInboundHandlerAdapter implements FairL
       return;
     }
     host.streamOpened(this, lane.channel(), Direction.SEND);
+    if (lane.channel() == PeerChannel.MESSAGE) {
+      channel.config().setOption(ChannelOption.SO_SNDBUF, CONTROL_BUFFER_BYTES);
+    }
     channel.config().setAutoRead(true);
     ScheduledFuture<?> ticks =
         channel
