@@ -77,8 +77,9 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
 
   /**
    * Opens the directory, starts the transport, and starts every stored group, also those that were
-   * stopped. A group that fails to start is logged and stays stopped. Does not wait for leaders, or
-   * for groups whose join was interrupted. Runs once, and a host cannot be restarted.
+   * stopped. A group that fails to start is logged and stays stopped. Does not wait for leaders,
+   * for groups whose join was interrupted, or longer than the request timeout for any one group.
+   * Runs once, and a host cannot be restarted.
    *
    * @return fails with a {@link RaftwireException} if the directory is in use, is damaged or
    *     belongs to another host. Nothing is left open then.
@@ -109,10 +110,11 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
    * Adds a replica on this host to a running group, as {@link RaftNodeBuilder#join} does. If the
    * group is stored here already, it is started if necessary. If it was removed from this host, the
    * replica is a new member, and the former one must have left the group's {@link Membership}.
+   * There is no need to call {@link Membership#add}.
    *
    * @param url the URL of any host of the group, or several, comma-separated
    * @return the running node, which is a learner until it has caught up. After a failure the group
-   *     is stored but stopped: join again, or remove it.
+   *     is stored but stopped: join again, or remove it. A restart of the host also tries again.
    */
   Mono<RaftNode<C, R, S>> joinGroup(long group, String url);
 

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * snapshot and applies the commands after it. For state on disk, see {@link DurableStateMachine}.
  *
  * <p>All methods, and the functions passed to {@link RaftNode#read}, are called one at a time on
- * the apply thread, so the state needs no locks. They may block.
+ * the apply thread, so the state needs no locks. They may block. On a {@link RaftHost} that is any
+ * of several threads, one at a time, so the state must not be bound to a thread.
  *
  * @param <C> the command type
  * @param <R> the result type

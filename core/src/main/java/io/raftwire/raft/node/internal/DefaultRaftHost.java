@@ -309,6 +309,7 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
     if (!first) {
       return;
     }
+    balancer.stop();
     if (begun.compareAndSet(false, true)) {
       opened.tryEmitEmpty();
     }

@@ -8,6 +8,9 @@ import io.raftwire.raft.node.spi.Environment;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * Transfers leaderships to live hosts that lead at least two groups fewer than this one, so each
@@ -28,6 +31,7 @@ final class LeaderBalancer {
   private final Host host;
   // Groups take turns, so that those that refuse do not use up every round.
   private long lastGroup = -1;
+  private @Nullable Disposable timer;
 
   LeaderBalancer(Host host) {
     this.host = host;
@@ -35,19 +39,36 @@ final class LeaderBalancer {
 
   /** Runs rounds until the host stops. From any thread. */
   void start() {
-    Environment environment = host.config.environment();
-    long election = host.config.electionTimeout().toNanos();
-    environment
-        .scheduler(Environment.Pool.RAFT)
+    worker().schedule(this::scheduleRound);
+  }
+
+  /** Cancels the timer of a stopping host, which would keep the thread alive. From any thread. */
+  void stop() {
+    worker()
         .schedule(
             () -> {
-              if (!host.stopping) {
-                round();
-                start();
+              if (timer != null) {
+                timer.dispose();
               }
-            },
-            election + environment.random().nextLong(election),
-            TimeUnit.NANOSECONDS);
+            });
+  }
+
+  private Scheduler worker() {
+    return host.config.environment().scheduler(Environment.Pool.RAFT);
+  }
+
+  private void scheduleRound() {
+    if (host.stopping) {
+      return;
+    }
+    long election = host.config.electionTimeout().toNanos();
+    long delay = election + host.config.environment().random().nextLong(election);
+    Runnable task =
+        () -> {
+          round();
+          scheduleRound();
+        };
+    timer = worker().schedule(task, delay, TimeUnit.NANOSECONDS);
   }
 
   private void round() {

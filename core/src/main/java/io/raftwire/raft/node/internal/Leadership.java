@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Keeps the leadership with a member that can use it (Raft thesis, section 3.10). A member that is
@@ -76,7 +77,7 @@ final class Leadership {
     this.peers = peers;
     this.appender = appender;
     this.applier = applier;
-    this.commits = new CommitWatch(config, state, peers, snapshots::bytesSent);
+    this.commits = new CommitWatch(config, state, peers, snapshots.sender::bytesSent);
   }
 
   void tick() {
@@ -92,7 +93,8 @@ final class Leadership {
     unfitLeaderTicks = unfit && state.isLeader() ? unfitLeaderTicks + 1 : 0;
     if (unfitLeaderTicks > TRANSFER_TIMEOUT * config.electionTicks() && hasSuccessor()) {
       // The member that could take over may be out of reach, while heartbeats prevent its election.
-      log.warn("{}: the leadership could not be transferred; stepping down", config);
+      log.atLevel(stallLevel())
+          .log("{}: the leadership could not be transferred; stepping down", config);
       state.raft.stepDown();
     } else if (state.isLeader()) {
       if (unfit || stopping) {
@@ -163,12 +165,18 @@ final class Leadership {
               : apply
                   ? "the state machine or a subscriber of applied()"
                   : "replication to a quorum";
-      log.warn("{}: {} makes no progress; this member avoids leading for now", config, what);
+      log.atLevel(stallLevel())
+          .log("{}: {} makes no progress; this member avoids leading for now", config, what);
       config.recorder().event(NodeRecorder.Event.STALLED);
     } else if (stalled && !now) {
       log.atLevel(config.routine()).log("{}: this member may lead again", config);
     }
     stalled = now;
+  }
+
+  // A shared log stalls for all groups at once, which the host's monitor reports.
+  private Level stallLevel() {
+    return config.shared() && isDiskStalled() ? Level.DEBUG : Level.WARN;
   }
 
   /** Keeps the leadership here for a while, since a preferred member may be about to be removed. */

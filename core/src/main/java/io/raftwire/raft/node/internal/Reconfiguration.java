@@ -294,7 +294,7 @@ final class Reconfiguration {
           waiting("member " + learner.id() + " has not caught up; is it running?");
       if (progress != null && isActive(learner.id())) {
         boolean inSnapshot = progress.state() == PeerProgress.State.SNAPSHOT;
-        if (inSnapshot && snapshots.keepsFailing(learner.id())) {
+        if (inSnapshot && snapshots.sender.keepsFailing(learner.id())) {
           return waiting(
               "the snapshots for member "
                   + learner.id()

@@ -3,17 +3,14 @@
 package io.raftwire.raft.node.internal;
 
 import io.raftwire.MemberId;
-import io.raftwire.RaftBinding;
 import io.raftwire.RaftwireException;
 import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.NodeRecorder;
-import io.raftwire.raft.storage.CorruptedDataException;
 import io.raftwire.raft.storage.GroupLog;
 import io.raftwire.raft.storage.SnapshotDirectory;
-import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.Snapshot;
 import io.raftwire.raftpb.SnapshotMetadata;
@@ -21,35 +18,26 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when to take a snapshot, compacts the log, and sends and installs snapshots (Raft thesis,
- * chapter 5). The files are durable before the log refers to them, and the log before older files
- * are deleted. Accessed on the Raft thread.
+ * Decides when to take a snapshot, compacts the log, and installs snapshots (Raft thesis, chapter
+ * 5). The files are durable before the log refers to them, and the log before older files are
+ * deleted. Accessed on the Raft thread.
  */
 final class Snapshots {
 
   private static final Logger log = LoggerFactory.getLogger(Snapshots.class);
 
-  // In election timeouts: how long a member may take to restore a snapshot and catch up, as in
-  // etcd.
-  private static final int CATCH_UP_TIME = 30;
   private static final int MAX_BACKOFF_SHIFT = 5;
-  private static final int MAX_FAILED_ATTEMPTS = 3;
 
   private record Wanted(Request<SnapshotInfo> request, long index, long since) {}
 
-  /** Keeps the log after an index for a member, until a time. */
-  private record Hold(long index, long until) {}
+  final SnapshotSender sender;
 
   private final NodeConfig config;
   private final RaftState state;
@@ -57,23 +45,12 @@ final class Snapshots {
   private final LogAppender appender;
   private final Applier<?, ?> applier;
   private final SnapshotDirectory directory;
-  private final RaftBinding binding;
   private final Executor raftThread;
   private final GroupLog storage;
   private final LongSupplier logBytes;
-  private final Consumer<Throwable> onFailure;
   private final long storedIndex;
   private final List<Wanted> wanted = new ArrayList<>();
-  // By member: the MsgSnap that waits to be sent, and the index of the snapshot being sent.
-  private final Map<Long, Message> waiting = new TreeMap<>();
-  private final Map<Long, Long> sending = new TreeMap<>();
-  private final Map<Long, AtomicLong> bytesSent = new TreeMap<>();
-  private final Map<Long, Hold> holds = new TreeMap<>();
-  // By member: the consecutive failures to take or to send a snapshot for it.
-  private final Map<Long, Integer> failedAttempts = new TreeMap<>();
-  private final ArrayDeque<Long> installing = new ArrayDeque<>();
-  // By member: the permit to send, from the request to the end of the transfer.
-  private final Map<Long, Permits.Permit> sendPermits = new TreeMap<>();
+  private final ArrayDeque<Long> installing = new ArrayDeque<>(1);
   private Permits.@Nullable Permit takePermit;
   private volatile boolean captured;
   private long takenAt;
@@ -93,11 +70,10 @@ final class Snapshots {
     this.appender = appender;
     this.applier = parts.applier();
     this.directory = parts.recovered().snapshots();
-    this.binding = parts.binding();
     this.raftThread = raftThread;
     this.logBytes = parts.host().directory().log()::bytes;
     this.storage = parts.recovered().log();
-    this.onFailure = parts.onFailure();
+    this.sender = new SnapshotSender(parts, state, this::permitted);
     this.storedIndex = parts.recovered().storedIndex();
     this.latest = parts.recovered().log().snapshot().orElseThrow();
     this.retryAt = config.now();
@@ -109,12 +85,7 @@ final class Snapshots {
 
   /** Returns whether no snapshot is in progress or waits for a retry. */
   boolean isIdle() {
-    return !taking
-        && failures == 0
-        && wanted.isEmpty()
-        && waiting.isEmpty()
-        && sending.isEmpty()
-        && installing.isEmpty();
+    return !taking && failures == 0 && wanted.isEmpty() && sender.isIdle() && installing.isEmpty();
   }
 
   // ---- taking
@@ -146,7 +117,7 @@ final class Snapshots {
   /** Returns the permits to the host. */
   void release() {
     releaseTakePermit();
-    sendPermits.values().forEach(Permits.Permit::release);
+    sender.release();
   }
 
   private void releaseTakePermit() {
@@ -156,8 +127,9 @@ final class Snapshots {
     }
   }
 
-  private Permits.Permit request(Permits permits) {
-    return permits.request(() -> raftThread.execute(this::serve));
+  // From any thread.
+  private void permitted() {
+    raftThread.execute(this::serve);
   }
 
   void dispatched(long bytes) {
@@ -167,9 +139,10 @@ final class Snapshots {
 
   /** Uses the latest snapshot for whatever waits for one, and starts a new one if necessary. */
   void serve() {
-    if (!wanted.isEmpty() || !waiting.isEmpty()) {
+    if (!wanted.isEmpty()) {
       serveFromLatest();
     }
+    boolean needsData = sender.serve(latest) || !wanted.isEmpty();
     // While a durable state machine is ahead of the replay, its state matches no dispatched index.
     boolean possible =
         state.dispatchedIndex >= Math.max(1, storedIndex) && config.now() - retryAt >= 0;
@@ -186,15 +159,13 @@ final class Snapshots {
       onFinalCheckpoint.run();
       return;
     }
-    boolean needsData =
-        !wanted.isEmpty()
-            || (!waiting.isEmpty() && !sendPermits.keySet().containsAll(waiting.keySet()));
     boolean due =
         entriesSince >= config.snapshotCount()
             || (entriesSince > 0 && (shrinkFrom > 0 || bytesSince >= config.maxLogBytes() / 8))
             || onFinalCheckpoint != null;
     if (possible && (due || needsData)) {
-      takePermit = takePermit != null ? takePermit : request(config.host().snapshotsTaken);
+      takePermit =
+          takePermit != null ? takePermit : config.host().snapshotsTaken.request(this::permitted);
       if (takePermit.isGranted()) {
         take(needsData || !applier.isDurable());
       }
@@ -225,37 +196,6 @@ final class Snapshots {
           }
           return one.request().isDone();
         });
-    ConfState members = latest.getMetadata().getConfState();
-    for (Message message : List.copyOf(waiting.values())) {
-      long to = message.getTo();
-      if (!state.isLeader()
-          || message.getTerm() != state.term
-          || !peers.members().all().containsKey(MemberId.of(to))) {
-        waiting.remove(to);
-        state.raft.reportSnapshot(to, false);
-      } else if (hasData
-          && !sending.containsKey(to)
-          // A member rejects a snapshot from before it was added.
-          && (members.getVotersList().contains(to) || members.getLearnersList().contains(to))) {
-        if (!sendPermits
-            .computeIfAbsent(to, key -> request(config.host().snapshotsSent))
-            .isGranted()) {
-          continue;
-        }
-        waiting.remove(to);
-        transfer(message);
-      }
-      if (!sending.containsKey(to)) {
-        releaseSendPermit(to);
-      }
-    }
-  }
-
-  private void releaseSendPermit(long to) {
-    Permits.Permit permit = sendPermits.remove(to);
-    if (permit != null) {
-      permit.release();
-    }
   }
 
   private void take(boolean withData) {
@@ -310,7 +250,7 @@ final class Snapshots {
     RaftwireException failure =
         new RaftwireException("the snapshot at index " + index + " failed: " + cause, cause);
     wanted.forEach(one -> one.request().fail(failure));
-    waiting.keySet().forEach(to -> failedAttempts.merge(to, 1, Integer::sum));
+    sender.notTaken();
     serve();
   }
 
@@ -326,14 +266,7 @@ final class Snapshots {
     }
     if (logBytes.getAsLong() <= config.maxLogBytes()) {
       keepFrom = Math.min(keepFrom - catchUp, config.retainLogFrom().getAsLong());
-      long now = config.now();
-      holds
-          .entrySet()
-          .removeIf(
-              hold -> now - hold.getValue().until() >= 0 && !sending.containsKey(hold.getKey()));
-      for (Hold hold : holds.values()) {
-        keepFrom = Math.min(keepFrom, hold.index() + 1);
-      }
+      keepFrom = Math.min(keepFrom, sender.firstNeededEntry());
     }
     appender.compact(
         snapshot,
@@ -353,9 +286,7 @@ final class Snapshots {
 
   private void deleteUnused() {
     long needed = installing.isEmpty() ? latestIndex() : installing.element();
-    for (long index : sending.values()) {
-      needed = Math.min(needed, index);
-    }
+    needed = Math.min(needed, sender.oldestInTransfer());
     if (logBytes.getAsLong() <= config.maxLogBytes()) {
       needed = Math.min(needed, config.retainLogFrom().getAsLong());
     }
@@ -376,67 +307,15 @@ final class Snapshots {
 
   // ---- sending
 
-  /** Sends a snapshot that suits the recipient, which may be newer than the message's. */
   void send(Message message) {
-    waiting.put(message.getTo(), message);
-    hold(message.getTo(), message.getSnapshot().getMetadata().getIndex());
+    sender.add(message);
     serve();
-  }
-
-  private void hold(long member, long index) {
-    holds.put(member, new Hold(index, config.now() + CATCH_UP_TIME * config.electionNanos()));
-  }
-
-  private void transfer(Message message) {
-    // The first hold may have expired during the wait for a permit.
-    holds.putIfAbsent(message.getTo(), new Hold(latestIndex(), config.now()));
-    log.atLevel(config.routine())
-        .log(
-            "{}: sending the snapshot at index {} to {}",
-            config,
-            latestIndex(),
-            MemberId.of(message.getTo()));
-    sending.put(message.getTo(), latestIndex());
-    AtomicLong bytes = new AtomicLong();
-    bytesSent.put(message.getTo(), bytes);
-    binding.sendSnapshot(
-        message.toBuilder().setSnapshot(latest).build(),
-        directory
-            .read(latestIndex(), config.snapshotEncoding(), config.scheduler(Environment.Pool.IO))
-            .doOnNext(chunk -> bytes.addAndGet(chunk.readableBytes()))
-            .doOnError(CorruptedDataException.class, onFailure));
-  }
-
-  /** Returns how much of the snapshot in transfer to a member has been read, or 0. */
-  long bytesSent(long to) {
-    AtomicLong bytes = bytesSent.get(to);
-    return bytes == null ? 0 : bytes.get();
   }
 
   void sent(long to, boolean received) {
-    bytesSent.remove(to);
-    sending.remove(to);
-    releaseSendPermit(to);
-    Hold hold = holds.remove(to);
-    if (received) {
-      config.recorder().event(NodeRecorder.Event.SNAPSHOT_SENT);
-      failedAttempts.remove(to);
-    } else {
-      failedAttempts.merge(to, 1, Integer::sum);
-    }
-    if (hold != null && (received || waiting.containsKey(to))) {
-      hold(to, hold.index());
-    }
-    if (!waiting.containsKey(to)) {
-      state.raft.reportSnapshot(to, received);
-    }
+    sender.sent(to, received);
     deleteUnused();
     serve();
-  }
-
-  /** Returns whether the last attempts to take or send a snapshot for a member have all failed. */
-  boolean keepsFailing(MemberId member) {
-    return failedAttempts.getOrDefault(member.value(), 0) >= MAX_FAILED_ATTEMPTS;
   }
 
   // ---- installing

@@ -35,7 +35,8 @@ public interface Environment {
 
   /**
    * Returns one of a pool's workers, each like {@link #scheduler(Pool)}, which is worker 0. A host
-   * uses a fixed number of workers per pool; they may be the same scheduler.
+   * uses a fixed number of workers per pool, and more of {@code APPLY} while some are blocked; they
+   * may be the same scheduler.
    *
    * @param worker 0 to 255
    */
