@@ -66,7 +66,10 @@ final class Consensus {
         checkCommit(message);
       }
     } else if (type == MessageType.MsgHeartbeatResp) {
-      promises.put(message.getFrom(), new Promise(message.getTerm(), loop.now()));
+      // The calls and farewells of quiescence respond to nothing, and never reach Raft.
+      if (message.getRejectHint() == 0 || message.hasCommit()) {
+        promises.put(message.getFrom(), new Promise(message.getTerm(), loop.now()));
+      }
     } else if (type == MessageType.MsgVote) {
       // The request can get the candidate elected, so it must not forget the term either.
       votes(message.getFrom(), message.getTerm(), message.getFrom());

@@ -304,6 +304,7 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
     List<Lifecycle<C, R>> nodes = groups.close();
     boolean first = termination.compareAndSet(null, why);
     if (!why.clean() && aborted.compareAndSet(null, why)) {
+      host.monitor.stop();
       nodes.forEach(node -> node.terminate(why));
     }
     if (!first) {

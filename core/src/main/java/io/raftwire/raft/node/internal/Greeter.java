@@ -32,6 +32,7 @@ final class Greeter {
   // The round in progress, or the timer of the next one.
   private final Disposable.Swap pending = Disposables.swap();
   private final Disposable.Swap events = Disposables.swap();
+  private boolean admitted;
   private boolean waiting;
   private int failures;
 
@@ -75,8 +76,9 @@ final class Greeter {
   }
 
   private void greeted(boolean finished) {
-    boolean admitted = bootstrap.isAdmitted();
-    if (admitted) {
+    // Only once, since it would wake the group.
+    if (!admitted && bootstrap.isAdmitted()) {
+      admitted = true;
       onAdmitted.run();
     }
     firstRound.tryEmitEmpty();

@@ -154,6 +154,10 @@ final class HostMonitor {
 
   // ---- for the groups
 
+  boolean isStopped() {
+    return subscriptions.isDisposed();
+  }
+
   /** Monitors a member's host until the matching {@link #release}. */
   synchronized void retain(MemberId member, PeerUrls urls) {
     MemberId host = RaftHost.hostOf(member);

@@ -321,7 +321,8 @@ final class Quiescence {
 
   /** Notifies the peers that this replica stops. It uses no state that an error may have broken. */
   void close() {
-    if (enabled) {
+    // Otherwise the host's silence wakes them, which is paced.
+    if (enabled && !monitor.isStopped()) {
       broadcast(FAREWELL);
     }
   }

@@ -1,0 +1,460 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.testing.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftwire.MemberId;
+import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.node.spi.Environment.Pool;
+import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.MessageType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Scripts on three simulated hosts with the default timeouts, some named after the bugs of other
+ * systems. Their time limits expire before the first sweep, which would hide a missing wake-up.
+ */
+class QuiescenceTest {
+
+  private static final long MILLISECOND = 1_000_000;
+  private static final long SEED = Long.getLong("seed", 1);
+
+  @Test
+  void cockroach9372_noReplicaStaysAwakeOrCampaigns() {
+    simulate(
+        6,
+        s -> {
+          List<Long> terms = s.terms();
+          s.run(5000);
+          assertThat(s.sent).isEmpty();
+          s.run(30_000);
+          // Each of 12 followers is swept three times, with a call, an offer and an agreement.
+          assertThat(s.sent).hasSize(12 * 3 * 3);
+          assertThat(s.terms()).isEqualTo(terms);
+        });
+  }
+
+  @Test
+  void tikv17101_returningToSleepTakesAFewHeartbeats() {
+    simulate(
+        6,
+        s -> {
+          s.write(s.follower(0), 100);
+          s.within(700, "sleep", s::allAsleep);
+          assertThat(s.sent)
+              .filteredOn(message -> message.getType() == MessageType.MsgHeartbeat)
+              .hasSizeBetween(2, 10);
+        });
+  }
+
+  @Test
+  void tikv16429_aStaleCandidateWakesTheCurrentFollower() {
+    simulate(
+        1,
+        s -> {
+          Node leader = s.leader(0);
+          Node stale = s.follower(0);
+          s.lose = message -> message.getTo() == stale.id.value();
+          s.write(leader, 100);
+          s.within(2000, "sleep", s::allAsleep);
+          // Only this group is cut off, so the hosts' heartbeats reveal nothing.
+          s.lose =
+              message -> Set.of(message.getFrom(), message.getTo()).contains(leader.id.value());
+          s.write(stale, 5000);
+        });
+  }
+
+  @Test
+  void tikv9505_aFormerLeaderThatCannotCampaignWakesItsFollowers() {
+    simulate(
+        1,
+        s -> {
+          Node leader = s.leader(0);
+          s.lose = message -> message.getFrom() == leader.id.value();
+          leader.raft().readIndex().onErrorComplete().subscribe();
+          s.within(2500, "stepping down", () -> !leader.leads());
+          assertThat(s.others(leader)).allMatch(node -> node.asleep);
+          s.lose =
+              message ->
+                  message.getFrom() == leader.id.value()
+                      && message.getType() == MessageType.MsgPreVote;
+          s.within(1500, "an election", () -> s.others(leader).stream().anyMatch(Node::leads));
+        });
+  }
+
+  @Test
+  void tikv18916_followersStayAwakeUntilAHostWithAHungDiskLeadsNothing() {
+    simulate(
+        9,
+        s -> {
+          Node leader = s.leader(0);
+          leader.process.scheduler(Pool.LOG).hang();
+          s.hosts.placement(0).workload.propose(leader, () -> {});
+          s.within(5000, "new leaders", () -> s.ledWithout(leader.host));
+        });
+  }
+
+  @Test
+  void cockroach23734_aHostWithAHungWorkerStopsItsHeartbeats() {
+    simulate(
+        12,
+        s -> {
+          // Group 1 is on the second worker, and the hosts' heartbeats are on the first.
+          Node leader = s.leader(1);
+          leader.process.scheduler(Pool.RAFT, 1).hang();
+          s.within(4000, "an election", () -> s.others(leader).stream().anyMatch(Node::leads));
+        });
+  }
+
+  @Test
+  void cockroach9446_groupsSleepBesideADeadHostWhichCatchesUpOnItsReturn() {
+    simulate(
+        9,
+        s -> {
+          Host dead = s.leader(0).host;
+          s.kill(dead);
+          s.within(2500, "new leaders", () -> s.ledWithout(dead));
+          s.hosts.live().forEach(each -> s.write(s.leader(each.group.id), 100));
+          s.within(1000, "sleep", s::allAsleep);
+          dead.downUntil = 0;
+          dead.supervise();
+          s.within(1000, "catching up", s::converged);
+          s.within(1000, "sleep", s::allAsleep);
+        });
+  }
+
+  @Test
+  void cockroach35063_aRestartWakesNoLeaderElsewhere() {
+    simulate(
+        12,
+        s -> {
+          Host restarted = s.leader(0).host;
+          List<Node> leaders = s.nodes(node -> node.leads() && !node.host.equals(restarted));
+          assertThat(leaders).isNotEmpty();
+          s.kill(restarted);
+          s.run(1500);
+          restarted.downUntil = 0;
+          restarted.supervise();
+          // With thousands of groups, most start after their host's return is known.
+          long id = restarted.id.value();
+          s.lose = message -> message.getFrom() == id || message.getTo() == id;
+          s.run(700);
+          s.lose = message -> false;
+          for (int i = 0; i < 400; i++) {
+            s.run(10);
+            assertThat(leaders).allMatch(node -> node.leads() && node.asleep);
+          }
+          assertThat(s.converged() && s.allAsleep()).isTrue();
+        });
+  }
+
+  @Test
+  void aLeaderReachesAFollowerThatSleptThroughWritesWhenItsHostReturns() {
+    simulate(
+        1,
+        s -> {
+          Node away = s.follower(0);
+          s.lose = message -> message.getTo() == away.id.value();
+          away.process.pause(3000 * MILLISECOND);
+          s.write(s.leader(0), 100);
+          s.run(2500);
+          assertThat(s.allAsleep()).isTrue();
+          s.lose = message -> false;
+          s.within(1000, "catching up", s::converged);
+        });
+  }
+
+  @Test
+  void aHostsOwnPauseIsNotTheOthersSilence() {
+    simulate(
+        6,
+        s -> {
+          s.hosts.cluster.up().forEach(each -> each.process.pause(3000 * MILLISECOND));
+          s.run(6000);
+          assertThat(s.sent).isEmpty();
+        });
+  }
+
+  @Test
+  void aStoppedLeaderWakesItsFollowersWhichKeepTheirLeasePromise() {
+    simulate(
+        1,
+        s -> {
+          for (int round = 0; round < 5; round++) {
+            Node leader = s.leader(0);
+            List<Node> others = s.others(leader);
+            s.sent.clear();
+            s.killForGood(leader);
+            // They fell asleep at most a tick ago, and have promised 900 ms.
+            s.run(750);
+            assertThat(s.sent).noneMatch(message -> message.getType() == MessageType.MsgPreVote);
+            s.within(1500, "an election", () -> others.stream().anyMatch(Node::leads));
+            ((HostIncarnation) leader.incarnation).busy.clear();
+            s.settle();
+          }
+        });
+  }
+
+  @Test
+  void theSweepRepairsALostFarewell() {
+    simulate(
+        1,
+        s -> {
+          Node leader = s.leader(0);
+          List<Node> others = s.others(leader);
+          s.lose = message -> message.getFrom() == leader.id.value();
+          s.killForGood(leader);
+          s.run(5000);
+          assertThat(others).allMatch(node -> node.asleep);
+          s.within(8000, "an election", () -> others.stream().anyMatch(Node::leads));
+        });
+  }
+
+  @Test
+  void aSleepingLeaderStepsDownOnlyWithoutAQuorum() {
+    simulate(
+        1,
+        s -> {
+          Node leader = s.leader(0);
+          s.killForGood(s.follower(0));
+          s.run(2000);
+          assertThat(leader.asleep).isTrue();
+          s.kill(s.follower(0).host);
+          s.within(3500, "stepping down", () -> !leader.leads());
+        });
+  }
+
+  @Test
+  void aRequestTimesOutOnTime() {
+    simulate(
+        1,
+        s -> {
+          List<Throwable> errors = new ArrayList<>();
+          s.follower(0).raft().awaitApplied(1000).subscribe(null, errors::add);
+          s.run(6900);
+          assertThat(errors).isEmpty();
+          s.run(300);
+          assertThat(errors).singleElement().isInstanceOf(RequestException.class);
+        });
+  }
+
+  @Test
+  void aLeaderThatStopsAfterALongSleepFindsASuccessor() {
+    simulate(
+        1,
+        s -> {
+          s.run(5000);
+          Node leader = s.leader(0);
+          List<Node> others = s.others(leader);
+          leader.raft().stop().subscribe();
+          s.within(50, "a transfer", () -> others.stream().anyMatch(Node::leads));
+          assertThat(s.sent).anyMatch(message -> message.getType() == MessageType.MsgTimeoutNow);
+        });
+  }
+
+  @Test
+  void aMemberIsRemovedAfterALongSleep() {
+    simulate(
+        1,
+        s -> {
+          s.run(5000);
+          Node leader = s.leader(0);
+          Placement placement = s.hosts.placement(0);
+          MemberId removed = leader.id;
+          placement.wanted.remove(leader.host);
+          s.within(3000, "the removal", () -> !placement.group.voters().contains(removed));
+          s.within(3000, "sleep", () -> placement.group.up().size() == 2 && s.allAsleep());
+        });
+  }
+
+  @Test
+  void wakeUpsArePacedAndElectionsDoNotTie() {
+    simulate(
+        settings -> settings.threads = 1,
+        220,
+        s -> {
+          Host isolated = s.hosts.host(1);
+          List<Node> orphans = s.nodes(node -> node.leads() && node.host.equals(isolated));
+          List<Long> terms = orphans.stream().map(node -> node.raft().status().term()).toList();
+          // Hosts that resume together tick together.
+          s.hosts.cluster.up().forEach(each -> each.process.pause(200 * MILLISECOND));
+          s.hosts.cluster.settings.networkLatency = 30 * MILLISECOND;
+          for (Host other : List.of(s.hosts.host(2), s.hosts.host(3))) {
+            s.hosts.cluster.network.link(isolated.id, other.id).blocked = true;
+            s.hosts.cluster.network.link(other.id, isolated.id).blocked = true;
+          }
+          s.within(2000, "a wake-up", () -> !s.awakeOn(isolated).isEmpty());
+          assertThat(s.awakeOn(isolated)).hasSizeLessThanOrEqualTo(200);
+          s.within(1500, "new leaders", () -> s.ledWithout(isolated));
+          for (int i = 0; i < orphans.size(); i++) {
+            Node successor = s.others(orphans.get(i)).stream().filter(Node::leads).toList().get(0);
+            assertThat(successor.raft().status().term()).isEqualTo(terms.get(i) + 1);
+          }
+        });
+  }
+
+  private static void simulate(int groups, Consumer<Script> test) {
+    simulate(settings -> {}, groups, test);
+  }
+
+  /** Runs a test that starts when all groups have just fallen asleep. */
+  private static void simulate(Consumer<Settings> overrides, int groups, Consumer<Script> test) {
+    Consumer<Settings> defaults =
+        settings -> {
+          settings.size = 3;
+          settings.threads = 2;
+          settings.quiescence = true;
+          settings.balanceLeaders = false;
+          settings.heartbeat = 100 * MILLISECOND;
+          settings.electionTimeout = 1000 * MILLISECOND;
+          settings.requestTimeout = 7000 * MILLISECOND;
+          settings.maxCommandBytes = 4 << 20;
+          settings.memoryBytes = 64 << 20;
+          settings.maxLogBytes = 16 << 20;
+          settings.snapshotCount = 100_000;
+          settings.networkLatency = MILLISECOND;
+          settings.threadLatency = MILLISECOND / 100;
+          settings.diskLatency = MILLISECOND / 10;
+          settings.applyLatency = MILLISECOND / 10;
+          settings.snapshotLatency = MILLISECOND;
+          settings.laneCapacity = Integer.MAX_VALUE;
+          settings.clockDrift = 0;
+          settings.reordering = 0;
+          settings.restoreFailure = 0;
+          // Only while the network is faulty, which is for the messages that a test selects.
+          settings.loss = 1;
+        };
+    Runner runner =
+        Runner.ofHosts(
+            defaults.andThen(overrides),
+            hosts -> test.accept(new Script(hosts, groups)),
+            Boolean.getBoolean("trace") ? System.out::println : null);
+    assertThat(runner.run(SEED, 1, 1).violations()).isEmpty();
+  }
+
+  /** Times are in milliseconds. */
+  private static final class Script {
+
+    final Hosts hosts;
+    // The groups' messages since they fell asleep.
+    final List<Message> sent = new ArrayList<>();
+    Predicate<Message> lose = message -> false;
+
+    Script(Hosts hosts, int groups) {
+      this.hosts = hosts;
+      Network network = hosts.cluster.network;
+      network.faulty = false;
+      hosts.cluster.onSend =
+          message -> {
+            sent.add(message);
+            network.faulty = lose.test(message);
+            if (network.faulty) {
+              hosts.loop.after(0, () -> network.faulty = false);
+            }
+          };
+      for (int id = 0; id < groups; id++) {
+        hosts.create(id, hosts.cluster.hosts);
+      }
+      settle();
+    }
+
+    void settle() {
+      within(10_000, "the start", this::converged);
+      // So that all sweeps are equally far away.
+      hosts.live().forEach(each -> each.workload.propose(leader(each.group.id), () -> {}));
+      run(100);
+      within(2000, "sleep", this::allAsleep);
+      sent.clear();
+    }
+
+    void run(long time) {
+      hosts.loop.run(time * MILLISECOND);
+    }
+
+    void within(long limit, String what, BooleanSupplier condition) {
+      for (long time = 0; !condition.getAsBoolean() && !hosts.loop.failed(); time += 10) {
+        assertThat(time)
+            .as(() -> "waiting for " + what + hosts.cluster.describe())
+            .isLessThan(limit);
+        run(10);
+      }
+    }
+
+    void write(Node via, long limit) {
+      AtomicBoolean done = new AtomicBoolean();
+      hosts.placement(via.group.id).workload.propose(via, () -> done.set(true));
+      within(limit, "a write", done::get);
+    }
+
+    void kill(Host host) {
+      host.downUntil = Long.MAX_VALUE;
+      host.crash(false);
+    }
+
+    /** Stops a replica without a leadership transfer, and keeps the supervisor away from it. */
+    void killForGood(Node node) {
+      ((HostIncarnation) node.incarnation).busy.add(node.group.id);
+      node.raft().kill().subscribe();
+    }
+
+    List<Node> nodes(Predicate<Node> filter) {
+      return hosts.live().stream()
+          .flatMap(each -> each.group.up().stream())
+          .filter(filter)
+          .toList();
+    }
+
+    Node leader(long group) {
+      return Objects.requireNonNull(hosts.placement(group).liveness.leader());
+    }
+
+    Node follower(long group) {
+      return others(leader(group)).get(0);
+    }
+
+    List<Node> others(Node node) {
+      return node.group.up().stream().filter(other -> !other.equals(node)).toList();
+    }
+
+    List<Node> awakeOn(Host host) {
+      return nodes(node -> node.host.equals(host) && !node.asleep);
+    }
+
+    List<Long> terms() {
+      return nodes(node -> true).stream().map(node -> node.raft().status().term()).toList();
+    }
+
+    boolean allAsleep() {
+      return nodes(node -> !node.asleep).isEmpty();
+    }
+
+    boolean ledWithout(Host host) {
+      return nodes(node -> node.leads() && !node.host.equals(host)).size() == hosts.live().size();
+    }
+
+    boolean converged() {
+      return hosts.live().stream()
+          .allMatch(
+              each -> {
+                Node leader = each.liveness.leader();
+                return leader != null
+                    && leader.raft().status().readyToLead()
+                    && each.group.up().size() == 3
+                    && each.group.up().stream()
+                        .allMatch(
+                            node ->
+                                node.raft().status().appliedIndex()
+                                    == leader.raft().status().commitIndex());
+              });
+    }
+  }
+}
