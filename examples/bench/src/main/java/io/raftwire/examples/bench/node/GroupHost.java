@@ -16,14 +16,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** One library's host in this JVM, with a member of every group. Groups are numbered from 0. */
 abstract class GroupHost {
 
   private static final Executor LATER =
-      CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS);
+      CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
 
   private final int groups;
   private final LongAdder failures = new LongAdder();
@@ -45,7 +44,7 @@ abstract class GroupHost {
    * <ul>
    *   <li>{@code leaders}: a 1 for each group that this host leads, and a 0 for each other.
    *   <li>{@code load IN_FLIGHT MILLISECONDS}: proposes to random groups among those that it leads,
-   *       and responds with the numbers of commands and of failures, and the elapsed nanoseconds.
+   *       and responds with the numbers of successes and of failures, and the elapsed nanoseconds.
    *   <li>{@code heap}: the live heap in bytes.
    * </ul>
    */
@@ -66,31 +65,32 @@ abstract class GroupHost {
 
   private String load(int inFlight, long millis) throws IOException, InterruptedException {
     findLed();
-    Load load = Load.start(this::propose, inFlight, Load.BYTES);
+    Load load = Load.start((command, next, abort) -> propose(command, next), inFlight, Load.BYTES);
     Thread.sleep(millis);
     Load.Result result = load.stop();
-    return result.count() + " " + failures.sumThenReset() + " " + result.nanos();
+    long failed = failures.sumThenReset();
+    return (result.count() - failed) + " " + failed + " " + result.nanos();
   }
 
   private void findLed() {
     led = IntStream.range(0, groups).filter(this::leads).toArray();
   }
 
-  /** Continues after a failure, since an overloaded library may lose some leaderships. */
-  private void propose(byte[] command, Runnable onSuccess, Consumer<Throwable> onFailure) {
-    int[] choice = led;
-    if (choice.length == 0) {
-      onFailure.accept(new IOException("this host has lost all its leaderships"));
-      return;
-    }
-    Runnable retry =
+  /** Counts a failure and continues, since an overloaded library may lose leaderships. */
+  private void propose(byte[] command, Runnable next) {
+    Runnable failed =
         () -> {
           failures.increment();
           findLed();
-          propose(command, onSuccess, onFailure);
+          next.run();
         };
-    proposer(choice[ThreadLocalRandom.current().nextInt(choice.length)])
-        .propose(command, onSuccess, failure -> LATER.execute(retry));
+    int[] choice = led;
+    if (choice.length == 0) {
+      LATER.execute(failed);
+    } else {
+      proposer(choice[ThreadLocalRandom.current().nextInt(choice.length)])
+          .propose(command, next, failure -> LATER.execute(failed));
+    }
   }
 
   /** Returns the usage right after a full GC, without what other threads have allocated since. */

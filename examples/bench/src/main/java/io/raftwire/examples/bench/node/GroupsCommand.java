@@ -150,7 +150,9 @@ public final class GroupsCommand implements Callable<Integer> {
     double heap = hosts.heapMib();
 
     System.err.printf("%s: warming up%n", library);
-    hosts.write(inFlight, warmup * 1000L);
+    for (long warming = System.nanoTime(); since(warming) < warmup; ) {
+      hosts.write(inFlight, seconds * 1000L);
+    }
     DoubleStream.Builder rates = DoubleStream.builder();
     for (int round = 1; round <= rounds; round++) {
       long cpuBefore = Arrays.stream(hosts.cpuNanos()).sum();

@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -14,6 +16,8 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.util.TimeDuration;
 
 /** Ratis's groups as divisions of one server, with the settings of {@link RatisCluster}. */
 final class RatisHost extends GroupHost {
@@ -24,10 +28,14 @@ final class RatisHost extends GroupHost {
   private RatisHost(Path directory, int groups, int port, List<Integer> ports) throws IOException {
     super(groups);
     List<RaftPeer> peers = ports.stream().map(RatisCluster::peer).toList();
+    RaftProperties properties = RatisCluster.properties(directory, port);
+    // As for SOFAJRaft, and as in Apache Ozone: fewer heartbeats, and no elections under load.
+    RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.valueOf(5, TimeUnit.SECONDS));
+    RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.valueOf(10, TimeUnit.SECONDS));
     RaftServer server =
         RaftServer.newBuilder()
             .setServerId(RatisCluster.peer(port).getId())
-            .setProperties(RatisCluster.properties(directory, port))
+            .setProperties(properties)
             .setStateMachineRegistry(group -> new RatisCluster.Counter())
             .build();
     server.start();

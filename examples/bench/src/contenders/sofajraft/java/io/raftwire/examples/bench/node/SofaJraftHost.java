@@ -9,10 +9,13 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcServer;
+import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
+import com.alipay.sofa.jraft.util.StorageOptionsFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.rocksdb.RocksDB;
 
 /** SOFAJRaft's groups on one RPC server and with shared timers, as in its own RheaKV. */
 final class SofaJraftHost extends GroupHost {
@@ -22,11 +25,18 @@ final class SofaJraftHost extends GroupHost {
   private SofaJraftHost(Path directory, int groups, int port, List<Integer> ports)
       throws IOException {
     super(groups);
+    RocksDB.loadLibrary();
+    // Each group has a RocksDB. With the default of 64 MiB, each allocates 140 MB of disk up front.
+    StorageOptionsFactory.registerRocksDBColumnFamilyOptions(
+        RocksDBLogStorage.class,
+        StorageOptionsFactory.getDefaultRocksDBColumnFamilyOptions().setWriteBufferSize(8 << 20));
     PeerId self = SofaJraftCluster.peer(port);
     NodeManager.getInstance().addAddress(self.getEndpoint());
     RpcServer server = RaftRpcServerFactory.createAndStartRaftRpcServer(self.getEndpoint());
     for (int group = 0; group < groups; group++) {
       NodeOptions options = SofaJraftCluster.options(directory.resolve("group-" + group), ports);
+      // With 1 s, the heartbeats of 100 groups saturate two cores.
+      options.setElectionTimeoutMs(5000);
       options.setSharedTimerPool(true);
       options.setSharedElectionTimer(true);
       options.setSharedVoteTimer(true);
