@@ -4,6 +4,7 @@ package io.raftwire.raft.storage;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
@@ -40,7 +41,7 @@ record Segment(Path file, long logId, int number) {
   static final int CHECKSUM = 28;
 
   private static final int MAGIC = 0x5257414c;
-  private static final int VERSION = 1;
+  private static final int VERSION = 2;
   private static final long GOLDEN_RATIO = 0x9e3779b97f4a7c15L;
   private static final Pattern NAME = Pattern.compile("0{8}[0-7][0-9a-f]{7}\\.seg");
 
@@ -48,7 +49,8 @@ record Segment(Path file, long logId, int number) {
   record Header(long logId, int previous, int checksum) {}
 
   static Segment of(Path directory, long logId, int number) {
-    return new Segment(directory.resolve("%016x.seg".formatted(number)), logId, number);
+    return new Segment(
+        directory.resolve(HexFormat.of().toHexDigits((long) number) + ".seg"), logId, number);
   }
 
   /** Returns the number in a segment's file name, or -1 for any other name. */

@@ -17,6 +17,7 @@ final class Run {
 
   private final EventLoop loop;
   private final Cluster cluster;
+  private final Group group;
   private final Workload workload;
   private final Operator operator;
   private final Nemesis nemesis;
@@ -25,10 +26,16 @@ final class Run {
 
   Run(EventLoop loop, Application<?, ?, ?> application) {
     this.loop = loop;
-    this.cluster = new Cluster(loop, application);
-    this.workload = new Workload(cluster);
-    this.operator = new Operator(cluster);
-    this.nemesis = new Nemesis(cluster, operator);
+    this.cluster = new Cluster(loop, new Settings(loop, !application.realFiles()), this::launch);
+    this.group = new Group(cluster, 0, application, cluster.hosts);
+    this.workload = new Workload(group);
+    this.operator = new Operator(group);
+    this.nemesis = new Nemesis(cluster);
+    nemesis.enable(new Damage(group, nemesis, operator).faults());
+  }
+
+  private Incarnation launch(Host host, String name) {
+    return new NodeIncarnation(group, host, name);
   }
 
   void execute() throws IOException {
@@ -37,37 +44,32 @@ final class Run {
       serveWithMajority();
       converge();
       if (!loop.failed()) {
-        new Drills(cluster, workload, operator).run();
+        new Drills(group, workload, operator).run();
       }
     } finally {
-      cluster.incarnations.forEach(incarnation -> incarnation.process.kill());
-      List.copyOf(cluster.incarnations).forEach(Incarnation::release);
-      cluster.realFiles.close();
+      cluster.close();
     }
   }
 
   private void injectFaults() {
     loop.note(cluster.settings.toString());
     double eager = loop.pick(List.of(0.0, 0.0, 0.0, 0.3));
-    cluster.onEvent = nemesis::rareState;
-    cluster.onSend = nemesis::sent;
     cluster.onStart =
         incarnation -> {
-          String machine = incarnation.replica.machine.getClass().getSimpleName();
+          Node node = incarnation.started.get(0);
+          String machine = node.replica.machine.getClass().getSimpleName();
           loop.print("  priority " + incarnation.host.priority + ", " + machine);
-          workload.subscribe(incarnation);
+          workload.subscribe(node);
           nemesis.rareState(incarnation);
           if (nemesis.active() && loop.chance(eager)) {
             loop.after(
                 loop.skewed(cluster.timeouts(1)),
-                () -> incarnation.process.run(() -> operator.operate(incarnation)));
+                () -> incarnation.process.run(() -> operator.operate(node)));
           }
         };
-    for (Host host : cluster.hosts) {
-      loop.after(loop.skewed(cluster.timeouts(1)), host::supervise);
-    }
-    loop.repeat(cluster.timeouts(1), () -> true, () -> cluster.hosts.forEach(Host::supervise));
-    workload.start(nemesis::active);
+    cluster.supervise();
+    long interval = cluster.settings.duration / loop.pick(List.of(10, 30, 30, 60, 60, 150));
+    workload.start(interval, nemesis::active);
     operator.start(nemesis::active);
     nemesis.start();
     loop.run(cluster.settings.duration);
@@ -91,7 +93,7 @@ final class Run {
           healthy.forEach(id -> workload.probe(cluster.host(id), served));
           return !served.isEmpty();
         });
-    if (!served.isEmpty() && !healthy.containsAll(cluster.voters())) {
+    if (!served.isEmpty() && !healthy.containsAll(group.voters())) {
       loop.count(Counter.SERVED_BESIDE_BROKEN_MEMBERS);
     }
   }
@@ -112,11 +114,11 @@ final class Run {
 
   /** Heals a majority of the latest configuration, and of any that a healthy member still has. */
   private void healMajority() {
-    healMajority(cluster.voters());
+    healMajority(group.voters());
     for (MemberId id : List.copyOf(healthy)) {
-      Incarnation current = cluster.host(id).current;
+      Node current = group.node(cluster.host(id));
       if (current != null && current.running) {
-        healMajority(cluster.voters(current.node.status().members()));
+        healMajority(group.voters(current.raft().status().members()));
       }
     }
   }
@@ -147,40 +149,18 @@ final class Run {
         () -> "only " + served + " serve after all members were healed",
         () -> {
           cluster.hosts.forEach(this::heal);
-          Set<MemberId> members = cluster.consensus.latest().all().keySet();
+          Set<MemberId> members = group.consensus.latest().all().keySet();
           cluster.hosts.stream()
               .filter(host -> members.contains(host.id))
               .forEach(host -> workload.probe(host, served));
           return operator.remedied() && !served.isEmpty() && served.containsAll(members);
         });
-    cluster.await(() -> "requests do not terminate on " + busy(), () -> busy().isEmpty());
+    cluster.await(
+        () -> "requests do not terminate on " + cluster.busy(), () -> cluster.busy().isEmpty());
     cluster.await(() -> "disk use is not bounded: " + oversized(), () -> oversized().isEmpty());
   }
 
-  private List<SimulatedProcess> busy() {
-    return cluster.incarnations.stream()
-        .filter(each -> each.outstanding > 0 || (each.running && each.pending > 0))
-        .map(each -> each.process)
-        .toList();
-  }
-
-  /** Describes the directories that exceed their limits although the cluster is idle. */
   private List<String> oversized() {
-    // Compaction deletes whole segments, and a segment holds at least one whole command.
-    long limit = 2 * cluster.settings.maxLogBytes + 4L * workload.largestCommand() + 4096;
-    List<String> oversized = new ArrayList<>();
-    for (Incarnation each : cluster.up()) {
-      Inode log = each.host.disk.find(List.of(Incarnation.DIRECTORY, "log"));
-      Inode snapshots =
-          each.host.disk.find(List.of(Incarnation.DIRECTORY, "snapshots", "0".repeat(16)));
-      long bytes = log == null ? 0 : log.files().stream().mapToLong(Inode::size).sum();
-      if (each.running && bytes > limit) {
-        oversized.add(each.process + " has a log of " + bytes + " bytes");
-      }
-      if (each.running && snapshots != null && snapshots.children.size() > 4) {
-        oversized.add(each.process + " has the snapshots " + snapshots.children.keySet());
-      }
-    }
-    return oversized;
+    return cluster.oversized(workload.largestCommand());
   }
 }

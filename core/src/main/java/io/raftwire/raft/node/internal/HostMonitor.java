@@ -7,7 +7,7 @@ import io.raftwire.MemberId;
 import io.raftwire.MultiplexTransport;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
-import io.raftwire.RaftwireException;
+import io.raftwire.SnapshotStore;
 import io.raftwire.TransportEvent;
 import io.raftwire.TransportFactory;
 import io.raftwire.TransportRecorder;
@@ -15,10 +15,11 @@ import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -104,24 +105,13 @@ final class HostMonitor {
    *
    * @param tickers those of all Raft workers; they are notified when a generation starts or ends
    */
-  HostMonitor(
-      MemberId id,
-      Duration heartbeatInterval,
-      Duration electionTimeout,
-      Environment environment,
-      List<Ticker> tickers,
-      Self self) {
-    this.id = id;
-    this.electionNanos = electionTimeout.toNanos();
-    this.electionTicks = electionNanos / heartbeatInterval.toNanos();
-    this.environment = environment;
+  HostMonitor(HostConfig config, List<Ticker> tickers, Self self) {
+    this.id = config.id();
+    this.electionNanos = config.electionTimeout().toNanos();
+    this.electionTicks = electionNanos / config.heartbeatInterval().toNanos();
+    this.environment = config.environment();
     this.tickers = List.copyOf(tickers);
     this.self = self;
-  }
-
-  /** Returns the host of a member. */
-  static MemberId hostOf(MemberId member) {
-    return MemberId.of(member.value() & RaftHost.MAX_ID);
   }
 
   /** Starts the heartbeats on a started transport, which also stops the monitor's view. */
@@ -136,8 +126,7 @@ final class HostMonitor {
                           id,
                           CLUSTER,
                           urls,
-                          (snapshot, body) ->
-                              Mono.error(new RaftwireException("hosts exchange no snapshots")),
+                          SnapshotStore.refusing(),
                           TransportRecorder.noop(),
                           MAX_MESSAGE_BYTES,
                           null));
@@ -167,14 +156,14 @@ final class HostMonitor {
 
   /** Monitors a member's host until the matching {@link #release}. */
   synchronized void retain(MemberId member, PeerUrls urls) {
-    MemberId host = hostOf(member);
+    MemberId host = RaftHost.hostOf(member);
     if (host.value() != 0 && !host.equals(id)) {
       remotes.computeIfAbsent(host, key -> new Remote()).references.merge(urls, 1, Integer::sum);
     }
   }
 
   synchronized void release(MemberId member, PeerUrls urls) {
-    Remote remote = remotes.get(hostOf(member));
+    Remote remote = remotes.get(RaftHost.hostOf(member));
     if (remote != null) {
       remote.references.computeIfPresent(urls, (key, count) -> count == 1 ? null : count - 1);
     }
@@ -182,8 +171,15 @@ final class HostMonitor {
 
   /** Returns the status of a member's host, or null if that is silent, unknown or this host. */
   @Nullable Status status(MemberId member) {
-    Remote remote = remotes.get(hostOf(member));
+    Remote remote = remotes.get(RaftHost.hostOf(member));
     return remote == null ? null : remote.status;
+  }
+
+  /** Returns the statuses of all live hosts. */
+  Map<MemberId, Status> liveHosts() {
+    Map<MemberId, Status> live = new TreeMap<>();
+    remotes.forEach((host, remote) -> live.compute(host, (key, none) -> remote.status));
+    return live;
   }
 
   /** Returns the {@link Status#generation} of a member's host, or 0 if it has no status. */
@@ -233,7 +229,7 @@ final class HostMonitor {
             view.removePeer(host);
             return;
           }
-          if (!urls.equals(remote.dialled) && !view.addPeer(host, urls)) {
+          if (!Objects.equals(urls, remote.dialled) && !view.addPeer(host, urls)) {
             view.updatePeer(host, urls);
           }
           remote.dialled = urls;

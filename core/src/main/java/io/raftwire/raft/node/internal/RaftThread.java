@@ -12,15 +12,14 @@ import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raftpb.Message;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -29,7 +28,7 @@ import reactor.core.publisher.Sinks;
  * The entrance to the {@link ReadyLoop}: passes ticks, received messages and requests to it on the
  * Raft thread, and publishes its status. Methods may be called from any thread.
  */
-final class RaftThread implements Raft {
+final class RaftThread implements Raft, Ticker.Target {
 
   private static final Logger log = LoggerFactory.getLogger(RaftThread.class);
 
@@ -44,11 +43,13 @@ final class RaftThread implements Raft {
   private final Executor results;
   private final SerialExecutor executor;
   private final Requests requests;
+  private final Budget.Share received;
   private final Sinks.Many<NodeStatus> statuses = Sinks.many().replay().latest();
   private volatile NodeStatus status;
   private volatile @Nullable ReadyLoop loop;
   private volatile @Nullable Termination termination;
-  private @Nullable Disposable timer;
+  // Unlike the loop, it remains after a failure.
+  private Runnable leaveHost = () -> {};
 
   RaftThread(
       NodeConfig config,
@@ -60,7 +61,9 @@ final class RaftThread implements Raft {
     this.appliedIndex = appliedIndex;
     this.onFailure = onFailure;
     this.executor =
-        new SerialExecutor(config.scheduler(Environment.Pool.RAFT), this::afterBurst, this::failed);
+        new SerialExecutor(
+            config.scheduler(Environment.Pool.RAFT)::schedule, this::afterBurst, this::failed);
+    this.received = config.host().unwritten.share();
     this.requests = new Requests(config, results);
     this.status = new NodeStatus(RaftRole.FOLLOWER, Optional.empty(), 0, 0, 0, false, Members.NONE);
     statuses.tryEmitNext(status);
@@ -70,40 +73,80 @@ final class RaftThread implements Raft {
   Mono<Void> start(ReadyLoop.Parts parts) {
     return Mono.<Void>fromRunnable(
             () -> {
-              loop = new ReadyLoop(parts, task -> execute(running -> task.run()), this::publish);
-              scheduleTick();
+              ReadyLoop created =
+                  new ReadyLoop(parts, task -> execute(running -> task.run()), this::publish, this);
+              loop = created;
+              leaveHost = created::leaveHost;
+              config.ticker().add(this);
+              config.host().running.put(config.group(), this);
               executor.wake();
             })
         .subscribeOn(config.scheduler(Environment.Pool.RAFT));
   }
 
-  // A tick is never made up for: on a busy machine, members wait longer for each other.
-  private void scheduleTick() {
-    timer =
-        config
-            .scheduler(Environment.Pool.RAFT)
-            .schedule(
-                () -> execute(this::tick),
-                config.heartbeatInterval().toNanos(),
-                TimeUnit.NANOSECONDS);
+  @Override
+  public void tick() {
+    executor.runNow(ifRunning(this::tick));
   }
 
   private void tick(ReadyLoop running) {
-    running.tick();
-    requests.expire(
-        running.state.leader != 0, running.state.commitIndex - appliedIndex.getAsLong());
-    scheduleTick();
+    if (config.shared()
+        && !running.isActive()
+        && running.snapshots.isIdle()
+        && !hasTimedRequests()) {
+      // Thousands of groups may be waiting for their initial members.
+      config.ticker().remove(this);
+    } else if (running.quiescence.tick()) {
+      running.tick();
+      requests.expire(
+          running.state.leader != 0, running.state.commitIndex - appliedIndex.getAsLong());
+    }
   }
 
-  /** Runs a task, unless the loop is not running. */
+  @Override
+  public void check(boolean sweep) {
+    executor.runNow(ifRunning(running -> running.quiescence.check(sweep)));
+  }
+
+  /** Returns whether a request waits whose timeout needs ticks. On the Raft thread. */
+  boolean hasTimedRequests() {
+    return requests.hasTimed();
+  }
+
+  /** Wakes the group and runs a task, unless the loop is not running. */
   void execute(Consumer<ReadyLoop> task) {
-    executor.execute(
-        () -> {
-          ReadyLoop running = loop;
-          if (running != null) {
-            task.accept(running);
-          }
+    inspect(
+        running -> {
+          wake(running);
+          task.accept(running);
         });
+  }
+
+  /** Like {@link #execute}, for a task that leaves nothing pending and so lets the group sleep. */
+  void inspect(Consumer<ReadyLoop> task) {
+    executor.execute(ifRunning(task));
+  }
+
+  private void wake(ReadyLoop running) {
+    running.quiescence.wake();
+    if (!running.isActive()) {
+      config.ticker().add(this);
+    }
+  }
+
+  private Runnable ifRunning(Consumer<ReadyLoop> task) {
+    return () -> {
+      ReadyLoop running = loop;
+      if (running != null) {
+        task.accept(running);
+      }
+    };
+  }
+
+  /** Completes after a delay, or if the group sleeps by then, at its next wake-up or sweep. */
+  Mono<Void> delayWhileAsleep(Duration delay) {
+    return Mono.delay(delay, config.scheduler(Environment.Pool.RAFT))
+        .then(Mono.create(sink -> inspect(running -> running.quiescence.whenAwake(sink::success))));
   }
 
   /** Returns a caller's request, with the request timeout and subject to the memory budget. */
@@ -140,6 +183,7 @@ final class RaftThread implements Raft {
           if (running == null) {
             request.fail(notRunning());
           } else {
+            wake(running);
             requests.track(request, withTimeout);
             action.run(running, request);
           }
@@ -176,9 +220,10 @@ final class RaftThread implements Raft {
               ReadyLoop running = loop;
               termination = why;
               loop = null;
-              if (timer != null) {
-                timer.dispose();
-              }
+              config.ticker().remove(this);
+              config.host().running.remove(config.group(), this);
+              leaveHost.run();
+              leaveHost = () -> {};
               if (running != null && why.clean()) {
                 running.close();
               }
@@ -213,6 +258,11 @@ final class RaftThread implements Raft {
     NodeStatus before = status;
     status = now;
     config.recorder().status(now);
+    if (now.role() == RaftRole.LEADER && before.role() != RaftRole.LEADER) {
+      config.host().leading.put(config.group(), this);
+    } else if (now.role() != RaftRole.LEADER && before.role() == RaftRole.LEADER) {
+      config.host().leading.remove(config.group());
+    }
     if (now.role() != before.role()
         || now.term() != before.term()
         || now.readyToLead() != before.readyToLead()
@@ -246,26 +296,36 @@ final class RaftThread implements Raft {
 
   @Override
   public Mono<Void> process(Message message) {
+    // A single node's transport stops reading instead. Raft tolerates the loss.
+    long bytes = config.shared() && message.getEntriesCount() > 0 ? message.getSerializedSize() : 0;
     return Mono.create(
-        sink ->
-            executor.execute(
-                () -> {
-                  MemberId from = MemberId.of(message.getFrom());
-                  if (isIdRemoved(from)) {
-                    // The error stops the sender, which may only have forwarded the message.
-                    if (mayBeForwarded(message)) {
-                      sink.success();
-                    } else {
-                      sink.error(new MemberRemovedException(from));
-                    }
-                    return;
+        sink -> {
+          if (bytes > 0 && !received.tryAdd(bytes)) {
+            sink.success();
+            return;
+          }
+          executor.execute(
+              () -> {
+                if (bytes > 0) {
+                  received.release(bytes);
+                }
+                MemberId from = MemberId.of(message.getFrom());
+                if (isIdRemoved(from)) {
+                  // The error stops the sender, which may only have forwarded the message.
+                  if (mayBeForwarded(message)) {
+                    sink.success();
+                  } else {
+                    sink.error(new MemberRemovedException(from));
                   }
-                  sink.success();
-                  ReadyLoop running = loop;
-                  if (running != null) {
-                    running.step(message);
-                  }
-                }));
+                  return;
+                }
+                sink.success();
+                ReadyLoop running = loop;
+                if (running != null) {
+                  running.step(message);
+                }
+              });
+        });
   }
 
   private static boolean mayBeForwarded(Message message) {
@@ -283,7 +343,7 @@ final class RaftThread implements Raft {
 
   @Override
   public void reportUnreachable(MemberId id) {
-    execute(running -> running.state.raft.reportUnreachable(id.value()));
+    inspect(running -> running.state.raft.reportUnreachable(id.value()));
   }
 
   // Already on the Raft thread, which emitted the message.
@@ -292,7 +352,7 @@ final class RaftThread implements Raft {
     if (reason == SendOutcome.TOO_LARGE) {
       log.warn(
           "{}: a message of {} bytes exceeds the transport's limit (expected: the same maxCommandBytes on all members)",
-          config.id(),
+          config,
           message.getSerializedSize());
     }
     ReadyLoop running = loop;

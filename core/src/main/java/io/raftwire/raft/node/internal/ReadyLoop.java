@@ -43,6 +43,9 @@ final class ReadyLoop {
 
   private static final Logger log = LoggerFactory.getLogger(ReadyLoop.class);
 
+  // The heap of an entry on its way to the applier, besides its data.
+  private static final int ENTRY_OVERHEAD_BYTES = 200;
+
   /** What a started node consists of. The failure callback may be called from any thread. */
   record Parts(
       NodeConfig config,
@@ -61,6 +64,7 @@ final class ReadyLoop {
   final Snapshots snapshots;
   final Leadership leadership;
   final Reconfiguration reconfiguration;
+  final Quiescence quiescence;
 
   private final NodeConfig config;
   private final Applier<?, ?> applier;
@@ -72,6 +76,7 @@ final class ReadyLoop {
   private final Consumer<NodeStatus> onStatus;
   private final LogAppender appender;
   private final Lease lease;
+  private final Budget.Share applying;
   // The binding's demand is unbounded.
   private final Sinks.Many<Message> outbound =
       Sinks.unsafe().many().unicast().onBackpressureError();
@@ -79,9 +84,11 @@ final class ReadyLoop {
   private boolean active;
   private boolean dispatching = true;
   private int ticksSinceRemoval;
+  // For how many more ticks this member tries to be the first leader.
+  private int foundingTicks;
 
   /** Creates a loop that takes no part in Raft until {@link #activate}. */
-  ReadyLoop(Parts parts, Executor raftThread, Consumer<NodeStatus> onStatus) {
+  ReadyLoop(Parts parts, Executor raftThread, Consumer<NodeStatus> onStatus, RaftThread owner) {
     this.config = parts.config();
     this.applier = parts.applier();
     this.peers = parts.peers();
@@ -94,10 +101,8 @@ final class ReadyLoop {
         new RaftState(new RawNode(raftConfig(snapshot.getIndex())), storage.hardState(), snapshot);
     appender = new LogAppender(config, parts.host(), storage, raftThread);
     // Even with an empty log, an admitted member may have responded to a leader.
-    restarted =
-        !Objects.requireNonNull(parts.host().directory().identity())
-            .cluster()
-            .equals(Bootstrap.NO_CLUSTER);
+    restarted = !Objects.requireNonNull(storage.identity()).cluster().equals(Bootstrap.NO_CLUSTER);
+    applying = config.host().applying.share();
     lease = new Lease(config, state, restarted);
     proposals = new Proposals(config, state, applier::appliedIndex);
     reads = new Reads(config, state, lease, applier::appliedIndex);
@@ -105,6 +110,7 @@ final class ReadyLoop {
     snapshots = new Snapshots(parts, state, appender, raftThread);
     leadership = new Leadership(config, state, peers, appender, applier, snapshots);
     reconfiguration = new Reconfiguration(config, state, peers, leadership, snapshots);
+    quiescence = new Quiescence(config, state, peers, new Sleeper(owner));
     peers.update(parts.recovered().members(), snapshot.getIndex());
     peers.ban(peers.members().removed());
     parts.binding().send(outbound.asFlux()).subscribe(null, onFailure);
@@ -136,6 +142,16 @@ final class ReadyLoop {
     if (storage.lastIndex() == 0 && !config.initialMembers().isEmpty()) {
       state.raft.bootstrap(MemberChanges.initial(config));
     }
+    if (config.shared()) {
+      // The initial members take turns by group id; the others wait for their election timeout.
+      List<MemberId> initial = List.copyOf(config.initialMembers().keySet());
+      if (!restarted
+          && !initial.isEmpty()
+          && initial.get((int) (config.group() % initial.size())).equals(config.id())) {
+        foundingTicks = 2 * config.electionTicks();
+      }
+      return;
+    }
     // Campaign early (etcd's initial-election-tick-advance), unless a lease may be in effect.
     for (int ticks = 1;
         ticks < config.electionTicks() && (!restarted || config.foreign() != null);
@@ -144,13 +160,17 @@ final class ReadyLoop {
     }
   }
 
+  boolean isActive() {
+    return active;
+  }
+
   void tick() {
     if (active) {
       state.raft.tick();
       process();
       leadership.tick();
       reconfiguration.tick();
-      campaignIfAlone();
+      campaignEarly();
     }
     proposals.tick();
     reads.tick();
@@ -164,8 +184,11 @@ final class ReadyLoop {
     }
   }
 
-  private void campaignIfAlone() {
-    if (state.role == RaftRole.FOLLOWER
+  private void campaignEarly() {
+    if (foundingTicks > 0 && state.term == 1) {
+      foundingTicks--;
+      state.raft.campaign();
+    } else if (state.role == RaftRole.FOLLOWER
         && state.leader == 0
         && state.dispatchedIndex >= state.commitIndex
         && peers.members().voters().equals(List.of(config.id()))) {
@@ -175,6 +198,9 @@ final class ReadyLoop {
 
   /** Processes a message from a peer, or drops it, which Raft tolerates. */
   void step(Message message) {
+    if (!quiescence.admit(message)) {
+      return;
+    }
     long now = config.now();
     // A transfer request names its target in place of its sender.
     if (message.getType() != MessageType.MsgTransferLeader) {
@@ -186,7 +212,9 @@ final class ReadyLoop {
             && switch (message.getType()) {
               case MsgApp -> !appender.isFull();
               case MsgSnap -> snapshots.isUsable(message);
-              case MsgProp -> proposals.isValid(message);
+              case MsgProp -> mayAppend() && proposals.isValid(message);
+              case MsgTimeoutNow -> !config.host().stopping;
+              case MsgPreVoteResp -> message.getReject() || !leadership.hasYielded();
               default -> true;
             };
     if (accepted
@@ -213,34 +241,47 @@ final class ReadyLoop {
   private void onEvent(RaftEvent event) {
     if (event instanceof RaftEvent.ConfChangeRefused refused) {
       proposals.refused(refused.reason());
-    } else if (event instanceof RaftEvent.VoteDecided vote
-        && !vote.request().last().isUpToDateWith(vote.last())) {
-      leadership.refusedShorterLog();
+    } else if (event instanceof RaftEvent.VoteDecided vote) {
+      leadership.voted(vote);
+    } else if (event instanceof RaftEvent.CampaignStarted) {
+      leadership.campaignStarted();
     } else if (event instanceof RaftEvent.InvalidMessage invalid
         && invalid.type() != MessageType.MsgHeartbeat) {
       log.warn(
           "{}: ignoring {} from {}: {}",
-          config.id(),
+          config,
           invalid.type(),
           MemberId.of(invalid.from()),
           invalid.detail());
     }
-    log.debug("{}: {}", config.id(), event);
+    log.debug("{}: {}", config, event);
   }
 
   /** Does all pending work; called after each burst of tasks. */
   void afterBurst() {
     process();
     do {
-      proposals.send();
+      if (mayAppend()) {
+        proposals.send();
+      }
       reads.send();
     } while (process());
     logReads.serve(state.dispatchedIndex);
   }
 
+  // A single leader's unwritten entries are bounded by its uncommitted ones.
+  private boolean mayAppend() {
+    return !config.shared() || !state.isLeader() || !appender.isFull();
+  }
+
+  private boolean hasReady() {
+    state.raft.limitApplying(config.host().applyAllowance());
+    return state.raft.hasReady();
+  }
+
   private boolean process() {
     boolean any = false;
-    while (state.raft.hasReady()) {
+    while (hasReady()) {
       process(state.raft.ready());
       any = true;
     }
@@ -253,8 +294,8 @@ final class ReadyLoop {
     state.update(ready);
     if (state.leader != leader || state.term != term) {
       if (state.leader != 0) {
-        log.info(
-            "{}: the leader is {} in term {}", config.id(), MemberId.of(state.leader), state.term);
+        log.atLevel(config.routine())
+            .log("{}: the leader is {} in term {}", config, MemberId.of(state.leader), state.term);
         config.recorder().leaderChanged();
       }
       onStatus.accept(status());
@@ -294,7 +335,7 @@ final class ReadyLoop {
     if (message.getType() == MessageType.MsgTimeoutNow) {
       lease.revoke();
     }
-    outbound.tryEmitNext(message);
+    outbound.tryEmitNext(quiescence.mark(message));
   }
 
   private void appended(Message append) {
@@ -342,7 +383,10 @@ final class ReadyLoop {
     if (changed) {
       onStatus.accept(status());
     }
-    applier.apply(items, finished -> raftThread.execute(() -> applied(apply, finished, changed)));
+    long heap = bytes + (long) ENTRY_OVERHEAD_BYTES * items.size();
+    applying.add(heap);
+    applier.apply(
+        items, finished -> raftThread.execute(() -> applied(apply, heap, finished, changed)));
     peers.reached(state.dispatchedIndex);
     snapshots.dispatched(bytes);
   }
@@ -373,7 +417,7 @@ final class ReadyLoop {
     } catch (RuntimeException refusal) {
       log.info(
           "{}: refused the configuration change at index {}: {}",
-          config.id(),
+          config,
           entry.getIndex(),
           refusal.getMessage());
       return new Applier.RaftEntry(
@@ -383,12 +427,13 @@ final class ReadyLoop {
     peers.update(next, entry.getIndex());
     // Term 1 only adds the initial members, one by one.
     if (entry.getTerm() > 1) {
-      log.info(
-          "{}: as of index {}, the voters are {} and the learners {}",
-          config.id(),
-          entry.getIndex(),
-          next.voters(),
-          next.learners());
+      log.atLevel(config.routine())
+          .log(
+              "{}: as of index {}, the voters are {} and the learners {}",
+              config,
+              entry.getIndex(),
+              next.voters(),
+              next.learners());
     }
     lease.reset();
     config.recorder().event(NodeRecorder.Event.MEMBERS_CHANGED);
@@ -398,13 +443,14 @@ final class ReadyLoop {
         entry, next, request == null ? () -> {} : () -> request.complete(entry.getIndex()));
   }
 
-  private void applied(Message apply, boolean finished, boolean hasChange) {
+  private void applied(Message apply, long heap, boolean finished, boolean hasChange) {
     if (finished) {
+      applying.release(heap);
       apply.getResponsesList().forEach(state.raft::stepLocal);
       state.appliedTerm = apply.getEntries(apply.getEntriesCount() - 1).getTerm();
       proposals.unblock();
       if (hasChange) {
-        campaignIfAlone();
+        campaignEarly();
       }
     }
     reads.applied();
@@ -441,5 +487,52 @@ final class ReadyLoop {
   /** Writes the commit index; nothing is called afterwards. */
   void close() {
     appender.flush();
+  }
+
+  /** Gives up what the loop holds of its host, even after a failure. */
+  void leaveHost() {
+    quiescence.close();
+    peers.close();
+    appender.release();
+    applying.close();
+    snapshots.release();
+  }
+
+  /** The loop as {@link Quiescence} sees it. Whatever {@link #tick} advances must be idle. */
+  private final class Sleeper implements Quiescence.Replica {
+
+    private final RaftThread owner;
+
+    Sleeper(RaftThread owner) {
+      this.owner = owner;
+    }
+
+    @Override
+    public boolean isIdle() {
+      return active
+          && !owner.hasTimedRequests()
+          && proposals.size() == 0
+          && appender.isIdle()
+          && applier.progress() < 0
+          && snapshots.isIdle()
+          && leadership.isIdle()
+          && !peers.members().removed().contains(config.id());
+    }
+
+    @Override
+    public void send(Message message) {
+      outbound.tryEmitNext(message);
+    }
+
+    @Override
+    public void setAsleep(boolean asleep) {
+      if (asleep) {
+        config.ticker().sleep(owner);
+      } else {
+        config.ticker().add(owner);
+        // The throttle needs a recent sample.
+        proposals.tick();
+      }
+    }
   }
 }
