@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.snapshot;
 
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -12,7 +13,7 @@ import org.slf4j.Logger;
  */
 record SnapshotLog(Logger logger, boolean quiet) {
 
-  void info(String format, Object... arguments) {
+  void info(String format, @Nullable Object... arguments) {
     if (quiet) {
       logger.debug(format, arguments);
     } else {
@@ -20,7 +21,7 @@ record SnapshotLog(Logger logger, boolean quiet) {
     }
   }
 
-  void warn(String format, Object... arguments) {
+  void warn(String format, @Nullable Object... arguments) {
     if (quiet) {
       logger.debug(format, arguments);
     } else {

@@ -37,6 +37,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -270,6 +271,7 @@ class MultiplexHostileTest {
   }
 
   @Test
+  @Tag("long")
   void onlyAHostWithAnAllowedCertificateIsConnected(@TempDir Path directory) throws Exception {
     TestPeer.Tls files = new Certificates(directory).issue(true);
     TestPeer.Tls foreign = new Certificates(directory).issue(true);

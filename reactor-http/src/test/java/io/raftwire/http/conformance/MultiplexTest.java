@@ -106,6 +106,7 @@ class MultiplexTest {
   // ---- resources --------------------------------------------------------------------------------
 
   @Test
+  @Tag("long")
   void threadsAndSocketsAreTheSameFor10And10000GroupsThatAllSendAtOnce() {
     List<RaftTransport> senders = new ArrayList<>();
     Map<Long, Long> terms = new ConcurrentHashMap<>();
