@@ -58,7 +58,9 @@ final class Host {
     String state =
         current == null
             ? "member " + id + ": down (" + downCause + ")"
-            : current.nodes.values().stream().map(Node::raft).toList()
+            : current.process
+                + " "
+                + current.nodes.values().stream().map(Node::describe).toList()
                 + (current.running ? "" : ", starting (before: " + downCause + ")");
     return state
         + ", priority "

@@ -202,7 +202,7 @@ final class HostIncarnation extends Incarnation implements HostRecorder {
     if (node != null && process.alive()) {
       loop.count(quiescent ? HostCounter.FELL_ASLEEP : HostCounter.WOKE_UP);
       loop.note(node + (quiescent ? " sleeps" : " wakes"));
-      node.asleep = quiescent;
+      node.asleepSince = quiescent ? loop.now() : Long.MAX_VALUE;
     }
   }
 }

@@ -147,7 +147,7 @@ final class Hosts {
         placement ->
             placement.liveness.check()
                 && (placement.liveness.leader() == null
-                    || placement.group.up().stream().allMatch(node -> node.asleep)));
+                    || placement.group.up().stream().allMatch(Node::asleep)));
   }
 
   /** Runs until no leader could go to a host that would then still lead fewer groups. */

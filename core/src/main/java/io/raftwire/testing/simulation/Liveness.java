@@ -5,14 +5,17 @@ package io.raftwire.testing.simulation;
 import io.raftwire.MemberId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Checks throughout a run that a group with a healthy, connected majority gets a leader. */
 final class Liveness {
 
-  /** In election timeouts; far below the interval at which a host sweeps its sleeping groups. */
-  static final int BOUND = 20;
+  // In election timeouts. The second is half of the interval of a host's sweep, which would
+  // otherwise hide a lost wake-up.
+  private static final int MAX_LEADERLESS = 20;
+  private static final int MAX_ASLEEP = 5;
 
   private final Group group;
   private final Cluster cluster;
@@ -34,17 +37,34 @@ final class Liveness {
     } else if (!isQuorum(waiting)) {
       waiting = quorum();
       since = cluster.loop.now();
-    } else if (cluster.loop.now() - since > cluster.timeouts(BOUND)) {
-      cluster.loop.violation(
-          group
-              + " has had no leader for "
-              + BOUND
-              + " election timeouts, although "
-              + waiting
-              + " are healthy and connected"
-              + cluster.describe());
+    } else {
+      require(since, MAX_LEADERLESS, "has had no leader");
+      // Only the sweep repairs a message that was dropped without notice.
+      if (cluster.settings.loss == 0 && cluster.settings.reordering == 0) {
+        long asleep =
+            waiting.stream()
+                .filter(node -> voters(node).contains(node.id))
+                .mapToLong(node -> node.asleepSince)
+                .max()
+                .orElse(Long.MAX_VALUE);
+        require(Math.max(since, asleep), MAX_ASLEEP, "has slept without a leader");
+      }
     }
     return waiting.isEmpty();
+  }
+
+  private void require(long start, int timeouts, String problem) {
+    if (cluster.loop.now() - start > cluster.timeouts(timeouts)) {
+      cluster.loop.violation(
+          String.format(
+              Locale.ROOT,
+              "%s %s for %d election timeouts, although %s are healthy and connected%s",
+              group,
+              problem,
+              timeouts,
+              waiting,
+              cluster.describe()));
+    }
   }
 
   /** Returns the leader that a majority of its term can reach, if there is one. */

@@ -103,6 +103,8 @@ final class Network {
     }
     observer.accept(message, sender.group);
     if (link.blocked || fault(settings.loss)) {
+      // A connection loses nothing to a partition without failing.
+      link.broken |= link.blocked;
       loop.count(Counter.MESSAGE_LOST);
       trace("lost", sender.group, message);
       if (loop.chance(0.3)) {

@@ -28,8 +28,8 @@ final class Node implements NodeRecorder {
   /** The member id, which on a host is known once the node has created its transport. */
   MemberId id = MemberId.of(0);
 
-  /** Whether the node is quiescent. */
-  boolean asleep;
+  /** The time since which the node is quiescent, or the maximum if it is awake. */
+  long asleepSince = Long.MAX_VALUE;
 
   /** Whether {@code start()} has completed. */
   boolean running;
@@ -63,6 +63,14 @@ final class Node implements NodeRecorder {
 
   boolean leads() {
     return raft().status().isLeader();
+  }
+
+  boolean asleep() {
+    return asleepSince != Long.MAX_VALUE;
+  }
+
+  String describe() {
+    return raft() + (asleep() ? ", asleep" : "");
   }
 
   boolean busy() {

@@ -1,0 +1,40 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class HostSimulationTest {
+
+  @Test
+  void theHostPassesSomeSeeds() {
+    Simulation.builtInHosts().threads(2).run(1, 40).assertNoViolations();
+  }
+
+  @Test
+  @Tag("long")
+  void theHostPassesManySeedsWhichReachEveryRareState() {
+    Simulation.Report report = Simulation.builtInHosts().threads(2).run(41, 500);
+
+    report.assertNoViolations();
+    assertThat(report.counters())
+        .containsKeys("SEGMENT_DELETED", "SNAPSHOT_INSTALLED", "CRASH_IN_SYSTEM_CALL")
+        .allSatisfy((name, count) -> assertThat(count).as(name).isPositive());
+  }
+
+  @Test
+  void aSeedAlwaysGivesTheSameRun() {
+    List<String> first = new ArrayList<>();
+    List<String> second = new ArrayList<>();
+    Simulation.Report report = Simulation.builtInHosts().trace(first::add).run(100, 2);
+    Simulation.builtInHosts().trace(second::add).run(100, 2);
+
+    assertThat(first).isNotEmpty().isEqualTo(second);
+    assertThat(Simulation.builtInHosts().threads(2).run(100, 2)).isEqualTo(report);
+  }
+}
