@@ -7,8 +7,10 @@ import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raftpb.Message;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -140,22 +142,26 @@ final class Cluster {
     // Compaction deletes whole segments, and a segment holds at least one whole command.
     long limit = 2 * settings.maxLogBytes + 4L * largestCommand + 4096;
     List<String> oversized = new ArrayList<>();
-    for (Incarnation each : up()) {
+    for (Incarnation each : up().stream().filter(any -> any.running).toList()) {
       Inode log = each.host.disk.find(List.of(Incarnation.DIRECTORY, "log"));
-      Inode snapshots = each.host.disk.find(List.of(Incarnation.DIRECTORY, "snapshots"));
       long bytes = log == null ? 0 : log.files().stream().mapToLong(Inode::size).sum();
-      if (each.running && bytes > limit) {
+      if (bytes > limit) {
         oversized.add(each.process + " has a log of " + bytes + " bytes");
       }
-      if (each.running && snapshots != null) {
-        snapshots.children.forEach(
-            (name, group) -> {
-              // Without a node, the group was removed.
-              if (group.children.size() > 4 || !each.nodes.containsKey(Long.parseLong(name, 16))) {
-                oversized.add(
-                    each.process + " has the snapshots " + name + group.children.keySet());
-              }
-            });
+      // A replica's directories start with its group id; any other is left from a removed one.
+      for (String kind :
+          each instanceof HostIncarnation ? List.of("snapshots", "state") : List.of("snapshots")) {
+        Inode parent = each.host.disk.find(List.of(Incarnation.DIRECTORY, kind));
+        Set<Long> running = new HashSet<>(each.nodes.keySet());
+        (parent == null ? Map.<String, Inode>of() : parent.children)
+            .forEach(
+                (name, replica) -> {
+                  if (!running.remove(Long.parseLong(name, 0, 16, 16))
+                      || replica.children.size() > 4) {
+                    oversized.add(
+                        each.process + " has " + kind + "/" + name + replica.children.keySet());
+                  }
+                });
       }
     }
     return oversized;

@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -128,9 +129,14 @@ final class HostIncarnation extends Incarnation implements HostRecorder {
   /**
    * Runs an operation on a group.
    *
-   * @param expected an error that it may fail with, besides injected ones and the host's stop
+   * @param expected the errors that it may fail with, besides injected ones and the host's stop
    */
-  void call(long group, String name, Mono<?> operation, Class<?> expected, Runnable onSuccess) {
+  void call(
+      long group,
+      String name,
+      Mono<?> operation,
+      Predicate<Throwable> expected,
+      Runnable onSuccess) {
     String title = process + " " + name + "(" + group + ")";
     loop.note(title);
     busy.add(group);
@@ -141,7 +147,7 @@ final class HostIncarnation extends Incarnation implements HostRecorder {
             error -> {
               loop.print("  " + title + " failed: " + error);
               if (!InjectedFault.explains(error)
-                  && !expected.isInstance(error)
+                  && !expected.test(error)
                   && !(error instanceof RequestException)) {
                 process.violation(name + "(" + group + ") failed without an injected cause", error);
               }

@@ -6,13 +6,13 @@ import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.RaftHost;
-import io.raftwire.raft.node.RequestException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Keeps a group's replicas on the hosts where they are wanted, as an operator's controller would,
@@ -89,7 +89,7 @@ final class Placement {
           group.id,
           "stopGroup",
           via.raft.stopGroup(group.id),
-          RequestException.class,
+          error -> false,
           () -> loop.count(HostCounter.GROUP_STOPPED));
     }
   }
@@ -122,12 +122,14 @@ final class Placement {
     if (stored && cleared.contains(host)) {
       via.process.violation("stores " + group + " again after its removal");
     } else if (obsolete || (stored && deleted())) {
-      via.call(
-          id, "removeGroup", via.raft.removeGroup(id), RequestException.class, () -> removed(via));
+      via.call(id, "removeGroup", via.raft.removeGroup(id), error -> false, () -> removed(via));
     } else if (wanted.contains(host) && (left.contains(host) || !group.initial(host))) {
       join(via, stored);
     } else if (stored && (!wanted.contains(host) || loop.chance(0.5))) {
-      via.call(id, "startGroup", via.raft.startGroup(id), MemberRemovedException.class, () -> {});
+      // The replica may be removing itself.
+      Predicate<Throwable> removed =
+          error -> error instanceof MemberRemovedException || !via.raft.storedGroups().contains(id);
+      via.call(id, "startGroup", via.raft.startGroup(id), removed, () -> {});
     } else if (wanted.contains(host)
         || (cleared.contains(host) && group.initial(host) && loop.chance(0.1))) {
       create(via);
@@ -143,7 +145,7 @@ final class Placement {
         group.id,
         "createGroup",
         via.raft.createGroup(group.id, group.initialMembers),
-        MemberRemovedException.class,
+        MemberRemovedException.class::isInstance,
         () -> {
           if (refused) {
             via.process.violation("has created " + group + " again after its removal");
@@ -162,7 +164,7 @@ final class Placement {
           group.id,
           "joinGroup",
           via.raft.joinGroup(group.id, group.seeds()),
-          MemberRemovedException.class,
+          MemberRemovedException.class::isInstance,
           () -> {});
     }
   }

@@ -82,7 +82,7 @@ class QuiescenceTest {
           s.lose = message -> message.getFrom() == leader.id.value();
           leader.raft().readIndex().onErrorComplete().subscribe();
           s.within(2500, "stepping down", () -> !leader.leads());
-          assertThat(s.others(leader)).allMatch(node -> node.asleep);
+          assertThat(s.others(leader)).allMatch(node -> node.asleep());
           s.lose =
               message ->
                   message.getFrom() == leader.id.value()
@@ -151,7 +151,7 @@ class QuiescenceTest {
           s.lose = message -> false;
           for (int i = 0; i < 400; i++) {
             s.run(10);
-            assertThat(leaders).allMatch(node -> node.leads() && node.asleep);
+            assertThat(leaders).allMatch(node -> node.leads() && node.asleep());
           }
           assertThat(s.converged() && s.allAsleep()).isTrue();
         });
@@ -214,7 +214,7 @@ class QuiescenceTest {
           s.lose = message -> message.getFrom() == leader.id.value();
           s.killForGood(leader);
           s.run(5000);
-          assertThat(others).allMatch(node -> node.asleep);
+          assertThat(others).allMatch(node -> node.asleep());
           s.within(8000, "an election", () -> others.stream().anyMatch(Node::leads));
         });
   }
@@ -227,7 +227,7 @@ class QuiescenceTest {
           Node leader = s.leader(0);
           s.killForGood(s.follower(0));
           s.run(2000);
-          assertThat(leader.asleep).isTrue();
+          assertThat(leader.asleep()).isTrue();
           s.kill(s.follower(0).host);
           s.within(3500, "stepping down", () -> !leader.leads());
         });
@@ -426,7 +426,7 @@ class QuiescenceTest {
     }
 
     List<Node> awakeOn(Host host) {
-      return nodes(node -> node.host.equals(host) && !node.asleep);
+      return nodes(node -> node.host.equals(host) && !node.asleep());
     }
 
     List<Long> terms() {
@@ -434,7 +434,7 @@ class QuiescenceTest {
     }
 
     boolean allAsleep() {
-      return nodes(node -> !node.asleep).isEmpty();
+      return nodes(node -> !node.asleep()).isEmpty();
     }
 
     boolean ledWithout(Host host) {
