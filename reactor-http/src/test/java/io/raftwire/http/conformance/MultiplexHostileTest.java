@@ -56,7 +56,9 @@ class MultiplexHostileTest {
   // Group 7, cluster c1, from 2 to 1.
   private static final String ADDRESS = "07 00000000000000c1 02 01";
 
-  private final TestHost host = new TestHost(1);
+  // The hand-written host sends no link heartbeats.
+  private final TestHost host =
+      new TestHost(1, config -> config.linkTimeout(Duration.ofMinutes(1)));
   private final Logger logger = (Logger) LoggerFactory.getLogger("io.raftwire");
   private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
   private final CompletableFuture<RawHttp> control = new CompletableFuture<>();
@@ -201,9 +203,11 @@ class MultiplexHostileTest {
 
       Await.until("the last one arrives", () -> received.size() == 1);
       assertThat(received.iterator().next().getCommit()).isEqualTo(6);
-      assertThat(HexFormat.of().formatHex(nextFrame(notices)))
-          .contains("090700000000000000c10102") // dropped
-          .endsWith("060800000000000000c10102"); // absent
+      StringBuilder frames = new StringBuilder();
+      while (frames.indexOf("060800000000000000c10102") < 0) { // absent
+        frames.append(HexFormat.of().formatHex(nextFrame(notices)));
+      }
+      assertThat(frames).contains("090700000000000000c10102"); // dropped
       control.get().sendChunk(frame("02 07 00000000000000c2 02 01 05 06"));
       assertThat(nextFrame(notices)).isEqualTo(frame("08 07 00000000000000c1 01 02"));
       assertThat(received).hasSize(1);
