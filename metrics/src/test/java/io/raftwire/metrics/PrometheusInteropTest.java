@@ -2,11 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.metrics;
 
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.sun.net.httpserver.HttpServer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftwire.ClusterId;
@@ -15,32 +16,35 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.metrics.Prometheus.Sample;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.Snapshot;
 import io.raftwire.raftpb.SnapshotMetadata;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /**
- * Runs the dashboard and the alert rules on a real Prometheus that scrapes two transports: every
- * query returns data, and the inactive-peer alert fires while a member is down and then clears.
+ * Runs the dashboard and the alert rules on a real Prometheus that scrapes two transports, or three
+ * hosts with many groups.
  */
 @Tag("interop")
 class PrometheusInteropTest {
@@ -49,6 +53,11 @@ class PrometheusInteropTest {
 
   /** Generous, for a busy machine. */
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+  private static final int GROUPS = 30;
+  private static final long HOT = 7;
+  private static final long WARM = 21;
+  private static final long FAILING = 29;
 
   @TempDir private Path directory;
 
@@ -61,7 +70,7 @@ class PrometheusInteropTest {
   void everyPanelHasDataAndTheInactivePeerAlertFiresAndClears() throws Exception {
     try (Member one = new Member(1, directory);
         Member two = new Member(2, directory);
-        Prometheus prometheus = new Prometheus(directory, config(one, two))) {
+        Prometheus prometheus = new Prometheus(directory, config(one.endpoint, two.endpoint))) {
       one.start(two);
       two.start(one);
       Disposable traffic = traffic(one, two);
@@ -102,6 +111,157 @@ class PrometheusInteropTest {
     }
   }
 
+  @Test
+  void hostsShowTheirGroupsUnderSkewedLoadAndAfterTheLossOfAMajority() throws Exception {
+    try (MeteredHost one = new MeteredHost(1, directory);
+        MeteredHost two = new MeteredHost(2, directory);
+        MeteredHost three = new MeteredHost(3, directory);
+        Prometheus prometheus =
+            new Prometheus(directory, config(one.endpoint, two.endpoint, three.endpoint))) {
+      List<MeteredHost> hosts = List.of(one, two, three);
+      String members = "1=%s,2=%s,3=%s".formatted(one.url, two.url, three.url);
+      Flux.fromIterable(hosts).flatMap(host -> host.raft.start()).blockLast(TIMEOUT);
+      Flux.range(0, GROUPS)
+          .flatMap(id -> Flux.fromIterable(hosts).flatMap(h -> h.raft.createGroup(id, members)))
+          .blockLast(TIMEOUT);
+      Dashboard dashboard = new Dashboard(prometheus);
+      dashboard.expand("Groups of a host");
+
+      Disposable load =
+          propose(hosts, HOT, 20_000)
+              .then(propose(hosts, WARM, 2_000))
+              .then(Mono.delay(Duration.ofMillis(20)))
+              .repeat()
+              .subscribe();
+      try {
+        eventually(() -> assertGroups(dashboard, hosts));
+        eventually(() -> assertBusiestGroups(dashboard, prometheus, hosts));
+        eventually(() -> assertPanelsOfNodesAndTransports(dashboard));
+        eventually(() -> assertThat(alerts(prometheus)).isEmpty());
+      } finally {
+        load.dispose();
+      }
+
+      // The other replicas keep sending to the failed one, which must not raise a second alert.
+      one.raft.group(FAILING).orElseThrow().propose("fail 3").block(TIMEOUT);
+      eventually(
+          () -> {
+            one.raft.group(FAILING).orElseThrow().propose("").block(TIMEOUT);
+            assertThat(values(dashboard, "Failed groups", hosts)).containsExactly(0L, 0L, 1L);
+            assertThat(values(dashboard, "Groups", hosts)).containsExactly(30L, 30L, 29L);
+            assertThat(alerts(prometheus)).containsExactly("RaftwireGroupsFailed");
+          });
+
+      two.close();
+      three.close();
+      eventually(
+          () -> {
+            assertThat(values(dashboard, "Groups without a leader", hosts))
+                .containsExactly(30L, null, null);
+            assertThat(values(dashboard, "Leaders per host", hosts))
+                .containsExactly(0L, null, null);
+          });
+      one.skip(Duration.ofSeconds(30));
+      eventually(
+          () -> {
+            assertThat(values(dashboard, "Longest time without a leader", hosts).get(0))
+                .isGreaterThanOrEqualTo(30);
+            assertThat(firing(prometheus)).contains("RaftwireGroupsWithoutLeader");
+          });
+    }
+  }
+
+  private static void assertGroups(Dashboard dashboard, List<MeteredHost> hosts) {
+    List<Long> leaders =
+        hosts.stream()
+            .map(host -> LongStream.range(0, GROUPS).filter(host::leads).count())
+            .toList();
+    assertThat(leaders.stream().mapToLong(Long::longValue).sum()).isEqualTo(GROUPS);
+    assertThat(values(dashboard, "Leaders per host", hosts)).isEqualTo(leaders);
+    assertThat(values(dashboard, "Groups", hosts)).containsOnly((long) GROUPS);
+    assertThat(values(dashboard, "Quiescent groups", hosts)).containsOnly(GROUPS - 2L);
+    assertThat(values(dashboard, "Groups without a leader", hosts)).containsOnly(0L);
+    assertThat(values(dashboard, "Longest time without a leader", hosts)).containsOnly(0L);
+    assertThat(values(dashboard, "Failed groups", hosts)).containsOnly(0L);
+  }
+
+  /** Compares rates only with each other, since they depend on the machine. */
+  private static void assertBusiestGroups(
+      Dashboard dashboard, Prometheus prometheus, List<MeteredHost> hosts) {
+    Map<String, Double> sent = byReplica(dashboard.samples("Bytes sent by the busiest groups"));
+    Map<String, Double> received =
+        byReplica(dashboard.samples("Bytes received by the busiest groups"));
+    double hot = sent.getOrDefault(replica(leader(hosts, HOT), HOT), 0.0);
+    assertThat(hot).isPositive();
+    assertThat(sent.get(replica(leader(hosts, WARM), WARM)))
+        .isCloseTo(hot / 10, withinPercentage(25));
+    for (MeteredHost host : hosts) {
+      if (!host.leads(HOT)) {
+        assertThat(received.get(replica(host, HOT))).isCloseTo(hot / 2, withinPercentage(25));
+      }
+    }
+    assertThat(prometheus.query("sum(rate(raftwire_sent_bytes_total[4s]))"))
+        .singleElement()
+        .satisfies(all -> assertThat(all.value()).isCloseTo(hot * 1.1, withinPercentage(25)));
+  }
+
+  private static void assertPanelsOfNodesAndTransports(Dashboard dashboard) {
+    assertThat(dashboard.panelsWithoutData())
+        .containsExactly("Snapshot duration", "Certificate expiry");
+    assertThat(dashboard.samples("Peer active")).hasSize(6).allMatch(peer -> peer.value() == 1);
+    assertThat(dashboard.nonZeroPanels())
+        .contains(
+            "Bytes sent",
+            "Bytes received",
+            "Leader",
+            "Commit and apply rate",
+            "WAL fsync duration");
+  }
+
+  private static Mono<String> propose(List<MeteredHost> hosts, long group, int bytes) {
+    return Mono.defer(
+            () -> leader(hosts, group).raft.group(group).orElseThrow().propose("x".repeat(bytes)))
+        .onErrorComplete();
+  }
+
+  /** Returns the group's leader, or any host during an election. */
+  private static MeteredHost leader(List<MeteredHost> hosts, long group) {
+    return hosts.stream().filter(host -> host.leads(group)).findFirst().orElse(hosts.get(0));
+  }
+
+  /** Returns a panel's value for each host, or null where it has none. */
+  private static List<Long> values(Dashboard dashboard, String panel, List<MeteredHost> hosts) {
+    Map<String, Long> values =
+        dashboard.samples(panel).stream()
+            .collect(toMap(s -> s.labels().get("instance"), s -> (long) s.value()));
+    return hosts.stream().map(host -> values.get(host.endpoint.instance())).toList();
+  }
+
+  private static Map<String, Double> byReplica(List<Sample> samples) {
+    return samples.stream()
+        .collect(
+            toMap(s -> s.labels().get("instance") + " " + s.labels().get("group"), Sample::value));
+  }
+
+  private static String replica(MeteredHost host, long group) {
+    return host.endpoint.instance() + " " + group;
+  }
+
+  /** Returns the pending and firing alerts, except those that a slow machine justifies. */
+  private static List<String> alerts(Prometheus prometheus) {
+    return prometheus.query("ALERTS{alertname!~'.*Slow'}").stream()
+        .map(alert -> alert.labels().get("alertname"))
+        .toList();
+  }
+
+  private static void eventually(ThrowingRunnable assertion) {
+    await()
+        .atMost(TIMEOUT)
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(500))
+        .untilAsserted(assertion);
+  }
+
   private static void assertRulesAreHealthyAndUseExistingMeters(Prometheus prometheus) {
     String names = prometheus.api("label/__name__/values").toString();
     JsonNode rules = prometheus.api("rules").at("/groups/0/rules");
@@ -112,18 +272,23 @@ class PrometheusInteropTest {
       Matcher metric = METRIC.matcher(rule.at("/query").asText());
       assertThat(metric.find()).isTrue();
       do {
-        assertThat(names).as("meters of %s", name).contains('"' + metric.group() + '"');
+        if (!metric.group().startsWith("raftwire_host_")) { // these alerts fire in the hosts' test
+          assertThat(names).as("meters of %s", name).contains('"' + metric.group() + '"');
+        }
       } while (metric.find());
     }
   }
 
   private static List<String> firing(Prometheus prometheus) {
     return prometheus.query("ALERTS{alertstate='firing'}").stream()
-        .map(alert -> alert.labels().get("alertname") + " " + alert.labels().get("peer"))
+        .map(
+            alert ->
+                alert.labels().get("alertname") + " " + alert.labels().getOrDefault("peer", ""))
+        .map(String::strip)
         .toList();
   }
 
-  private String config(Member one, Member two) throws IOException {
+  private String config(MetricsEndpoint... targets) throws IOException {
     try (InputStream rules =
         MicrometerRecorder.class.getResourceAsStream("/META-INF/raftwire/alerts.yml")) {
       Files.copy(rules, directory.resolve("alerts.yml"));
@@ -136,9 +301,9 @@ class PrometheusInteropTest {
         scrape_configs:
           - job_name: raftwire
             static_configs:
-              - targets: ['127.0.0.1:%d', '127.0.0.1:%d']
+              - targets: %s
         """
-        .formatted(one.metricsPort, two.metricsPort);
+        .formatted(Stream.of(targets).map(target -> "'" + target.instance() + "'").toList());
   }
 
   private Path body(int bytes) throws IOException {
@@ -191,8 +356,7 @@ class PrometheusInteropTest {
     private final PrometheusMeterRegistry registry =
         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final RaftNodeMetrics node = new RaftNodeMetrics(registry);
-    private final HttpServer endpoint;
-    private final int metricsPort;
+    private final MetricsEndpoint endpoint;
 
     private volatile RaftHttpTransport transport;
     private MicrometerRecorder recorder;
@@ -204,19 +368,11 @@ class PrometheusInteropTest {
       CertificateExpiryMetrics.of("peer", () -> Instant.now().plus(Duration.ofDays(30)))
           .bindTo(registry);
       this.endpoint =
-          HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-      this.metricsPort = endpoint.getAddress().getPort();
-      endpoint.createContext(
-          "/metrics",
-          exchange -> {
-            node.synced(Duration.ofMillis(1), 1); // there is no node to do this
-            byte[] text = registry.scrape().getBytes(StandardCharsets.UTF_8);
-            exchange.getResponseHeaders().set("Content-Type", EtcdText.CONTENT_TYPE);
-            exchange.sendResponseHeaders(200, text.length);
-            exchange.getResponseBody().write(text);
-            exchange.close();
-          });
-      endpoint.start();
+          new MetricsEndpoint(
+              () -> {
+                node.synced(Duration.ofMillis(1), 1); // there is no node to do this
+                return registry.scrape();
+              });
     }
 
     void start(Member other) throws IOException {
@@ -254,7 +410,7 @@ class PrometheusInteropTest {
       if (transport != null) {
         stop();
       }
-      endpoint.stop(0);
+      endpoint.close();
     }
   }
 }

@@ -1,0 +1,87 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.metrics;
+
+import io.micrometer.core.instrument.Clock;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.raftwire.MemberId;
+import io.raftwire.PeerUrls;
+import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.node.StateMachine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** A real host with the default meters and a metrics endpoint. */
+final class MeteredHost implements AutoCloseable {
+
+  final String url = "http://127.0.0.1:" + Program.freePort();
+  final RaftHost<String, String, Discard> raft;
+  final MetricsEndpoint endpoint;
+  private volatile long skippedNanos;
+
+  MeteredHost(long id, Path directory) throws IOException {
+    Clock clock =
+        new Clock() {
+          @Override
+          public long wallTime() {
+            return System.currentTimeMillis();
+          }
+
+          @Override
+          public long monotonicTime() {
+            return System.nanoTime() + skippedNanos;
+          }
+        };
+    PrometheusMeterRegistry registry =
+        new PrometheusMeterRegistry(PrometheusConfig.DEFAULT, new PrometheusRegistry(), clock);
+    this.raft =
+        RaftHost.builder(MemberId.of(id), group -> new Discard(id), Codec.STRING, Codec.STRING)
+            .directory(directory.resolve("host-" + id))
+            .urls(PeerUrls.of(url))
+            .transport(RaftHttpTransport::multiplex)
+            .recorder(RaftwireMetrics.ofHost(registry))
+            .build();
+    this.endpoint = new MetricsEndpoint(registry::scrape);
+  }
+
+  /** Puts the clock of the meters, but not that of Raft, ahead of the real time. */
+  void skip(Duration time) {
+    skippedNanos = time.toNanos();
+  }
+
+  boolean leads(long group) {
+    return raft.group(group).filter(node -> node.status().isLeader()).isPresent();
+  }
+
+  @Override
+  public void close() {
+    endpoint.close();
+    raft.kill().block(Duration.ofMinutes(1));
+  }
+
+  /** Has no state, and fails on host N when it applies "fail N". */
+  record Discard(long host) implements StateMachine<String, String> {
+
+    @Override
+    public String apply(String command, Context context) throws IOException {
+      if (command.equals("fail " + host)) {
+        throw new IOException("injected failure");
+      }
+      return "";
+    }
+
+    @Override
+    public SnapshotWriter snapshot() {
+      return target -> Files.write(target, new byte[0]);
+    }
+
+    @Override
+    public void restore(Path snapshot) {}
+  }
+}
