@@ -11,6 +11,7 @@ import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raft.storage.CorruptedDataException;
+import io.raftwire.raft.storage.GroupLog;
 import io.raftwire.raft.storage.SnapshotDirectory;
 import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Message;
@@ -58,6 +59,7 @@ final class Snapshots {
   private final SnapshotDirectory directory;
   private final RaftBinding binding;
   private final Executor raftThread;
+  private final GroupLog storage;
   private final LongSupplier logBytes;
   private final Consumer<Throwable> onFailure;
   private final long storedIndex;
@@ -70,9 +72,16 @@ final class Snapshots {
   // By member: the consecutive failures to take or to send a snapshot for it.
   private final Map<Long, Integer> failedAttempts = new TreeMap<>();
   private final ArrayDeque<Long> installing = new ArrayDeque<>();
+  // By member: the permit to send, from the request to the end of the transfer.
+  private final Map<Long, Permits.Permit> sendPermits = new TreeMap<>();
+  private Permits.@Nullable Permit takePermit;
+  private volatile boolean captured;
+  private long takenAt;
   private Snapshot latest;
   private long bytesSince;
   private boolean taking;
+  // If the host needs log space: the first index at that time. Otherwise 0.
+  private long shrinkFrom;
   private int failures;
   private long retryAt;
   private @Nullable Runnable onFinalCheckpoint;
@@ -87,6 +96,7 @@ final class Snapshots {
     this.binding = parts.binding();
     this.raftThread = raftThread;
     this.logBytes = parts.host().directory().log()::bytes;
+    this.storage = parts.recovered().log();
     this.onFailure = parts.onFailure();
     this.storedIndex = parts.recovered().storedIndex();
     this.latest = parts.recovered().log().snapshot().orElseThrow();
@@ -95,6 +105,16 @@ final class Snapshots {
 
   private long latestIndex() {
     return latest.getMetadata().getIndex();
+  }
+
+  /** Returns whether no snapshot is in progress or waits for a retry. */
+  boolean isIdle() {
+    return !taking
+        && failures == 0
+        && wanted.isEmpty()
+        && waiting.isEmpty()
+        && sending.isEmpty()
+        && installing.isEmpty();
   }
 
   // ---- taking
@@ -112,6 +132,34 @@ final class Snapshots {
     serve();
   }
 
+  /** Compacts most of the log because the host's log is large. */
+  void shrink() {
+    long firstIndex = storage.firstIndex();
+    shrinkFrom = firstIndex;
+    if (!taking && latestIndex() >= firstIndex && latestIndex() == state.dispatchedIndex) {
+      taking = true;
+      compact(latest, false);
+    }
+    serve();
+  }
+
+  /** Returns the permits to the host. */
+  void release() {
+    releaseTakePermit();
+    sendPermits.values().forEach(Permits.Permit::release);
+  }
+
+  private void releaseTakePermit() {
+    if (takePermit != null) {
+      takePermit.release();
+      takePermit = null;
+    }
+  }
+
+  private Permits.Permit request(Permits permits) {
+    return permits.request(() -> raftThread.execute(this::serve));
+  }
+
   void dispatched(long bytes) {
     bytesSince += bytes;
     serve();
@@ -127,21 +175,32 @@ final class Snapshots {
         state.dispatchedIndex >= Math.max(1, storedIndex) && config.now() - retryAt >= 0;
     long entriesSince = state.dispatchedIndex - latestIndex();
     if (taking) {
+      // A state machine that hangs must not keep the other groups from their snapshots.
+      if (!captured && config.now() - takenAt > config.electionNanos()) {
+        releaseTakePermit();
+      }
       return;
     }
     if (onFinalCheckpoint != null && (entriesSince == 0 || !possible)) {
+      releaseTakePermit();
       onFinalCheckpoint.run();
       return;
     }
     boolean needsData =
-        !wanted.isEmpty() || waiting.keySet().stream().anyMatch(to -> !sending.containsKey(to));
+        !wanted.isEmpty()
+            || (!waiting.isEmpty() && !sendPermits.keySet().containsAll(waiting.keySet()));
     boolean due =
         entriesSince >= config.snapshotCount()
-            || (entriesSince > 0 && bytesSince >= config.maxLogBytes() / 8)
+            || (entriesSince > 0 && (shrinkFrom > 0 || bytesSince >= config.maxLogBytes() / 8))
             || onFinalCheckpoint != null;
     if (possible && (due || needsData)) {
-      take(needsData || !applier.isDurable());
+      takePermit = takePermit != null ? takePermit : request(config.host().snapshotsTaken);
+      if (takePermit.isGranted()) {
+        take(needsData || !applier.isDurable());
+      }
+      return;
     }
+    releaseTakePermit();
   }
 
   private void serveFromLatest() {
@@ -178,14 +237,31 @@ final class Snapshots {
           && !sending.containsKey(to)
           // A member rejects a snapshot from before it was added.
           && (members.getVotersList().contains(to) || members.getLearnersList().contains(to))) {
+        if (!sendPermits
+            .computeIfAbsent(to, key -> request(config.host().snapshotsSent))
+            .isGranted()) {
+          continue;
+        }
         waiting.remove(to);
         transfer(message);
       }
+      if (!sending.containsKey(to)) {
+        releaseSendPermit(to);
+      }
+    }
+  }
+
+  private void releaseSendPermit(long to) {
+    Permits.Permit permit = sendPermits.remove(to);
+    if (permit != null) {
+      permit.release();
     }
   }
 
   private void take(boolean withData) {
     taking = true;
+    captured = false;
+    takenAt = config.now();
     bytesSince = 0;
     Snapshot snapshot =
         Snapshot.newBuilder()
@@ -198,13 +274,13 @@ final class Snapshots {
             .build();
     applier.capture(
         withData,
-        capture ->
-            config.scheduler(Environment.Pool.SNAPSHOT).schedule(() -> write(snapshot, capture)),
+        capture -> write(snapshot, capture),
         cause -> raftThread.execute(() -> failed(snapshot, cause)));
   }
 
   // On the snapshot thread.
   private void write(Snapshot snapshot, Applier.Capture capture) {
+    captured = true;
     StateMachine.SnapshotWriter writer = capture.writer();
     AutoCloseable closing = writer == null ? () -> {} : writer::close;
     try (closing) {
@@ -216,18 +292,19 @@ final class Snapshots {
       raftThread.execute(() -> failed(snapshot, e));
       return;
     }
-    raftThread.execute(() -> compact(snapshot));
+    raftThread.execute(() -> compact(snapshot, true));
   }
 
   private void failed(Snapshot snapshot, Throwable cause) {
     long index = snapshot.getMetadata().getIndex();
     log.warn(
         "{}: the snapshot at index {} failed, keeping the log: {}",
-        config.id(),
+        config,
         index,
         cause.toString());
     config.recorder().event(NodeRecorder.Event.SNAPSHOT_FAILED);
     taking = false;
+    releaseTakePermit();
     bytesSince = config.maxLogBytes() / 8;
     retryAt = config.now() + (config.electionNanos() << Math.min(failures++, MAX_BACKOFF_SHIFT));
     RaftwireException failure =
@@ -237,12 +314,18 @@ final class Snapshots {
     serve();
   }
 
-  private void compact(Snapshot snapshot) {
+  private void compact(Snapshot snapshot, boolean isNew) {
+    releaseTakePermit();
     long index = snapshot.getMetadata().getIndex();
     long keepFrom = index + 1;
+    long catchUp = config.snapshotCatchUpEntries();
+    if (shrinkFrom > 0) {
+      // Some remain, or a member that is one write behind would need a snapshot.
+      catchUp = Math.min(catchUp, Math.max(0, keepFrom - shrinkFrom) / 4);
+      shrinkFrom = 0;
+    }
     if (logBytes.getAsLong() <= config.maxLogBytes()) {
-      keepFrom =
-          Math.min(keepFrom - config.snapshotCatchUpEntries(), config.retainLogFrom().getAsLong());
+      keepFrom = Math.min(keepFrom - catchUp, config.retainLogFrom().getAsLong());
       long now = config.now();
       holds
           .entrySet()
@@ -256,8 +339,10 @@ final class Snapshots {
         snapshot,
         Math.max(1, keepFrom),
         () -> {
-          log.debug("{}: took a snapshot at index {}", config.id(), index);
-          config.recorder().event(NodeRecorder.Event.SNAPSHOT_TAKEN);
+          if (isNew) {
+            log.debug("{}: took a snapshot at index {}", config, index);
+            config.recorder().event(NodeRecorder.Event.SNAPSHOT_TAKEN);
+          }
           taking = false;
           failures = 0;
           latest = index >= latestIndex() ? snapshot : latest;
@@ -284,9 +369,7 @@ final class Snapshots {
                 directory.deleteBefore(before);
               } catch (IOException | RuntimeException e) {
                 raftThread.execute(
-                    () ->
-                        log.warn(
-                            "{}: old snapshots were not deleted: {}", config.id(), e.toString()));
+                    () -> log.warn("{}: old snapshots were not deleted: {}", config, e.toString()));
               }
             });
   }
@@ -305,11 +388,14 @@ final class Snapshots {
   }
 
   private void transfer(Message message) {
-    log.info(
-        "{}: sending the snapshot at index {} to {}",
-        config.id(),
-        latestIndex(),
-        MemberId.of(message.getTo()));
+    // The first hold may have expired during the wait for a permit.
+    holds.putIfAbsent(message.getTo(), new Hold(latestIndex(), config.now()));
+    log.atLevel(config.routine())
+        .log(
+            "{}: sending the snapshot at index {} to {}",
+            config,
+            latestIndex(),
+            MemberId.of(message.getTo()));
     sending.put(message.getTo(), latestIndex());
     AtomicLong bytes = new AtomicLong();
     bytesSent.put(message.getTo(), bytes);
@@ -330,6 +416,7 @@ final class Snapshots {
   void sent(long to, boolean received) {
     bytesSent.remove(to);
     sending.remove(to);
+    releaseSendPermit(to);
     Hold hold = holds.remove(to);
     if (received) {
       config.recorder().event(NodeRecorder.Event.SNAPSHOT_SENT);
@@ -370,7 +457,7 @@ final class Snapshots {
     } catch (RuntimeException e) {
       log.warn(
           "{}: ignoring the snapshot at index {} from {}: {}",
-          config.id(),
+          config,
           index,
           MemberId.of(message.getFrom()),
           e.getMessage());
@@ -390,7 +477,8 @@ final class Snapshots {
         () ->
             raftThread.execute(
                 () -> {
-                  log.info("{}: installed the leader's snapshot at index {}", config.id(), index);
+                  log.atLevel(config.routine())
+                      .log("{}: installed the leader's snapshot at index {}", config, index);
                   config.recorder().event(NodeRecorder.Event.SNAPSHOT_INSTALLED);
                   installing.remove();
                   deleteUnused();
