@@ -2,9 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.metrics;
 
-import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -16,7 +14,6 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
-import io.raftwire.metrics.Prometheus.Sample;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.Snapshot;
@@ -28,10 +25,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,7 +35,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
 
 /**
  * Runs the dashboard and the alert rules on a real Prometheus that scrapes two transports, or three
@@ -52,11 +46,8 @@ class PrometheusInteropTest {
   private static final Pattern METRIC = Pattern.compile("raftwire_\\w+");
 
   /** Generous, for a busy machine. */
-  private static final Duration TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(45);
 
-  private static final int GROUPS = 30;
-  private static final long HOT = 7;
-  private static final long WARM = 21;
   private static final long FAILING = 29;
 
   @TempDir private Path directory;
@@ -118,25 +109,14 @@ class PrometheusInteropTest {
         MeteredHost three = new MeteredHost(3, directory);
         Prometheus prometheus =
             new Prometheus(directory, config(one.endpoint, two.endpoint, three.endpoint))) {
-      List<MeteredHost> hosts = List.of(one, two, three);
-      String members = "1=%s,2=%s,3=%s".formatted(one.url, two.url, three.url);
-      Flux.fromIterable(hosts).flatMap(host -> host.raft.start()).blockLast(TIMEOUT);
-      Flux.range(0, GROUPS)
-          .flatMap(id -> Flux.fromIterable(hosts).flatMap(h -> h.raft.createGroup(id, members)))
-          .blockLast(TIMEOUT);
-      Dashboard dashboard = new Dashboard(prometheus);
-      dashboard.expand("Groups of a host");
+      HostCluster cluster = new HostCluster(List.of(one, two, three), prometheus);
+      cluster.start().block(TIMEOUT);
 
-      Disposable load =
-          propose(hosts, HOT, 20_000)
-              .then(propose(hosts, WARM, 2_000))
-              .then(Mono.delay(Duration.ofMillis(20)))
-              .repeat()
-              .subscribe();
+      Disposable load = cluster.skewedLoad().subscribe();
       try {
-        eventually(() -> assertGroups(dashboard, hosts));
-        eventually(() -> assertBusiestGroups(dashboard, prometheus, hosts));
-        eventually(() -> assertPanelsOfNodesAndTransports(dashboard));
+        eventually(cluster::assertGroups);
+        eventually(cluster::assertBusiestGroups);
+        eventually(cluster::assertPanelsOfNodesAndTransports);
         eventually(() -> assertThat(alerts(prometheus)).isEmpty());
       } finally {
         load.dispose();
@@ -147,8 +127,8 @@ class PrometheusInteropTest {
       eventually(
           () -> {
             one.raft.group(FAILING).orElseThrow().propose("").block(TIMEOUT);
-            assertThat(values(dashboard, "Failed groups", hosts)).containsExactly(0L, 0L, 1L);
-            assertThat(values(dashboard, "Groups", hosts)).containsExactly(30L, 30L, 29L);
+            assertThat(cluster.values("Failed groups")).containsExactly(0L, 0L, 1L);
+            assertThat(cluster.values("Groups")).containsExactly(30L, 30L, 29L);
             assertThat(alerts(prometheus)).containsExactly("RaftwireGroupsFailed");
           });
 
@@ -156,95 +136,17 @@ class PrometheusInteropTest {
       three.close();
       eventually(
           () -> {
-            assertThat(values(dashboard, "Groups without a leader", hosts))
-                .containsExactly(30L, null, null);
-            assertThat(values(dashboard, "Leaders per host", hosts))
-                .containsExactly(0L, null, null);
+            assertThat(cluster.values("Groups without a leader")).containsExactly(30L, null, null);
+            assertThat(cluster.values("Leaders per host")).containsExactly(0L, null, null);
           });
       one.skip(Duration.ofSeconds(30));
       eventually(
           () -> {
-            assertThat(values(dashboard, "Longest time without a leader", hosts).get(0))
+            assertThat(cluster.values("Longest time without a leader").get(0))
                 .isGreaterThanOrEqualTo(30);
             assertThat(firing(prometheus)).contains("RaftwireGroupsWithoutLeader");
           });
     }
-  }
-
-  private static void assertGroups(Dashboard dashboard, List<MeteredHost> hosts) {
-    List<Long> leaders =
-        hosts.stream()
-            .map(host -> LongStream.range(0, GROUPS).filter(host::leads).count())
-            .toList();
-    assertThat(leaders.stream().mapToLong(Long::longValue).sum()).isEqualTo(GROUPS);
-    assertThat(values(dashboard, "Leaders per host", hosts)).isEqualTo(leaders);
-    assertThat(values(dashboard, "Groups", hosts)).containsOnly((long) GROUPS);
-    assertThat(values(dashboard, "Quiescent groups", hosts)).containsOnly(GROUPS - 2L);
-    assertThat(values(dashboard, "Groups without a leader", hosts)).containsOnly(0L);
-    assertThat(values(dashboard, "Longest time without a leader", hosts)).containsOnly(0L);
-    assertThat(values(dashboard, "Failed groups", hosts)).containsOnly(0L);
-  }
-
-  /** Compares rates only with each other, since they depend on the machine. */
-  private static void assertBusiestGroups(
-      Dashboard dashboard, Prometheus prometheus, List<MeteredHost> hosts) {
-    Map<String, Double> sent = byReplica(dashboard.samples("Bytes sent by the busiest groups"));
-    Map<String, Double> received =
-        byReplica(dashboard.samples("Bytes received by the busiest groups"));
-    double hot = sent.getOrDefault(replica(leader(hosts, HOT), HOT), 0.0);
-    assertThat(hot).isPositive();
-    assertThat(sent.get(replica(leader(hosts, WARM), WARM)))
-        .isCloseTo(hot / 10, withinPercentage(25));
-    for (MeteredHost host : hosts) {
-      if (!host.leads(HOT)) {
-        assertThat(received.get(replica(host, HOT))).isCloseTo(hot / 2, withinPercentage(25));
-      }
-    }
-    assertThat(prometheus.query("sum(rate(raftwire_sent_bytes_total[4s]))"))
-        .singleElement()
-        .satisfies(all -> assertThat(all.value()).isCloseTo(hot * 1.1, withinPercentage(25)));
-  }
-
-  private static void assertPanelsOfNodesAndTransports(Dashboard dashboard) {
-    assertThat(dashboard.panelsWithoutData())
-        .containsExactly("Snapshot duration", "Certificate expiry");
-    assertThat(dashboard.samples("Peer active")).hasSize(6).allMatch(peer -> peer.value() == 1);
-    assertThat(dashboard.nonZeroPanels())
-        .contains(
-            "Bytes sent",
-            "Bytes received",
-            "Leader",
-            "Commit and apply rate",
-            "WAL fsync duration");
-  }
-
-  private static Mono<String> propose(List<MeteredHost> hosts, long group, int bytes) {
-    return Mono.defer(
-            () -> leader(hosts, group).raft.group(group).orElseThrow().propose("x".repeat(bytes)))
-        .onErrorComplete();
-  }
-
-  /** Returns the group's leader, or any host during an election. */
-  private static MeteredHost leader(List<MeteredHost> hosts, long group) {
-    return hosts.stream().filter(host -> host.leads(group)).findFirst().orElse(hosts.get(0));
-  }
-
-  /** Returns a panel's value for each host, or null where it has none. */
-  private static List<Long> values(Dashboard dashboard, String panel, List<MeteredHost> hosts) {
-    Map<String, Long> values =
-        dashboard.samples(panel).stream()
-            .collect(toMap(s -> s.labels().get("instance"), s -> (long) s.value()));
-    return hosts.stream().map(host -> values.get(host.endpoint.instance())).toList();
-  }
-
-  private static Map<String, Double> byReplica(List<Sample> samples) {
-    return samples.stream()
-        .collect(
-            toMap(s -> s.labels().get("instance") + " " + s.labels().get("group"), Sample::value));
-  }
-
-  private static String replica(MeteredHost host, long group) {
-    return host.endpoint.instance() + " " + group;
   }
 
   /** Returns the pending and firing alerts, except those that a slow machine justifies. */
