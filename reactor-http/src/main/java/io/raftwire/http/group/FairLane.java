@@ -75,6 +75,9 @@ final class FairLane implements PeerRecorder.Lane {
   private long messages;
   private long bytes;
 
+  // When the lane stopped being empty, or the previous frame was taken.
+  private long waitingSinceNanos;
+
   FairLane(PeerChannel channel, Budget budget, PeerRecorder recorder) {
     this.channel = channel;
     this.budget = budget.part();
@@ -196,14 +199,23 @@ final class FairLane implements PeerRecorder.Lane {
   /** Removes the records of the next frame: those that are there, without waiting for more. */
   List<GroupRecord> poll(Stream caller) {
     Batch batch = new Batch();
+    long waitedNanos = -1;
     synchronized (this) {
       if (caller.equals(stream)) {
+        if (messages > 0) {
+          long now = System.nanoTime();
+          waitedNanos = now - waitingSinceNanos;
+          waitingSinceNanos = now;
+        }
         // Each class leaves space for the next, so that none can starve another.
         batch.addNotices(QUANTUM_BYTES);
         batch.addRecords(fresh, GroupFrames.BATCH_BYTES - QUANTUM_BYTES);
         batch.addRecords(backlogged, GroupFrames.BATCH_BYTES);
         streamIdle = batch.records.isEmpty();
       }
+    }
+    if (waitedNanos >= 0) {
+      recorder.queued(channel, waitedNanos);
     }
     batch.watching.forEach(Owner::onCapacity);
     return batch.records;
@@ -324,7 +336,9 @@ final class FairLane implements PeerRecorder.Lane {
         tail.next = node;
       }
       tail = node;
-      messages++;
+      if (messages++ == 0) {
+        waitingSinceNanos = System.nanoTime();
+      }
       bytes += node.size;
       if (!scheduled) {
         scheduled = true;
