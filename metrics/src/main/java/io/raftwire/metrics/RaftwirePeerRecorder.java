@@ -99,12 +99,13 @@ final class RaftwirePeerRecorder implements PeerRecorder {
       }
     } else {
       POSTS.forEach(this::registerTrafficMeters);
-      for (Direction direction : Direction.values()) {
-        meters.gaugeValue(RaftwireMeter.SNAPSHOT_INFLIGHT, direction.label());
-        meters.gaugeValue(RaftwireMeter.SNAPSHOT_PROGRESS, direction.label());
-        meters.counter(RaftwireMeter.SNAPSHOT_BYTES, direction.label());
-        meters.timer(RaftwireMeter.SNAPSHOT_DURATION, direction.label());
-      }
+    }
+    // Not only with the pipeline's lane, which a host does not have.
+    for (Direction direction : Direction.values()) {
+      meters.gaugeValue(RaftwireMeter.SNAPSHOT_INFLIGHT, direction.label());
+      meters.gaugeValue(RaftwireMeter.SNAPSHOT_PROGRESS, direction.label());
+      meters.counter(RaftwireMeter.SNAPSHOT_BYTES, direction.label());
+      meters.timer(RaftwireMeter.SNAPSHOT_DURATION, direction.label());
     }
   }
 

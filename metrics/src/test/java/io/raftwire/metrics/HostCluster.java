@@ -86,12 +86,14 @@ final class HostCluster {
 
   void assertPanelsOfNodesAndTransports() {
     assertThat(dashboard.panelsWithoutData())
-        .containsExactly("Snapshot duration", "Certificate expiry");
+        .containsExactly(
+            "Round-trip time", "Clock difference", "Snapshot duration", "Certificate expiry");
     assertThat(dashboard.samples("Peer active")).hasSize(6).allMatch(peer -> peer.value() == 1);
     assertThat(dashboard.nonZeroPanels())
         .contains(
             "Bytes sent",
             "Bytes received",
+            "Queue time",
             "Leader",
             "Commit and apply rate",
             "WAL fsync duration");

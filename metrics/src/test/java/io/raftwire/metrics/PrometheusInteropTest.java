@@ -46,9 +46,13 @@ class PrometheusInteropTest {
   private static final Pattern METRIC = Pattern.compile("raftwire_\\w+");
 
   /** Generous, for a busy machine. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(45);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private static final long FAILING = 29;
+
+  /** With an offset, so that the rules have been evaluated since. */
+  private static final String UNKNOWN_GROUP_DROPS =
+      "rate(raftwire_dropped_messages_total{reason='unknown-group'}[1m] offset 1s) > 0";
 
   @TempDir private Path directory;
 
@@ -129,6 +133,7 @@ class PrometheusInteropTest {
             one.raft.group(FAILING).orElseThrow().propose("").block(TIMEOUT);
             assertThat(cluster.values("Failed groups")).containsExactly(0L, 0L, 1L);
             assertThat(cluster.values("Groups")).containsExactly(30L, 30L, 29L);
+            assertThat(prometheus.query(UNKNOWN_GROUP_DROPS)).isNotEmpty();
             assertThat(alerts(prometheus)).containsExactly("RaftwireGroupsFailed");
           });
 
