@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -186,8 +187,9 @@ class QuiescenceTest {
 
   @Test
   void aStoppedLeaderWakesItsFollowersWhichKeepTheirLeasePromise() {
+    // The second group keeps the hosts' heartbeats going.
     simulate(
-        1,
+        2,
         s -> {
           for (int round = 0; round < 5; round++) {
             Node leader = s.leader(0);
@@ -207,14 +209,14 @@ class QuiescenceTest {
   @Test
   void theSweepRepairsALostFarewell() {
     simulate(
-        1,
+        2,
         s -> {
           Node leader = s.leader(0);
           List<Node> others = s.others(leader);
           s.lose = message -> message.getFrom() == leader.id.value();
           s.killForGood(leader);
           s.run(5000);
-          assertThat(others).allMatch(node -> node.asleep);
+          assertThat(others).allMatch(node -> node.asleep && !node.leads());
           s.within(8000, "an election", () -> others.stream().anyMatch(Node::leads));
         });
   }
@@ -222,7 +224,7 @@ class QuiescenceTest {
   @Test
   void aSleepingLeaderStepsDownOnlyWithoutAQuorum() {
     simulate(
-        1,
+        2,
         s -> {
           Node leader = s.leader(0);
           s.killForGood(s.follower(0));
@@ -277,6 +279,7 @@ class QuiescenceTest {
   }
 
   @Test
+  @Tag("long")
   void wakeUpsArePacedAndElectionsDoNotTie() {
     simulate(
         settings -> settings.threads = 1,
@@ -287,13 +290,14 @@ class QuiescenceTest {
           List<Long> terms = orphans.stream().map(node -> node.raft().status().term()).toList();
           // Hosts that resume together tick together.
           s.hosts.cluster.up().forEach(each -> each.process.pause(200 * MILLISECOND));
+          s.run(350);
           s.hosts.cluster.settings.networkLatency = 30 * MILLISECOND;
           for (Host other : List.of(s.hosts.host(2), s.hosts.host(3))) {
             s.hosts.cluster.network.link(isolated.id, other.id).blocked = true;
             s.hosts.cluster.network.link(other.id, isolated.id).blocked = true;
           }
-          s.within(2000, "a wake-up", () -> !s.awakeOn(isolated).isEmpty());
-          assertThat(s.awakeOn(isolated)).hasSizeLessThanOrEqualTo(200);
+          s.within(2000, "wake-ups", () -> !s.awakeOn(isolated).isEmpty());
+          assertThat(s.awakeOn(isolated).size()).isEqualTo(200);
           s.within(1500, "new leaders", () -> s.ledWithout(isolated));
           for (int i = 0; i < orphans.size(); i++) {
             Node successor = s.others(orphans.get(i)).stream().filter(Node::leads).toList().get(0);
