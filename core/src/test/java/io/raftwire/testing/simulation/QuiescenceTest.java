@@ -83,7 +83,7 @@ class QuiescenceTest {
           s.lose = message -> message.getFrom() == leader.id.value();
           leader.raft().readIndex().onErrorComplete().subscribe();
           s.within(2500, "stepping down", () -> !leader.leads());
-          assertThat(s.others(leader)).allMatch(node -> node.asleep);
+          assertThat(s.others(leader)).allMatch(node -> node.asleep());
           s.lose =
               message ->
                   message.getFrom() == leader.id.value()
@@ -152,7 +152,7 @@ class QuiescenceTest {
           s.lose = message -> false;
           for (int i = 0; i < 400; i++) {
             s.run(10);
-            assertThat(leaders).allMatch(node -> node.leads() && node.asleep);
+            assertThat(leaders).allMatch(node -> node.leads() && node.asleep());
           }
           assertThat(s.converged() && s.allAsleep()).isTrue();
         });
@@ -216,7 +216,7 @@ class QuiescenceTest {
           s.lose = message -> message.getFrom() == leader.id.value();
           s.killForGood(leader);
           s.run(5000);
-          assertThat(others).allMatch(node -> node.asleep && !node.leads());
+          assertThat(others).allMatch(node -> node.asleep() && !node.leads());
           s.within(8000, "an election", () -> others.stream().anyMatch(Node::leads));
         });
   }
@@ -229,7 +229,7 @@ class QuiescenceTest {
           Node leader = s.leader(0);
           s.killForGood(s.follower(0));
           s.run(2000);
-          assertThat(leader.asleep).isTrue();
+          assertThat(leader.asleep()).isTrue();
           s.kill(s.follower(0).host);
           s.within(3500, "stepping down", () -> !leader.leads());
         });
@@ -430,7 +430,7 @@ class QuiescenceTest {
     }
 
     List<Node> awakeOn(Host host) {
-      return nodes(node -> node.host.equals(host) && !node.asleep);
+      return nodes(node -> node.host.equals(host) && !node.asleep());
     }
 
     List<Long> terms() {
@@ -438,7 +438,7 @@ class QuiescenceTest {
     }
 
     boolean allAsleep() {
-      return nodes(node -> !node.asleep).isEmpty();
+      return nodes(node -> !node.asleep()).isEmpty();
     }
 
     boolean ledWithout(Host host) {
