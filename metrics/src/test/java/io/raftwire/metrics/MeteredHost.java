@@ -59,10 +59,14 @@ final class MeteredHost implements AutoCloseable {
     return raft.group(group).filter(node -> node.status().isLeader()).isPresent();
   }
 
-  @Override
-  public void close() {
+  void kill() {
     endpoint.close();
     raft.kill().block(Duration.ofMinutes(1));
+  }
+
+  @Override
+  public void close() {
+    kill();
   }
 
   /** Has no state, and fails on host N when it applies "fail N". */

@@ -137,8 +137,8 @@ class PrometheusInteropTest {
             assertThat(alerts(prometheus)).containsExactly("RaftwireGroupsFailed");
           });
 
-      two.close();
-      three.close();
+      two.kill();
+      three.kill();
       eventually(
           () -> {
             assertThat(cluster.values("Groups without a leader")).containsExactly(30L, null, null);
