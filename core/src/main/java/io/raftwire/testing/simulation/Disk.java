@@ -64,7 +64,7 @@ final class Disk {
     Inode inode = Objects.requireNonNull(parent.children.remove(name));
     if (newParent != null) {
       newParent.children.put(newName, inode);
-    } else if (parent.equals(find(List.of(Incarnation.DIRECTORY, "log")))) {
+    } else if (parent.durableName.equals("log")) {
       loop.count(Counter.SEGMENT_DELETED);
     }
     unsynced.add(new Link(++sequence, inode, parent, newParent, newName));

@@ -65,7 +65,7 @@ final class Network {
   }
 
   static MemberId host(PeerUrl url) {
-    return MemberId.of(Long.parseLong(url.host().substring(1)));
+    return MemberId.of(Long.parseLong(url.host(), 1, url.host().length(), 10));
   }
 
   Link link(MemberId from, MemberId to) {

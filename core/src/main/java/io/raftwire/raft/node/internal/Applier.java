@@ -27,7 +27,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -201,11 +203,19 @@ final class Applier<C, R extends @Nullable Object> {
   /**
    * Captures the state after the entries submitted so far.
    *
-   * @param onCaptured runs on a snapshot thread, and must close the writer
+   * @param proceed called first; nothing is captured if it returns false
+   * @param onCaptured returns the task for a snapshot thread, which must close the writer
    */
-  void capture(boolean withData, Consumer<Capture> onCaptured, Consumer<Exception> onError) {
+  void capture(
+      boolean withData,
+      BooleanSupplier proceed,
+      Function<Capture, Runnable> onCaptured,
+      Consumer<Exception> onError) {
     submit(
         () -> {
+          if (!proceed.getAsBoolean()) {
+            return true;
+          }
           if (durable != null) {
             durable.sync();
           }
@@ -220,6 +230,7 @@ final class Applier<C, R extends @Nullable Object> {
             onError.accept(e);
             return true;
           }
+          Runnable write = onCaptured.apply(new Capture(header, writer));
           Sinks.Empty<Void> done = Sinks.empty();
           written = done.asMono();
           config
@@ -228,7 +239,7 @@ final class Applier<C, R extends @Nullable Object> {
               .execute(
                   () -> {
                     try {
-                      onCaptured.accept(new Capture(header, writer));
+                      write.run();
                     } finally {
                       done.tryEmitEmpty();
                     }

@@ -53,7 +53,9 @@ final class Snapshots {
   private final ArrayDeque<Long> installing = new ArrayDeque<>(1);
   private Permits.@Nullable Permit takePermit;
   private volatile boolean captured;
+  private volatile boolean overdue;
   private long takenAt;
+  private int withdrawals;
   private Snapshot latest;
   private long bytesSince;
   private boolean taking;
@@ -149,7 +151,10 @@ final class Snapshots {
     long entriesSince = state.dispatchedIndex - latestIndex();
     if (taking) {
       // A state machine that hangs must not keep the other groups from their snapshots.
-      if (!captured && config.now() - takenAt > config.electionNanos()) {
+      if (config.shared()
+          && !captured
+          && (config.now() - takenAt) >> withdrawals > config.electionNanos()) {
+        overdue = true;
         releaseTakePermit();
       }
       return;
@@ -201,6 +206,7 @@ final class Snapshots {
   private void take(boolean withData) {
     taking = true;
     captured = false;
+    overdue = false;
     takenAt = config.now();
     bytesSince = 0;
     Snapshot snapshot =
@@ -214,13 +220,31 @@ final class Snapshots {
             .build();
     applier.capture(
         withData,
-        capture -> write(snapshot, capture),
+        this::holdsPermit,
+        capture -> {
+          captured = true;
+          return () -> write(snapshot, capture);
+        },
         cause -> raftThread.execute(() -> failed(snapshot, cause)));
+  }
+
+  /** Otherwise starts over, with twice the time for a slow state machine. On the apply thread. */
+  private boolean holdsPermit() {
+    if (!overdue) {
+      return true;
+    }
+    raftThread.execute(
+        () -> {
+          taking = false;
+          withdrawals++;
+          bytesSince = config.maxLogBytes() / 8;
+          serve();
+        });
+    return false;
   }
 
   // On the snapshot thread.
   private void write(Snapshot snapshot, Applier.Capture capture) {
-    captured = true;
     StateMachine.SnapshotWriter writer = capture.writer();
     AutoCloseable closing = writer == null ? () -> {} : writer::close;
     try (closing) {
@@ -278,6 +302,7 @@ final class Snapshots {
           }
           taking = false;
           failures = 0;
+          withdrawals = 0;
           latest = index >= latestIndex() ? snapshot : latest;
           deleteUnused();
           serve();
