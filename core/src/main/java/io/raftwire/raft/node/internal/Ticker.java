@@ -25,7 +25,9 @@ final class Ticker {
 
   // Per tick. Each check may start an election, and a host's failure concerns all of its groups.
   private static final int MAX_CHECKS = 200;
-  private static final int MAX_SWEEPS = 4;
+
+  // Per tick, of all workers together. This is what idle groups cost, however many there are.
+  private static final int MAX_SWEEPS = 8;
 
   // In election timeouts.
   private static final int MIN_SWEEP_INTERVAL = 10;
@@ -43,6 +45,7 @@ final class Ticker {
   private final Scheduler worker;
   private final long intervalNanos;
   private final long sweepTicks;
+  private final int maxSweeps;
   private final Set<Target> awake = new LinkedHashSet<>();
   // With the tick of their next sweep, in that order.
   private final Map<Target, Long> asleep = new LinkedHashMap<>();
@@ -57,6 +60,7 @@ final class Ticker {
     this.environment = config.environment();
     this.worker = environment.scheduler(Environment.Pool.RAFT, worker);
     this.intervalNanos = config.heartbeatInterval().toNanos();
+    this.maxSweeps = Math.max(1, MAX_SWEEPS / config.threads());
     this.sweepTicks = MIN_SWEEP_INTERVAL * (config.electionTimeout().toNanos() / intervalNanos);
   }
 
@@ -117,7 +121,7 @@ final class Ticker {
       unchecked.remove(target);
       target.check(false);
     }
-    for (int i = 0; i < MAX_SWEEPS && !asleep.isEmpty(); i++) {
+    for (int i = 0; i < maxSweeps && !asleep.isEmpty(); i++) {
       Map.Entry<Target, Long> oldest = asleep.entrySet().iterator().next();
       if (oldest.getValue() > ticks) {
         break;
