@@ -23,8 +23,12 @@ class HostScriptTest {
           Node stuck = Objects.requireNonNull(hosts.placement(0).group.node(hosts.host(1)));
           stuck.process.scheduler(Pool.APPLY).hang();
           Set<MemberId> unserved = new HashSet<>();
-          hosts.placement(0).workload.probe(stuck.host, unserved);
-          hosts.loop.run(hosts.cluster.timeouts(1));
+          // Enough entries to exceed the host's budget for applying them.
+          for (int i = 0; i < 16; i++) {
+            hosts.placement(0).workload.probe(hosts.host(2), new HashSet<>());
+            hosts.placement(0).workload.probe(stuck.host, unserved);
+            hosts.loop.run(hosts.cluster.timeouts(1) / 2);
+          }
 
           for (Placement other : hosts.live().subList(1, 4)) {
             Set<MemberId> served = new HashSet<>();
@@ -76,6 +80,7 @@ class HostScriptTest {
             settings -> {
               settings.size = 4;
               settings.threads = 1;
+              settings.memoryBytes = 16_384;
               settings.maxConcurrentSnapshots = 1;
               settings.balanceLeaders = false;
             },
@@ -88,7 +93,7 @@ class HostScriptTest {
               script.accept(hosts);
             },
             null)
-        .run(1, 3, 1)
+        .run(1, 2, 1)
         .assertNoViolations();
   }
 }

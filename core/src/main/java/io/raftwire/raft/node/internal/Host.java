@@ -116,10 +116,18 @@ public final class Host implements HostMonitor.Self {
    * Returns how many more bytes of committed entries a group may pass to its applier; at least one
    * entry unless it is 0. Batches shrink as the first half of the budget fills, so groups that are
    * stuck leave the second half to single entries of the others.
+   *
+   * @param held what the group's applier has not finished yet
    */
-  long applyAllowance() {
+  long applyAllowance(long held) {
     long used = applying.usedBytes();
-    return used >= applying.maxBytes() ? 0 : Math.max(1, (applying.maxBytes() / 2 - used) / 4);
+    long single = held == 0 && used < applying.maxBytes() ? 1 : 0;
+    return Math.max(single, (applying.maxBytes() / 2 - used) / 4);
+  }
+
+  /** Returns what a batch counts for. One large entry that is stuck must not fill the budget. */
+  long applyCharge(long bytes) {
+    return Math.min(bytes, applying.maxBytes() / 4);
   }
 
   long transportBytes() {

@@ -275,7 +275,7 @@ final class ReadyLoop {
   }
 
   private boolean hasReady() {
-    state.raft.limitApplying(config.host().applyAllowance());
+    state.raft.limitApplying(config.host().applyAllowance(applying.held()));
     return state.raft.hasReady();
   }
 
@@ -383,7 +383,7 @@ final class ReadyLoop {
     if (changed) {
       onStatus.accept(status());
     }
-    long heap = bytes + (long) ENTRY_OVERHEAD_BYTES * items.size();
+    long heap = config.host().applyCharge(bytes + (long) ENTRY_OVERHEAD_BYTES * items.size());
     applying.add(heap);
     applier.apply(
         items, finished -> raftThread.execute(() -> applied(apply, heap, finished, changed)));
