@@ -40,6 +40,13 @@ final class HostRun {
   private void injectFaults() {
     nemesis.enable(List.of(this::breakConnection));
     cluster.onStart = nemesis::rareState;
+    // Otherwise the events of many groups would keep a host from ever running.
+    cluster.onEvent =
+        target -> {
+          if (loop.chance(1.0 / hosts.placements.size())) {
+            nemesis.rareState(target);
+          }
+        };
     hosts.onRemoval =
         target -> {
           if (nemesis.active() && loop.chance(0.2)) {
