@@ -281,8 +281,16 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
     return Mono.fromRunnable(() -> terminate(Termination.KILLED)).then(awaitTermination());
   }
 
+  // The timeout is one of progress, since the time depends on the number of groups.
   private Mono<Void> awaitTermination() {
-    return Termination.await(terminated.asMono(), config.requestTimeout().multipliedBy(2), results);
+    return Mono.defer(
+        () -> {
+          int before = host.running.size() + host.leaders();
+          return Termination.await(terminated.asMono(), config.requestTimeout(), results)
+              .onErrorResume(
+                  timeout -> host.running.size() + host.leaders() < before,
+                  timeout -> awaitTermination());
+        });
   }
 
   @Override
@@ -326,15 +334,20 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
         .subscribe(null, e -> closed(why, e), () -> closed(why, null));
   }
 
-  // Followers stop last, since a successor's election may need their votes.
+  // Transfers go on while some succeed. Followers stop last: an election may need their votes.
   private Mono<Void> drain(List<Lifecycle<C, R>> nodes) {
     return Flux.fromIterable(nodes)
-        .filter(node -> node.raft.status().role() == RaftRole.LEADER)
-        .flatMap(Lifecycle::resign, PACE)
-        .take(config.requestTimeout(), timers)
+        .filter(DefaultRaftHost::isLeader)
+        .flatMap(node -> node.resign().thenReturn(node), PACE)
+        .filter(node -> !isLeader(node))
+        .timeout(config.requestTimeout(), Mono.empty(), timers)
         .thenMany(Flux.fromIterable(nodes))
         .flatMap(node -> node.stop(Mono.empty()).onErrorComplete(), PACE)
         .then();
+  }
+
+  private static boolean isLeader(Lifecycle<?, ?> node) {
+    return node.raft.status().role() == RaftRole.LEADER;
   }
 
   private Mono<Void> closeTransport() {
