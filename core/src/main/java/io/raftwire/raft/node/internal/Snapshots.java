@@ -116,9 +116,12 @@ final class Snapshots {
     serve();
   }
 
-  /** Returns the permits to the host. */
+  /** Returns the permits to the host, except that of a writer, which returns it when it is done. */
   void release() {
-    releaseTakePermit();
+    overdue = true;
+    if (!taking || !captured) {
+      releaseTakePermit();
+    }
     sender.release();
   }
 
@@ -172,7 +175,7 @@ final class Snapshots {
       takePermit =
           takePermit != null ? takePermit : config.host().snapshotsTaken.request(this::permitted);
       if (takePermit.isGranted()) {
-        take(needsData || !applier.isDurable());
+        take(needsData || !applier.isDurable(), takePermit);
       }
       return;
     }
@@ -203,7 +206,7 @@ final class Snapshots {
         });
   }
 
-  private void take(boolean withData) {
+  private void take(boolean withData, Permits.Permit permit) {
     taking = true;
     captured = false;
     overdue = false;
@@ -223,7 +226,7 @@ final class Snapshots {
         this::holdsPermit,
         capture -> {
           captured = true;
-          return () -> write(snapshot, capture);
+          return () -> write(snapshot, capture, permit);
         },
         cause -> raftThread.execute(() -> failed(snapshot, cause)));
   }
@@ -244,7 +247,7 @@ final class Snapshots {
   }
 
   // On the snapshot thread.
-  private void write(Snapshot snapshot, Applier.Capture capture) {
+  private void write(Snapshot snapshot, Applier.Capture capture, Permits.Permit permit) {
     StateMachine.SnapshotWriter writer = capture.writer();
     AutoCloseable closing = writer == null ? () -> {} : writer::close;
     try (closing) {
@@ -255,6 +258,8 @@ final class Snapshots {
     } catch (Throwable e) {
       raftThread.execute(() -> failed(snapshot, e));
       return;
+    } finally {
+      permit.release();
     }
     raftThread.execute(() -> compact(snapshot, true));
   }
