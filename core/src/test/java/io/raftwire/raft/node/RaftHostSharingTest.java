@@ -42,13 +42,16 @@ class RaftHostSharingTest extends HostFixture {
 
   @Test
   void blockedStateMachinesOnAllThreadsDoNotStallTheOthers() {
+    // One spare thread per inspection would take twice the request timeout.
+    settings = builder -> builder.threads(1).electionTimeout(Duration.ofMillis(600));
     start(1);
-    create(5, 1);
-    for (int group = 0; group < 4; group++) {
-      block(1, group);
+    create(201, 1);
+    for (int group = 0; group < 200; group++) {
+      sum(1, group).beforeApply = gate::await;
+      node(1, group).propose(0L).onErrorComplete().subscribe();
     }
 
-    assertThat(add(1, 4, 5)).isEqualTo(5);
+    assertThat(add(1, 200, 5)).isEqualTo(5);
   }
 
   @Test

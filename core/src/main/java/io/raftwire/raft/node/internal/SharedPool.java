@@ -14,12 +14,15 @@ import java.util.concurrent.TimeUnit;
  * application code, which may block: a group that was pinned would wait for its neighbour.
  *
  * <p>While tasks wait, a worker that has been in the same task for half an election timeout no
- * longer counts towards the size, and a spare one takes its place.
+ * longer counts towards the size, and a spare one takes its place. Since the waiting tasks may
+ * block too, a few more are started for each, so that the time to get past them is logarithmic.
  */
 final class SharedPool implements Executor {
 
   /** The limit of {@link Environment#scheduler(Environment.Pool, int)}. */
   static final int MAX_WORKERS = 256;
+
+  private static final int PROBES_PER_BLOCKED = 3;
 
   private final HostConfig config;
   private final Environment.Pool pool;
@@ -31,6 +34,7 @@ final class SharedPool implements Executor {
   private final BitSet busy = new BitSet();
   private final BitSet suspects = new BitSet();
   private final BitSet blocked = new BitSet();
+  private int probes;
   private long completed;
   private boolean inspecting;
 
@@ -55,13 +59,15 @@ final class SharedPool implements Executor {
 
   private void dispatch() {
     while (!waiting.isEmpty()
-        && busy.cardinality() < Math.min(maxSize, size + blocked.cardinality())) {
+        && busy.cardinality() < Math.min(maxSize, size + blocked.cardinality() + probes)) {
       int worker = busy.nextClearBit(0);
       busy.set(worker);
       Runnable task = waiting.remove();
       config.environment().scheduler(pool, worker).schedule(() -> run(worker, task));
     }
-    if (!waiting.isEmpty() && !inspecting && busy.cardinality() < maxSize) {
+    if (waiting.isEmpty()) {
+      probes = 0;
+    } else if (!inspecting && busy.cardinality() < maxSize) {
       inspecting = true;
       config
           .environment()
@@ -88,7 +94,9 @@ final class SharedPool implements Executor {
 
   private synchronized void inspect() {
     inspecting = false;
+    int before = blocked.cardinality();
     blocked.or(suspects);
+    probes = PROBES_PER_BLOCKED * (blocked.cardinality() - before);
     dispatch();
     suspects.or(busy);
   }
