@@ -89,7 +89,9 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
   /**
    * Creates and starts this host's replica of a new group. Call it on each initial host, with the
    * same members. If the group is stored here already, it is started if necessary, and the members
-   * are ignored. Does not wait for a leader or for absent hosts; requests do.
+   * are ignored, unless the replica is stopped and its group has never accepted it: so a call with
+   * wrong members can be corrected, after {@link #stopGroup} if it has not failed. Does not wait
+   * for a leader or for absent hosts; requests do.
    *
    * @param hosts the ids and URLs of the initial hosts, this one included
    * @return the running node. Fails with a {@link MemberRemovedException} if the group was removed
@@ -109,8 +111,9 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
   /**
    * Adds a replica on this host to a running group, as {@link RaftNodeBuilder#join} does. If the
    * group is stored here already, it is started if necessary. If it was removed from this host, the
-   * replica is a new member, and the former one must have left the group's {@link Membership}.
-   * There is no need to call {@link Membership#add}.
+   * replica is a new member, and the former one must have left the group's {@link Membership}. A
+   * stored replica that has left it, according to a host at {@code url}, is removed first. There is
+   * no need to call {@link Membership#add}.
    *
    * @param url the URL of any host of the group, or several, comma-separated
    * @return the running node, which is a learner until it has caught up. After a failure the group

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
+import io.raftwire.PeerUrls;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.node.RequestException.Reason;
 import io.raftwire.raft.node.spi.Environment.Pool;
@@ -162,7 +163,51 @@ class RaftHostTest extends HostFixture {
     settings = builder -> builder.directory(root.resolve("empty"));
     start(3);
 
-    assertFails(host(3).createGroup(0, members(1, 2, 3))).hasMessageContaining("data is missing");
+    assertFails(host(3).createGroup(0, members(1, 2, 3)))
+        .hasMessageContaining("data is missing")
+        .hasMessageContaining("call joinGroup");
+
+    get(change(node(1, 0).membership().remove(id(3))));
+    assertThat(get(host(3).joinGroup(0, url(1))).id()).isEqualTo(MemberId.of(1L << 48 | 3));
+    assertThat(add(3, 0, 5)).isEqualTo(5);
+  }
+
+  @Test
+  void aCreationWithWrongMembersCanBeCorrected() {
+    start(1, 2, 3);
+    get(host(1).createGroup(0, members(1, 2, 3)));
+    get(host(2).createGroup(0, members(1, 2, 3)));
+    assertFails(host(3).createGroup(0, members(2, 3))).hasMessageContaining("cluster id mismatch");
+
+    get(host(3).createGroup(0, members(1, 2, 3)));
+    assertThat(add(3, 0, 5)).isEqualTo(5);
+  }
+
+  @Test
+  void aJoinReplacesAReplicaThatHasMissedItsRemoval() {
+    start(1, 2, 3);
+    create(1, 1, 2);
+    add(2, 0, 5);
+    get(host(3).joinGroup(0, url(1)));
+    await(() -> node(3, 0).status().members().voters().size() == 3);
+    get(host(3).stopGroup(0));
+    get(change(node(1, 0).membership().remove(id(3))));
+
+    assertThat(get(host(3).joinGroup(0, url(1))).id()).isEqualTo(MemberId.of(1L << 48 | 3));
+    assertThat(read(3, 0)).isEqualTo(5);
+    assertThat(get(host(3).joinGroup(0, url(1)))).isSameAs(node(3, 0));
+  }
+
+  @Test
+  void eachMemberNeedsAHostOfItsOwn() {
+    start(1);
+    create(1, 1);
+    Membership membership = node(1, 0).membership();
+
+    assertFails(membership.addLearner(MemberId.of(1L << 48 | 1), PeerUrls.of(url(2))))
+        .hasMessageContaining("host 1 already has member 1");
+    assertFails(membership.addLearner(MemberId.of(1L << 48), PeerUrls.of(url(2))))
+        .hasMessageContaining("a host id in the low 48 bits");
   }
 
   @Test

@@ -214,12 +214,7 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
   @Override
   public Mono<RaftNode<C, R, S>> joinGroup(long group, String url) {
     Objects.requireNonNull(url, "url");
-    return operate(
-        group,
-        () -> {
-          PeerUrls seeds = PeerUrls.parse(url);
-          return groups.start(group, Lifecycle.Mode.NORMAL, () -> store.join(group, seeds));
-        });
+    return operate(group, () -> groups.join(group, PeerUrls.parse(url)));
   }
 
   @Override
@@ -234,7 +229,7 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
 
   @Override
   public Mono<Void> removeGroup(long group) {
-    return operate(group, () -> groups.stop(group).then(Mono.defer(() -> store.remove(group))));
+    return operate(group, () -> groups.remove(group));
   }
 
   private <T> Mono<T> operate(long group, Supplier<Mono<T>> operation) {
@@ -299,7 +294,7 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
   }
 
   private void fail(Throwable failure) {
-    Throwable cause = Termination.explain(failure, "host " + id(), config.directory());
+    Throwable cause = Termination.explain(failure, "host " + id(), config);
     if (host.started && aborted.get() == null) {
       log.error("host {}: fatal error, stopping: {}", id(), cause.getMessage(), cause.getCause());
     }

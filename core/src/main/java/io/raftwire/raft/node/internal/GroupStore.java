@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
@@ -83,56 +84,68 @@ final class GroupStore {
         members.isEmpty() ? new NodeConfig.Join(PeerUrls.parse(stored.getSeeds()), true) : null);
   }
 
+  /** Returns whether a replica's group has accepted it. */
+  static boolean isAdmitted(Identity identity) {
+    return !identity.cluster().equals(Bootstrap.NO_CLUSTER);
+  }
+
   /** Returns whether a replica has yet to be accepted by the group that it joins. */
   static boolean isJoining(Identity identity) {
     try {
-      return identity.cluster().equals(Bootstrap.NO_CLUSTER) && origin(identity).join() != null;
+      return !isAdmitted(identity) && origin(identity).join() != null;
     } catch (InvalidProtocolBufferException e) {
       return false; // Starting the group reports it.
     }
   }
 
-  /** Stores an initial member, unless the group has or had a replica here. */
+  /** Stores an initial member, unless the group has accepted or removed a replica here. */
   Mono<Void> create(long group, Map<MemberId, PeerUrls> members) {
     GroupLog log = directory().log().group(group);
-    if (log.identity() != null) {
-      return Mono.empty();
-    }
+    Identity stored = log.identity();
     MemberId removed = log.tombstone();
-    if (removed != null) {
+    if (stored == null && removed != null) {
       return Mono.error(new MemberRemovedException(removed));
+    }
+    if (stored != null && !stored.member().equals(host.config.id())) {
+      return Mono.empty();
     }
     GroupRecord.Builder origin = GroupRecord.newBuilder();
     members.forEach(
         (id, urls) ->
             origin.addInitialMembers(
                 MemberRecord.newBuilder().setId(id.value()).setUrls(urls.toString())));
-    return write(log, host.config.id(), newId(), origin);
+    return write(log, origin);
   }
 
-  /** Stores a joining member, or the new seeds of one that has not been accepted yet. */
+  /** Stores a joining member, unless the group has accepted the replica that is here. */
   Mono<Void> join(long group, PeerUrls seeds) {
-    GroupLog log = directory().log().group(group);
-    GroupRecord.Builder origin = GroupRecord.newBuilder().setSeeds(seeds.toString());
-    Identity stored = log.identity();
-    if (stored != null) {
-      // The group may know the member and its directory id, if only the response was lost.
-      return isJoining(stored)
-          ? write(log, stored.member(), stored.directoryId(), origin)
-          : Mono.empty();
-    }
-    MemberId removed = log.tombstone();
-    MemberId id =
-        removed == null ? host.config.id() : MemberId.of(removed.value() + RaftHost.MAX_ID + 1);
-    return write(log, id, newId(), origin);
+    return write(
+        directory().log().group(group), GroupRecord.newBuilder().setSeeds(seeds.toString()));
   }
 
-  private Mono<Void> write(
-      GroupLog log, MemberId id, long directoryId, GroupRecord.Builder origin) {
-    Identity identity =
-        new Identity(
-            id, Bootstrap.NO_CLUSTER, directoryId, Map.of(), origin.build().toByteString());
-    return host.log().writeAndSync(() -> log.writeIdentity(identity));
+  private Mono<Void> write(GroupLog log, GroupRecord.Builder origin) {
+    ByteString context = origin.build().toByteString();
+    Identity stored = log.identity();
+    Identity next;
+    if (stored == null) {
+      MemberId removed = log.tombstone();
+      MemberId id =
+          removed == null ? host.config.id() : MemberId.of(removed.value() + RaftHost.MAX_ID + 1);
+      next = new Identity(id, Bootstrap.NO_CLUSTER, newId(), Map.of(), context);
+    } else if (isAdmitted(stored) || stored.context().equals(context)) {
+      return Mono.empty();
+    } else {
+      // It has neither voted nor stored entries, but others may know its directory id, and rely on
+      // its memory of theirs.
+      next =
+          new Identity(
+              stored.member(),
+              Bootstrap.NO_CLUSTER,
+              stored.directoryId(),
+              stored.peerDirectories(),
+              context);
+    }
+    return host.log().writeAndSync(() -> log.writeIdentity(next));
   }
 
   /** Replaces a stopped replica, if there is one, with a tombstone, and deletes its files. */

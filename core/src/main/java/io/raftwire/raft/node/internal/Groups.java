@@ -2,12 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal;
 
+import com.google.protobuf.ByteString;
+import io.raftwire.MemberRemovedException;
 import io.raftwire.MultiplexTransport;
+import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
+import io.raftwire.TransportFactory;
 import io.raftwire.raft.node.Codec;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.raft.node.internal.proto.ControlRequest;
+import io.raftwire.raft.node.internal.proto.ControlResponse;
+import io.raftwire.raft.node.internal.proto.MemberRecord;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.storage.Identity;
@@ -21,9 +28,11 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
+import reactor.util.retry.Retry;
 
 /**
  * The nodes of a shared host. A group has at most one node at a time, which stays registered until
@@ -31,6 +40,8 @@ import reactor.core.scheduler.Scheduler;
  * run within {@link #serially}.
  */
 final class Groups<C, R extends @Nullable Object, S extends StateMachine<C, R>> {
+
+  private static final int MAX_INCARNATION = 0xffff;
 
   private final Host host;
   private final GroupStore store;
@@ -130,6 +141,45 @@ final class Groups<C, R extends @Nullable Object, S extends StateMachine<C, R>> 
         .flatMap(node -> node.lifecycle.start(mode).thenReturn(node));
   }
 
+  /** Starts a replica that joins, in place of one that its group has removed. */
+  Mono<RaftNode<C, R, S>> join(long group, PeerUrls seeds) {
+    return wasRemoved(group, seeds)
+        .flatMap(removed -> removed ? remove(group) : Mono.empty())
+        .then(
+            Mono.defer(() -> start(group, Lifecycle.Mode.NORMAL, () -> store.join(group, seeds)))
+                // Each refusal leaves a tombstone, so a host that has lost its own catches up.
+                .retryWhen(
+                    Retry.max(MAX_INCARNATION).filter(MemberRemovedException.class::isInstance)));
+  }
+
+  // The replica cannot find out by itself if all the members that it knows have left since.
+  private Mono<Boolean> wasRemoved(long group, PeerUrls seeds) {
+    Identity stored = store.identity(group);
+    if (stored == null || !GroupStore.isAdmitted(stored)) {
+      return Mono.just(false);
+    }
+    ByteString hello =
+        ControlRequest.newBuilder()
+            .setClusterId(stored.cluster().value())
+            .setHello(
+                MemberRecord.newBuilder()
+                    .setId(stored.member().value())
+                    .setDirectoryId(stored.directoryId()))
+            .build()
+            .toByteString();
+    Scheduler worker = host.scheduler(Environment.Pool.RAFT, group);
+    TransportFactory view = Objects.requireNonNull(transport).group(group);
+    return Flux.fromIterable(seeds.urls())
+        .flatMap(
+            url ->
+                view.request(url, hello)
+                    .flatMap(bytes -> Mono.fromCallable(() -> ControlResponse.parseFrom(bytes)))
+                    .onErrorComplete())
+        .take(host.config.controlTimeout(), worker)
+        .any(ControlResponse::getRemoved)
+        .publishOn(worker);
+  }
+
   private DefaultRaftNode<C, R, S> create(long group) throws IOException {
     Identity identity = store.identity(group);
     if (identity == null) {
@@ -179,6 +229,10 @@ final class Groups<C, R extends @Nullable Object, S extends StateMachine<C, R>> 
     recorder.groupStopped(group);
     return (why.isRemoval() ? store.remove(group) : Mono.<Void>empty())
         .doOnTerminate(() -> nodes.remove(group));
+  }
+
+  Mono<Void> remove(long group) {
+    return stop(group).then(Mono.defer(() -> store.remove(group)));
   }
 
   Mono<Void> stop(long group) {

@@ -53,4 +53,11 @@ public record HostConfig(
   long maxMessageBytes() {
     return (long) maxCommandBytes + batchBytes() + (1 << 20);
   }
+
+  /** Returns the timeout of one control request. */
+  Duration controlTimeout() {
+    Duration half = requestTimeout().dividedBy(2);
+    Duration wanted = electionTimeout().plusSeconds(1);
+    return wanted.compareTo(half) < 0 ? wanted : half;
+  }
 }

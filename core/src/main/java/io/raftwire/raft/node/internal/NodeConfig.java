@@ -119,9 +119,7 @@ public record NodeConfig(
 
   /** Leaves time for a new connection even if the election timeout is short. */
   Duration controlTimeout() {
-    Duration half = requestTimeout().dividedBy(2);
-    Duration wanted = electionTimeout().plusSeconds(1);
-    return wanted.compareTo(half) < 0 ? wanted : half;
+    return host.config.controlTimeout();
   }
 
   MemberFormat memberFormat() {

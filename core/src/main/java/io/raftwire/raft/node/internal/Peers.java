@@ -7,6 +7,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.RaftHost;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +84,7 @@ final class Peers {
     if (knownIsNewer) {
       wanted.putAll(known.urls());
     }
-    wanted.remove(config.id());
+    wanted.keySet().removeIf(this::isLocal);
     wanted.keySet().removeAll(members.removed());
     wanted.forEach(
         (id, urls) -> {
@@ -95,6 +96,13 @@ final class Peers {
             }
           }
         });
+  }
+
+  // A replica that replays the log meets its host's earlier replicas.
+  private boolean isLocal(MemberId id) {
+    return config.shared()
+        ? RaftHost.hostOf(id).equals(RaftHost.hostOf(config.id()))
+        : id.equals(config.id());
   }
 
   private void monitor(MemberId id, @Nullable PeerUrls previous, @Nullable PeerUrls next) {

@@ -8,6 +8,7 @@ import io.raftwire.raft.PeerProgress;
 import io.raftwire.raft.StepResult;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
 import io.raftwire.raft.node.internal.proto.MemberRecord;
 import io.raftwire.raft.node.internal.proto.Operation;
@@ -177,6 +178,11 @@ final class Reconfiguration {
     }
 
     private ControlResponse.Builder join(Member joiner) {
+      if (config.shared() && members.removed().contains(joiner.id())) {
+        return ControlResponse.newBuilder()
+            .setStatus(ControlResponse.Status.REJECTED)
+            .setRemoved(true);
+      }
       requireAddable(joiner, members.all().values());
       require(
           joiner.directoryId() > 0, "directory id: %d (expected: positive)", joiner.directoryId());
@@ -191,7 +197,7 @@ final class Reconfiguration {
           member.directoryId() == MemberChanges.INITIAL_MEMBER
               ? "is an initial member and cannot join. If it has lost its directory"
               : "has already joined with another directory, whose data is missing",
-          Recovery.REPLACE_MEMBER);
+          Recovery.remedy(config.host().config));
       return update(
               member,
               NativeMemberFormat.toRecord(member).toBuilder().setDirectoryId(joiner.directoryId()))
@@ -362,7 +368,22 @@ final class Reconfiguration {
           id,
           current,
           member.urls());
+      if (config.shared()) {
+        requireFreeHost(id, others);
+      }
       requireFreeUrls(id, member.urls(), others);
+    }
+
+    private void requireFreeHost(MemberId id, Collection<Member> others) {
+      MemberId host = RaftHost.hostOf(id);
+      require(host.value() != 0, "member id: %s (expected: a host id in the low 48 bits)", id);
+      for (Member other : others) {
+        require(
+            other.id().equals(id) || !RaftHost.hostOf(other.id()).equals(host),
+            "host %s already has member %s (expected: that it is removed first)",
+            host,
+            other.id());
+      }
     }
 
     private void requireFreeUrls(MemberId id, PeerUrls urls, Collection<Member> others) {

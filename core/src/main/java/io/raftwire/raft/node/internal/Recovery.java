@@ -31,12 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Recovery {
 
-  /** The remedy for a member that has forgotten what it acknowledged, and so must not vote. */
-  static final String REPLACE_MEMBER =
-      "remove this member from the cluster, and add a new one with a new id and an empty directory"
-          + " (if the others are no majority, force a new cluster on one of them;"
-          + " if there are no others, restore the directory from a backup)";
-
   /**
    * A group's recovered state.
    *
@@ -123,10 +117,20 @@ final class Recovery {
     }
   }
 
+  /** Returns the remedy for a member that has forgotten what it acknowledged, so must not vote. */
+  static String remedy(HostConfig host) {
+    return host.shared()
+        ? "remove this member from its group, and call joinGroup on its host (if the host's log is"
+            + " lost or damaged, do so for each of its groups, with an empty directory)"
+        : "remove this member from the cluster, and add a new one with a new id and an empty"
+            + " directory (if the others are no majority, force a new cluster on one of them;"
+            + " if there are no others, restore the directory from a backup)";
+  }
+
   static RaftwireException refusal(NodeConfig config, String problem) {
     return new RaftwireException(
         "member %s cannot use %s: %s; %s"
-            .formatted(config.id(), config.directory(), problem, REPLACE_MEMBER));
+            .formatted(config.id(), config.directory(), problem, remedy(config.host().config)));
   }
 
   /** Commits the whole log, and entries that make this member the only one. */

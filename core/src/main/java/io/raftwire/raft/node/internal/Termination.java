@@ -8,7 +8,6 @@ import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.storage.CorruptedDataException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +68,7 @@ record Termination(@Nullable Throwable cause, boolean clean) {
   }
 
   /** Returns a fatal error as the application receives it. */
-  static Throwable explain(Throwable failure, String owner, Path directory) {
+  static Throwable explain(Throwable failure, String owner, HostConfig host) {
     Throwable cause =
         failure instanceof UncheckedIOException wrapper
             ? Objects.requireNonNull(wrapper.getCause())
@@ -78,11 +77,12 @@ record Termination(@Nullable Throwable cause, boolean clean) {
       return cause;
     }
     if (cause instanceof CorruptedDataException) {
-      return new RaftwireException(cause.getMessage() + "; " + Recovery.REPLACE_MEMBER, cause);
+      return new RaftwireException(cause.getMessage() + "; " + Recovery.remedy(host), cause);
     }
     String problem =
         cause.getClass() == IOException.class ? cause.getMessage() : String.valueOf(cause);
-    return new RaftwireException("%s in %s failed: %s".formatted(owner, directory, problem), cause);
+    return new RaftwireException(
+        "%s in %s failed: %s".formatted(owner, host.directory(), problem), cause);
   }
 
   static String describe(Throwable cause) {
