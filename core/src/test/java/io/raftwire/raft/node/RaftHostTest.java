@@ -162,7 +162,13 @@ class RaftHostTest extends HostFixture {
     settings = builder -> builder.directory(root.resolve("empty"));
     start(3);
 
-    assertFails(host(3).createGroup(0, members(1, 2, 3))).hasMessageContaining("data is missing");
+    assertFails(host(3).createGroup(0, members(1, 2, 3)))
+        .hasMessageContaining("data is missing; remove this member from group 0, then call");
+
+    get(change(node(1, 0).membership().remove(id(3))));
+    get(host(3).removeGroup(0));
+    get(host(3).joinGroup(0, url(1)));
+    assertThat(add(3, 0, 5)).isEqualTo(5);
   }
 
   @Test

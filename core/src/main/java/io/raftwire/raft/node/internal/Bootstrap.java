@@ -272,7 +272,7 @@ final class Bootstrap {
       return refusal
           .setMessage(
               "it has already been bootstrapped with another directory, whose data is missing; "
-                  + Recovery.REPLACE_MEMBER)
+                  + Recovery.remedy(config))
           .build();
     }
     MembersRecord.Builder known = MembersRecord.newBuilder();

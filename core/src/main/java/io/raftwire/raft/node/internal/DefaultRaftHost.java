@@ -45,6 +45,10 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
   // How many groups start or stop at a time, so that the others keep their turns on the threads.
   private static final int PACE = 128;
 
+  private static final String REPLACE_HOST =
+      "remove this host's members from their groups, and let a host with a new id and an empty"
+          + " directory join them";
+
   private final HostConfig config;
   private final Host host;
   private final MultiplexTransport.Factory transports;
@@ -299,7 +303,8 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
   }
 
   private void fail(Throwable failure) {
-    Throwable cause = Termination.explain(failure, "host " + id(), config.directory());
+    Throwable cause =
+        Termination.explain(failure, "host " + id(), config.directory(), REPLACE_HOST);
     if (host.started && aborted.get() == null) {
       log.error("host {}: fatal error, stopping: {}", id(), cause.getMessage(), cause.getCause());
     }

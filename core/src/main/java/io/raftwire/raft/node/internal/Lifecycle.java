@@ -270,7 +270,10 @@ final class Lifecycle<C, R extends @Nullable Object> {
   private void fail(Throwable failure) {
     Throwable cause =
         Termination.explain(
-            failure, config.shared() ? config.toString() : "member " + config, config.directory());
+            failure,
+            config.shared() ? config.toString() : "member " + config,
+            config.directory(),
+            Recovery.remedy(config));
     if (!terminate(new Termination(cause, false))) {
       if (Termination.STOPPED.equals(termination.get())) {
         log.warn("{}: error while stopping: {}", config, cause.getMessage());

@@ -527,7 +527,7 @@ final class ReadyLoop {
     @Override
     public void setAsleep(boolean asleep) {
       if (asleep) {
-        config.ticker().sleep(owner);
+        config.ticker().suspend(owner);
       } else {
         config.ticker().add(owner);
         // The throttle needs a recent sample.

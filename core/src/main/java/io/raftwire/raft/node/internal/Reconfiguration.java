@@ -191,7 +191,7 @@ final class Reconfiguration {
           member.directoryId() == MemberChanges.INITIAL_MEMBER
               ? "is an initial member and cannot join. If it has lost its directory"
               : "has already joined with another directory, whose data is missing",
-          Recovery.REPLACE_MEMBER);
+          Recovery.remedy(config));
       return update(
               member,
               NativeMemberFormat.toRecord(member).toBuilder().setDirectoryId(joiner.directoryId()))

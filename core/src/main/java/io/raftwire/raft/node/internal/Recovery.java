@@ -47,6 +47,15 @@ final class Recovery {
 
   private Recovery() {}
 
+  /** Returns {@link #REPLACE_MEMBER}, or its equivalent for one of a host's groups. */
+  static String remedy(NodeConfig config) {
+    return config.shared()
+        ? "remove this member from group "
+            + config.group()
+            + ", then call removeGroup and joinGroup on its host"
+        : REPLACE_MEMBER;
+  }
+
   static Recovered recover(
       NodeConfig config, DataDirectory directory, Applier<?, ?> applier, boolean force)
       throws Exception {
@@ -126,7 +135,7 @@ final class Recovery {
   static RaftwireException refusal(NodeConfig config, String problem) {
     return new RaftwireException(
         "member %s cannot use %s: %s; %s"
-            .formatted(config.id(), config.directory(), problem, REPLACE_MEMBER));
+            .formatted(config.id(), config.directory(), problem, remedy(config)));
   }
 
   /** Commits the whole log, and entries that make this member the only one. */

@@ -69,7 +69,7 @@ record Termination(@Nullable Throwable cause, boolean clean) {
   }
 
   /** Returns a fatal error as the application receives it. */
-  static Throwable explain(Throwable failure, String owner, Path directory) {
+  static Throwable explain(Throwable failure, String owner, Path directory, String remedy) {
     Throwable cause =
         failure instanceof UncheckedIOException wrapper
             ? Objects.requireNonNull(wrapper.getCause())
@@ -78,7 +78,7 @@ record Termination(@Nullable Throwable cause, boolean clean) {
       return cause;
     }
     if (cause instanceof CorruptedDataException) {
-      return new RaftwireException(cause.getMessage() + "; " + Recovery.REPLACE_MEMBER, cause);
+      return new RaftwireException(cause.getMessage() + "; " + remedy, cause);
     }
     String problem =
         cause.getClass() == IOException.class ? cause.getMessage() : String.valueOf(cause);

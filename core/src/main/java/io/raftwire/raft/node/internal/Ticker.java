@@ -80,7 +80,7 @@ final class Ticker {
   }
 
   /** Replaces a target's ticks with checks. */
-  void sleep(Target target) {
+  void suspend(Target target) {
     awake.remove(target);
     asleep.remove(target);
     asleep.put(target, ticks + sweepTicks);
@@ -127,7 +127,7 @@ final class Ticker {
         break;
       }
       Target target = oldest.getKey();
-      sleep(target);
+      suspend(target);
       target.check(true);
     }
     if (awake.isEmpty() && asleep.isEmpty()) {
