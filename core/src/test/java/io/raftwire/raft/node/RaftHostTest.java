@@ -164,8 +164,7 @@ class RaftHostTest extends HostFixture {
     start(3);
 
     assertFails(host(3).createGroup(0, members(1, 2, 3)))
-        .hasMessageContaining("data is missing")
-        .hasMessageContaining("call joinGroup");
+        .hasMessageContaining("data is missing; remove this member from group 0, then call");
 
     get(change(node(1, 0).membership().remove(id(3))));
     assertThat(get(host(3).joinGroup(0, url(1))).id()).isEqualTo(MemberId.of(1L << 48 | 3));

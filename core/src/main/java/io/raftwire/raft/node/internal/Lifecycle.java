@@ -272,7 +272,8 @@ final class Lifecycle<C, R extends @Nullable Object> {
         Termination.explain(
             failure,
             config.shared() ? config.toString() : "member " + config,
-            config.host().config);
+            config.directory(),
+            Recovery.remedy(config));
     if (!terminate(new Termination(cause, false))) {
       if (Termination.STOPPED.equals(termination.get())) {
         log.warn("{}: error while stopping: {}", config, cause.getMessage());
