@@ -18,6 +18,7 @@ import io.raftwire.http.stream.Redialer;
 import io.raftwire.http.stream.StreamDial;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -217,6 +218,19 @@ final class Host {
   void remove(Route route) {
     routes.remove(route);
     updateUrls();
+  }
+
+  /**
+   * Returns whether a caller with this host's id is a second process: the link is up with one that
+   * has advertised other URLs, and no route leads to the caller's. The two would replace each
+   * other's streams without end. A host that has moved gets through once the old link is down.
+   */
+  boolean isDuplicate(PeerUrls urls) {
+    return up
+        && advertised != null
+        && !urls.equals(advertised)
+        && routes.stream()
+            .allMatch(route -> Collections.disjoint(route.urls().urls(), urls.urls()));
   }
 
   /** Notes that the host has requested a stream. */

@@ -2,14 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.group;
 
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.raftwire.MemberId;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrls;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.exchange.Callers;
 import io.raftwire.http.exchange.Connector;
+import io.raftwire.http.exchange.Refusal;
 import io.raftwire.http.member.EventBus;
 import io.raftwire.http.member.Member;
+import io.raftwire.http.member.RateLimitedLogger;
 import io.raftwire.http.stream.StreamLoops;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +20,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
@@ -29,6 +34,8 @@ import reactor.core.scheduler.Schedulers;
  */
 final class Hosts implements Callers {
 
+  private static final Logger log = LoggerFactory.getLogger(Hosts.class);
+
   // Bounded, because any client can make this host dial it through its request headers.
   private static final int MAX_UNWANTED_HOSTS = 128;
 
@@ -40,6 +47,8 @@ final class Hosts implements Callers {
   private final PeerRecorder unknownPeers;
   private final Scheduler.Worker worker = Schedulers.parallel().createWorker();
   private final Disposable.Swap sweeping = Disposables.swap();
+  private final RateLimitedLogger duplicates =
+      new RateLimitedLogger(log, "{}: refused a stream: {}");
 
   // Has no subscriber: views publish events about their own peers.
   private final EventBus hostEvents = new EventBus();
@@ -166,6 +175,14 @@ final class Hosts implements Callers {
                   }
                   if (host == null) {
                     sink.success();
+                    return;
+                  }
+                  if (urls != null && host.isDuplicate(urls)) {
+                    String problem =
+                        "host id: %s is in use by a connected host with other URLs than %s (expected: an id of its own for each host)"
+                            .formatted(id, urls);
+                    duplicates.log(config.id(), problem);
+                    sink.error(new Refusal(HttpResponseStatus.CONFLICT, problem));
                     return;
                   }
                   host.onDialled(urls);

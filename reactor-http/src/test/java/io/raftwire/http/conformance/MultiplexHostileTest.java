@@ -313,6 +313,21 @@ class MultiplexHostileTest {
   }
 
   @Test
+  void aSecondHostWithTheSameIdCannotTakeOverTheLink() {
+    try (TestHost real = new TestHost(3);
+        TestHost duplicate = new TestHost(3)) {
+      TestHost.awaitActive(host.view(9, real), real.view(9, host));
+
+      duplicate.view(9, host);
+
+      Await.until(
+          "it is refused",
+          () -> warnings().stream().anyMatch(line -> line.contains("host id: a3 is in use")));
+      assertThat(host.recorder.peer(real.id).closed).isEmpty();
+    }
+  }
+
+  @Test
   void bytesAfterTheRequestCloseTheStream() {
     try (RawHttp stream = stream("data")) {
       assertThat(stream.send("x").closedWithin(10_000)).isTrue();

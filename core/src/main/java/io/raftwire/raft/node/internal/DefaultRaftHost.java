@@ -46,8 +46,7 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
   private static final int PACE = 128;
 
   private static final String REPLACE_HOST =
-      "remove this host's members from their groups, and let a host with a new id and an empty"
-          + " directory join them";
+      "remove this host's members from their groups, and let it join them with an empty directory";
 
   private final HostConfig config;
   private final Host host;

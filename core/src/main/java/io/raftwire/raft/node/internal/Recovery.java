@@ -50,9 +50,7 @@ final class Recovery {
   /** Returns {@link #REPLACE_MEMBER}, or its equivalent for one of a host's groups. */
   static String remedy(NodeConfig config) {
     return config.shared()
-        ? "remove this member from group "
-            + config.group()
-            + ", then call removeGroup and joinGroup on its host"
+        ? "remove this member from group " + config.group() + ", then call joinGroup on its host"
         : REPLACE_MEMBER;
   }
 
