@@ -56,4 +56,13 @@ public interface Peer {
    * @throws IllegalArgumentException if {@code to} is another member
    */
   SendOutcome send(Message message);
+
+  /**
+   * Returns false if a MsgApp of this many bytes would be refused now for lack of capacity, so that
+   * an engine need not read it from its log. Only a hint: it reserves nothing, and the default is
+   * true.
+   */
+  default boolean hasCapacity(long bytes) {
+    return true;
+  }
 }

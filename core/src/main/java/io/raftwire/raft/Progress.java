@@ -24,6 +24,10 @@ final class Progress {
   // Set while replication waits for a response from the member.
   private boolean paused;
 
+  // As of the latest append with entries: the leader's last index, and the append's payload.
+  private long backlogIndex;
+  private long appendBytes;
+
   Progress(long next, boolean learner, Inflights inflights) {
     this.next = next;
     this.learner = learner;
@@ -119,6 +123,21 @@ final class Progress {
     } else if (entries > 0) {
       paused = true;
     }
+  }
+
+  /** Records the leader's last index at the time of an append with entries, and its payload. */
+  void noteBacklog(long lastIndex, long bytes) {
+    backlogIndex = lastIndex;
+    appendBytes = bytes;
+  }
+
+  /** Returns whether the next entry existed at the time of an earlier append. */
+  boolean hasBacklog() {
+    return !Unsigned.less(backlogIndex, next);
+  }
+
+  long appendBytes() {
+    return appendBytes;
   }
 
   void sentCommit(long commit) {

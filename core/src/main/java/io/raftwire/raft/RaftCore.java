@@ -42,6 +42,7 @@ final class RaftCore {
   private long vote;
   private long leader;
   private boolean mayLead;
+  private BacklogPacer pacer = BacklogPacer.UNLIMITED;
 
   RaftCore(RaftConfig config) {
     this.config = config;
@@ -127,6 +128,14 @@ final class RaftCore {
 
   HardState hardState() {
     return HardState.newBuilder().setTerm(term).setVote(vote).setCommit(log.committed()).build();
+  }
+
+  BacklogPacer pacer() {
+    return pacer;
+  }
+
+  void setPacer(BacklogPacer value) {
+    pacer = value;
   }
 
   void setMayLead(boolean value) {

@@ -113,6 +113,11 @@ public final class RawNode {
     core.log().limitApplying(bytes);
   }
 
+  /** Paces what a leader sends to lagging members, so that groups can share a connection. */
+  public void paceBacklogs(BacklogPacer pacer) {
+    core.setPacer(pacer);
+  }
+
   /** Makes a leader a follower in the same term, so that the others elect a new one. */
   public void stepDown() {
     if (core.role().name() == RaftRole.LEADER) {

@@ -56,9 +56,10 @@ final class Replicator {
       return sendSnapshot(to, peer);
     }
     List<Entry> entries = List.of();
-    if (peer.canSendEntries()) {
+    long maxBytes = maxBytes(to, peer);
+    if (maxBytes >= 0) {
       try {
-        entries = log.entries(peer.next(), core.config().maxMessageBytes());
+        entries = log.entries(peer.next(), maxBytes);
       } catch (CompactedException e) {
         return evenIfEmpty && sendSnapshot(to, peer);
       }
@@ -74,9 +75,22 @@ final class Replicator {
             .setLogTerm(previousTerm.getAsLong())
             .addAllEntries(entries)
             .setCommit(log.committed()));
-    peer.sentEntries(entries.size(), Entries.payloadSize(entries));
+    long bytes = Entries.payloadSize(entries);
+    peer.sentEntries(entries.size(), bytes);
+    if (!entries.isEmpty()) {
+      peer.noteBacklog(log.lastIndex(), bytes);
+    }
     peer.sentCommit(log.committed());
     return true;
+  }
+
+  /** Returns the size limit of the next append's entries, or -1 if it must have none. */
+  private long maxBytes(long to, Progress peer) {
+    if (!peer.canSendEntries()) {
+      return -1;
+    }
+    long paced = peer.hasBacklog() ? core.pacer().acquire(to, peer.appendBytes()) : Long.MAX_VALUE;
+    return paced == 0 ? -1 : Math.min(paced, core.config().maxMessageBytes());
   }
 
   private boolean sendSnapshot(long to, Progress peer) {

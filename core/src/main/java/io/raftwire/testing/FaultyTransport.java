@@ -308,6 +308,11 @@ public final class FaultyTransport implements RaftTransport {
       return elsewhere || shouldSendNow(message) ? peer.send(message) : SendOutcome.QUEUED;
     }
 
+    @Override
+    public boolean hasCapacity(long bytes) {
+      return peer.hasCapacity(bytes);
+    }
+
     // Delayed messages bypass backpressure: they are dropped if the peer's lane is full.
     @Override
     public Mono<Void> send(Publisher<Message> messages) {

@@ -39,6 +39,26 @@ class RawNodeTest {
         .addEntries(Entry.newBuilder().setData(DATA));
   }
 
+  @Test
+  void aBacklogWaitsForThePacerButNewEntriesDoNot() {
+    TestMember leader = TestMember.of(2).start(1).lead();
+    leader.node.paceBacklogs((to, bytes) -> 0);
+    Message response = from(2, MessageType.MsgHeartbeatResp, 1).build();
+
+    leader.node.propose(DATA);
+    assertThat(leader.work()).extracting(Message::getEntriesCount).containsExactly(1);
+    leader.node.reportUnreachable(2);
+    leader.node.step(response);
+    List<Message> probes = leader.work();
+    assertThat(probes).extracting(Message::getEntriesCount).containsExactly(0);
+    leader.acceptAll(probes);
+    assertThat(leader.work()).allMatch(sent -> sent.getEntriesCount() == 0);
+
+    leader.node.paceBacklogs((to, bytes) -> to == 2 && bytes == DATA.size() ? 1 : 0);
+    leader.node.step(response);
+    assertThat(leader.work()).extracting(Message::getEntriesCount).containsExactly(1);
+  }
+
   // Reads.
 
   @Test

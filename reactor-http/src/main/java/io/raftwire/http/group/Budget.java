@@ -83,9 +83,8 @@ final class Budget {
         if (closed) {
           return false;
         }
-        long left = total - (root.used + charge) - (root == Budget.this ? 0 : used + charge);
-        if (records >= maxRecords || bytes + charge > left) {
-          if (!(urgent || records == 0) || size > SMALL_BYTES || overdraft == maxOverdraft) {
+        if (!fits(charge)) {
+          if (!mayOverdraw(size, urgent)) {
             return false;
           }
           overdraft++;
@@ -95,6 +94,22 @@ final class Budget {
         add(charge);
         return true;
       }
+    }
+
+    /** Returns whether a record that is not urgent would be accepted. */
+    boolean hasCapacity(long size) {
+      synchronized (root) {
+        return !closed && (fits(charge(size)) || mayOverdraw(size, false));
+      }
+    }
+
+    private boolean fits(long charge) {
+      long left = total - (root.used + charge) - (root == Budget.this ? 0 : used + charge);
+      return records < maxRecords && bytes + charge <= left;
+    }
+
+    private boolean mayOverdraw(long size, boolean urgent) {
+      return (urgent || records == 0) && size <= SMALL_BYTES && overdraft < maxOverdraft;
     }
 
     void remove(long size) {

@@ -314,6 +314,10 @@ final class FairLane implements PeerRecorder.Lane {
       return true;
     }
 
+    boolean hasCapacity(long size) {
+      return share.hasCapacity(size);
+    }
+
     // Only the last record, which keeps the order. The newer one must not be larger, which keeps
     // the accounts valid.
     private boolean supersede(GroupRecord record, long size) {

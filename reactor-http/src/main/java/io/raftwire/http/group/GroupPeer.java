@@ -286,6 +286,12 @@ final class GroupPeer implements Peer, Route.Listener, FairLane.Owner {
     return outcome;
   }
 
+  @Override
+  public boolean hasCapacity(long bytes) {
+    Link current = link;
+    return current != null && linkUp && current.data().hasCapacity(bytes);
+  }
+
   void checkAddress(Message message) {
     if (message.getTo() != id.value()) {
       throw new IllegalArgumentException(

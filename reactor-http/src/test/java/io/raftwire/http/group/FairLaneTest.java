@@ -78,6 +78,17 @@ class FairLaneTest {
   }
 
   @Test
+  void aQueueReportsWhetherAnAppendWouldFit() {
+    FairLane.Queue full = flooded(1, 100_000);
+
+    assertThat(full.hasCapacity(100_000)).isFalse();
+    assertThat(queue().hasCapacity(100_000)).isTrue();
+    lane.poll(stream);
+    lane.poll(stream);
+    assertThat(full.hasCapacity(100_000)).isTrue();
+  }
+
+  @Test
   void theHeartbeatsOfThousandsOfGroupsShareOneWakeUpAndOneFrame() {
     LongStream.range(0, 3000).forEach(group -> queue().offer(heartbeat(group, 1)));
 

@@ -178,6 +178,11 @@ final class Peers {
         || (last != null && last - since >= 0 && config.now() - last <= config.electionNanos());
   }
 
+  /** Returns false if the transport would drop an append of this many bytes. */
+  boolean hasCapacity(MemberId id, long bytes) {
+    return !added.containsKey(id) || transport.peer(id).hasCapacity(bytes);
+  }
+
   /** Returns whether the transport has a connection, which it loses as soon as the peer stops. */
   boolean isConnected(MemberId id) {
     return added.containsKey(id) && transport.peer(id).activeSince().isPresent();

@@ -76,6 +76,7 @@ final class ReadyLoop {
   private final Consumer<NodeStatus> onStatus;
   private final LogAppender appender;
   private final Lease lease;
+  private final CatchUp catchUp;
   private final Budget.Share applying;
   // The binding's demand is unbounded.
   private final Sinks.Many<Message> outbound =
@@ -103,6 +104,10 @@ final class ReadyLoop {
     // Even with an empty log, an admitted member may have responded to a leader.
     restarted = !Objects.requireNonNull(storage.identity()).cluster().equals(Bootstrap.NO_CLUSTER);
     applying = config.host().applying.share();
+    catchUp = new CatchUp(peers);
+    if (config.shared()) {
+      state.raft.paceBacklogs(catchUp);
+    }
     lease = new Lease(config, state, restarted);
     proposals = new Proposals(config, state, applier::appliedIndex);
     reads = new Reads(config, state, lease, applier::appliedIndex);
@@ -285,6 +290,7 @@ final class ReadyLoop {
       process(state.raft.ready());
       any = true;
     }
+    catchUp.flushed();
     return any;
   }
 
