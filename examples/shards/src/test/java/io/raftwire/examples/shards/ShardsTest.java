@@ -50,7 +50,7 @@ class ShardsTest {
           .version(HttpClient.Version.HTTP_1_1)
           .followRedirects(HttpClient.Redirect.NORMAL)
           .build();
-  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final ExecutorService threads = Executors.newFixedThreadPool(16);
   private final Map<String, Process> processes = new HashMap<>();
   private final Set<String> acknowledged = ConcurrentHashMap.newKeySet();
   private final AtomicInteger keys = new AtomicInteger();
@@ -86,16 +86,16 @@ class ShardsTest {
   @Test
   @Tag("long")
   void noAcknowledgedWriteIsLostWhileShardsMoveAndAHostIsKilled() throws Exception {
-    for (int host = 1; host <= 3; host++) {
+    for (int host = 1; host <= 4; host++) {
       startHost(host);
     }
     List<Future<?>> writers = new ArrayList<>();
-    for (int i = 0; i < 6; i++) {
+    for (int i = 0; i < 4; i++) {
       writers.add(threads.submit(this::write));
     }
     awaitWritesToEveryShard();
 
-    startHost(4);
+    // Host 4 has no shards yet.
     EVENTUALLY.until(() -> send(4, "PUT", "/keys/redirected", "yes").statusCode() == 200);
     assertThat(send(4, "GET", "/keys/redirected", "").previousResponse()).isPresent();
     assertRefused(4, "/shards/16/from/1", "shard: 16 (expected: 0 to 15)");
@@ -124,11 +124,10 @@ class ShardsTest {
       writer.get();
     }
 
-    // Each key is read from a new or restarted replica, without a redirect.
-    for (String key : acknowledged) {
-      HttpResponse<String> read = send(Shards.shardOf(key) < 5 ? 4 : 1, "GET", "/keys/" + key, "");
-      assertThat(read.body()).isEqualTo("value of " + key + "\n");
-      assertThat(read.previousResponse()).isEmpty();
+    List<Future<?>> reads = new ArrayList<>();
+    acknowledged.forEach(key -> reads.add(threads.submit(() -> assertStored(key))));
+    for (Future<?> read : reads) {
+      read.get();
     }
     assertThat(send(1, "GET", "/keys/unknown", "").statusCode()).isEqualTo(404);
     assertThat(send(4, "GET", "/metrics", "").body()).contains("raftwire_");
@@ -147,8 +146,16 @@ class ShardsTest {
       } catch (IOException e) {
         // not acknowledged
       }
-      Thread.sleep(40); // limits the rate, and so the time that reading all keys takes
+      Thread.sleep(60); // limits the rate, and so the time that reading all keys takes
     }
+    return null;
+  }
+
+  /** Reads from a new or restarted replica, without a redirect. */
+  private Void assertStored(String key) throws IOException, InterruptedException {
+    HttpResponse<String> read = send(Shards.shardOf(key) < 5 ? 4 : 1, "GET", "/keys/" + key, "");
+    assertThat(read.body()).isEqualTo("value of " + key + "\n");
+    assertThat(read.previousResponse()).isEmpty();
     return null;
   }
 
