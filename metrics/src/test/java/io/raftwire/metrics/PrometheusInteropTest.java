@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.sun.net.httpserver.HttpServer;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftwire.ClusterId;
@@ -21,9 +20,6 @@ import io.raftwire.raftpb.Snapshot;
 import io.raftwire.raftpb.SnapshotMetadata;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +27,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,8 +37,8 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
 /**
- * Runs the dashboard and the alert rules on a real Prometheus that scrapes two transports: every
- * query returns data, and the inactive-peer alert fires while a member is down and then clears.
+ * Runs the dashboard and the alert rules on a real Prometheus that scrapes two transports, or three
+ * hosts with many groups.
  */
 @Tag("interop")
 class PrometheusInteropTest {
@@ -49,6 +47,12 @@ class PrometheusInteropTest {
 
   /** Generous, for a busy machine. */
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+  private static final long FAILING = 29;
+
+  /** With an offset, so that the rules have been evaluated since. */
+  private static final String UNKNOWN_GROUP_DROPS =
+      "rate(raftwire_dropped_messages_total{reason='unknown-group'}[1m] offset 1s) > 0";
 
   @TempDir private Path directory;
 
@@ -61,7 +65,7 @@ class PrometheusInteropTest {
   void everyPanelHasDataAndTheInactivePeerAlertFiresAndClears() throws Exception {
     try (Member one = new Member(1, directory);
         Member two = new Member(2, directory);
-        Prometheus prometheus = new Prometheus(directory, config(one, two))) {
+        Prometheus prometheus = new Prometheus(directory, config(one.endpoint, two.endpoint))) {
       one.start(two);
       two.start(one);
       Disposable traffic = traffic(one, two);
@@ -102,6 +106,69 @@ class PrometheusInteropTest {
     }
   }
 
+  @Test
+  void hostsShowTheirGroupsUnderSkewedLoadAndAfterTheLossOfAMajority() throws Exception {
+    try (MeteredHost one = new MeteredHost(1, directory);
+        MeteredHost two = new MeteredHost(2, directory);
+        MeteredHost three = new MeteredHost(3, directory);
+        Prometheus prometheus =
+            new Prometheus(directory, config(one.endpoint, two.endpoint, three.endpoint))) {
+      HostCluster cluster = new HostCluster(List.of(one, two, three), prometheus);
+      cluster.start().block(TIMEOUT);
+
+      Disposable load = cluster.skewedLoad().subscribe();
+      try {
+        eventually(cluster::assertGroups);
+        eventually(cluster::assertBusiestGroups);
+        eventually(cluster::assertPanelsOfNodesAndTransports);
+        eventually(() -> assertThat(alerts(prometheus)).isEmpty());
+      } finally {
+        load.dispose();
+      }
+
+      // The other replicas keep sending to the failed one, which must not raise a second alert.
+      one.raft.group(FAILING).orElseThrow().propose("fail 3").block(TIMEOUT);
+      eventually(
+          () -> {
+            one.raft.group(FAILING).orElseThrow().propose("").block(TIMEOUT);
+            assertThat(cluster.values("Failed groups")).containsExactly(0L, 0L, 1L);
+            assertThat(cluster.values("Groups")).containsExactly(30L, 30L, 29L);
+            assertThat(prometheus.query(UNKNOWN_GROUP_DROPS)).isNotEmpty();
+            assertThat(alerts(prometheus)).containsExactly("RaftwireGroupsFailed");
+          });
+
+      two.kill();
+      three.kill();
+      eventually(
+          () -> {
+            assertThat(cluster.values("Groups without a leader")).containsExactly(30L, null, null);
+            assertThat(cluster.values("Leaders per host")).containsExactly(0L, null, null);
+          });
+      one.skip(Duration.ofSeconds(30));
+      eventually(
+          () -> {
+            assertThat(cluster.values("Longest time without a leader").get(0))
+                .isGreaterThanOrEqualTo(30);
+            assertThat(firing(prometheus)).contains("RaftwireGroupsWithoutLeader");
+          });
+    }
+  }
+
+  /** Returns the pending and firing alerts, except those that a slow machine justifies. */
+  private static List<String> alerts(Prometheus prometheus) {
+    return prometheus.query("ALERTS{alertname!~'.*Slow'}").stream()
+        .map(alert -> alert.labels().get("alertname"))
+        .toList();
+  }
+
+  private static void eventually(ThrowingRunnable assertion) {
+    await()
+        .atMost(TIMEOUT)
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(500))
+        .untilAsserted(assertion);
+  }
+
   private static void assertRulesAreHealthyAndUseExistingMeters(Prometheus prometheus) {
     String names = prometheus.api("label/__name__/values").toString();
     JsonNode rules = prometheus.api("rules").at("/groups/0/rules");
@@ -112,18 +179,23 @@ class PrometheusInteropTest {
       Matcher metric = METRIC.matcher(rule.at("/query").asText());
       assertThat(metric.find()).isTrue();
       do {
-        assertThat(names).as("meters of %s", name).contains('"' + metric.group() + '"');
+        if (!metric.group().startsWith("raftwire_host_")) { // these alerts fire in the hosts' test
+          assertThat(names).as("meters of %s", name).contains('"' + metric.group() + '"');
+        }
       } while (metric.find());
     }
   }
 
   private static List<String> firing(Prometheus prometheus) {
     return prometheus.query("ALERTS{alertstate='firing'}").stream()
-        .map(alert -> alert.labels().get("alertname") + " " + alert.labels().get("peer"))
+        .map(
+            alert ->
+                alert.labels().get("alertname") + " " + alert.labels().getOrDefault("peer", ""))
+        .map(String::strip)
         .toList();
   }
 
-  private String config(Member one, Member two) throws IOException {
+  private String config(MetricsEndpoint... targets) throws IOException {
     try (InputStream rules =
         MicrometerRecorder.class.getResourceAsStream("/META-INF/raftwire/alerts.yml")) {
       Files.copy(rules, directory.resolve("alerts.yml"));
@@ -136,9 +208,9 @@ class PrometheusInteropTest {
         scrape_configs:
           - job_name: raftwire
             static_configs:
-              - targets: ['127.0.0.1:%d', '127.0.0.1:%d']
+              - targets: %s
         """
-        .formatted(one.metricsPort, two.metricsPort);
+        .formatted(Stream.of(targets).map(target -> "'" + target.instance() + "'").toList());
   }
 
   private Path body(int bytes) throws IOException {
@@ -191,8 +263,7 @@ class PrometheusInteropTest {
     private final PrometheusMeterRegistry registry =
         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final RaftNodeMetrics node = new RaftNodeMetrics(registry);
-    private final HttpServer endpoint;
-    private final int metricsPort;
+    private final MetricsEndpoint endpoint;
 
     private volatile RaftHttpTransport transport;
     private MicrometerRecorder recorder;
@@ -204,19 +275,11 @@ class PrometheusInteropTest {
       CertificateExpiryMetrics.of("peer", () -> Instant.now().plus(Duration.ofDays(30)))
           .bindTo(registry);
       this.endpoint =
-          HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-      this.metricsPort = endpoint.getAddress().getPort();
-      endpoint.createContext(
-          "/metrics",
-          exchange -> {
-            node.synced(Duration.ofMillis(1), 1); // there is no node to do this
-            byte[] text = registry.scrape().getBytes(StandardCharsets.UTF_8);
-            exchange.getResponseHeaders().set("Content-Type", EtcdText.CONTENT_TYPE);
-            exchange.sendResponseHeaders(200, text.length);
-            exchange.getResponseBody().write(text);
-            exchange.close();
-          });
-      endpoint.start();
+          new MetricsEndpoint(
+              () -> {
+                node.synced(Duration.ofMillis(1), 1); // there is no node to do this
+                return registry.scrape();
+              });
     }
 
     void start(Member other) throws IOException {
@@ -254,7 +317,7 @@ class PrometheusInteropTest {
       if (transport != null) {
         stop();
       }
-      endpoint.stop(0);
+      endpoint.close();
     }
   }
 }
