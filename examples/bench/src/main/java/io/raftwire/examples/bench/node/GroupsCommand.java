@@ -85,7 +85,7 @@ public final class GroupsCommand implements Callable<Integer> {
       names = "--warmup",
       paramLabel = "N",
       description = "Warm-up of the writes in seconds. Default: ${DEFAULT-VALUE}")
-  private int warmup = 30;
+  private int warmup = 20;
 
   @Option(
       names = "--jvm-option",

@@ -1,0 +1,17 @@
+#!/usr/bin/env bash
+# Copyright 2026 The Raftwire Authors
+# SPDX-License-Identifier: Apache-2.0
+#
+# Takes the README's figures for many groups in about ten minutes. Arguments are passed to each run, and WARMUP is in seconds.
+# First build with:
+#
+#   mvn -q package -DskipTests -Pcontenders -pl examples/bench,:sofajraft,:ratis -am
+set -u
+
+jar=$(dirname "$0")/target/raftwire-bench.jar
+status=0
+for run in 1 10 "1000 --failover" "10000 --restart" "100 --contenders raftwire,sofajraft" "100 --contenders ratis"; do
+  # shellcheck disable=SC2086 # a run is several arguments
+  java -jar "$jar" groups --groups $run --warmup "${WARMUP:-30}" "$@" || status=1
+done
+exit $status
