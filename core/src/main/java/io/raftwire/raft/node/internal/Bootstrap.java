@@ -49,6 +49,7 @@ final class Bootstrap {
   private final NodeConfig config;
   private final GroupLog storage;
   private final Supplier<Members> members;
+  private final @Nullable ClusterId configured;
   private final Set<MemberId> accepting = new HashSet<>();
   private boolean waitingLogged;
   // Changed on the log's thread, and durable when that change completes.
@@ -60,6 +61,7 @@ final class Bootstrap {
     this.storage = storage;
     this.identity = Objects.requireNonNull(storage.identity());
     this.members = members;
+    this.configured = configuredCluster(config, identity.directoryId());
   }
 
   /** Returns the cluster id that follows from the configuration, or null if none does. */
@@ -97,7 +99,6 @@ final class Bootstrap {
   }
 
   ClusterId cluster() {
-    ClusterId configured = configuredCluster(config, identity().directoryId());
     return configured != null ? configured : identity().cluster();
   }
 

@@ -7,6 +7,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.RaftHost;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +86,10 @@ final class Peers {
     }
     wanted.remove(config.id());
     wanted.keySet().removeAll(members.removed());
+    if (config.shared()) {
+      // The log of a replica that has joined again names its predecessor on this host.
+      wanted.keySet().removeIf(id -> RaftHost.hostOf(id).equals(config.host().config.id()));
+    }
     wanted.forEach(
         (id, urls) -> {
           PeerUrls previous = added.put(id, urls);
