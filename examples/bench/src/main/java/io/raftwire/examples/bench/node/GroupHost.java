@@ -27,6 +27,7 @@ abstract class GroupHost {
   private final int groups;
   private final LongAdder failures = new LongAdder();
   private volatile int[] led = {};
+  private volatile long ledNanos;
 
   GroupHost(int groups) {
     this.groups = groups;
@@ -74,6 +75,7 @@ abstract class GroupHost {
 
   private void findLed() {
     led = IntStream.range(0, groups).filter(this::leads).toArray();
+    ledNanos = System.nanoTime();
   }
 
   /** Counts a failure and continues, since an overloaded library may lose leaderships. */
@@ -81,7 +83,9 @@ abstract class GroupHost {
     Runnable failed =
         () -> {
           failures.increment();
-          findLed();
+          if (System.nanoTime() - ledNanos > TimeUnit.MILLISECONDS.toNanos(200)) {
+            findLed();
+          }
           next.run();
         };
     int[] choice = led;

@@ -148,6 +148,7 @@ public final class GroupsCommand implements Callable<Integer> {
         Locale.ROOT, "%s: idle after %.1f s, with %s leaders%n", library, since(start), leaders);
     double idleCpu = idleCpuPercent(hosts);
     double heap = hosts.heapMib();
+    settle(hosts); // a long GC pause looks like a failure
 
     System.err.printf("%s: warming up%n", library);
     for (long warming = System.nanoTime(); since(warming) < warmup; ) {
