@@ -10,7 +10,7 @@ set -u
 
 jar=$(dirname "$0")/target/raftwire-bench.jar
 status=0
-for run in 1 10 "1000 --failover" "10000 --restart" "100 --contenders raftwire,sofajraft" "100 --contenders ratis"; do
+for run in 1 10 "1000 --failover" "10000 --restart" 100 "100 --contenders sofajraft" "100 --contenders ratis"; do
   # shellcheck disable=SC2086 # a run is several arguments
   java -jar "$jar" groups --groups $run --warmup "${WARMUP:-30}" "$@" || status=1
 done
