@@ -89,7 +89,7 @@ final class SimulatedMultiplex implements MultiplexTransport {
       List.copyOf(views.values()).forEach(view -> view.forEachAt(host, view::greet));
     } else if (current != null
         // Without a reset, as in a partition or after a power loss, it takes a timeout.
-        && (link.blocked || !current.running() ? network.loop.chance(0.3) : link.broken)) {
+        && ((link.blocked || !current.running()) ? network.loop.chance(0.3) : link.broken)) {
       network.loop.count(HostCounter.CONNECTION_LOST);
       network.loop.note(process + " loses its connection to " + host);
       connections.remove(host);
