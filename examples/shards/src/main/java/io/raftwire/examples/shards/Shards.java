@@ -23,6 +23,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -129,13 +131,7 @@ public final class Shards {
     MemberId from = MemberId.of(number("host", request.param("host"), 1, HOSTS));
     check(!from.equals(host.id()), "host", from, "another host");
     return locate(shard)
-        .doOnNext(
-            found ->
-                check(
-                    found.getValue().contains(from.toString()),
-                    "host",
-                    from,
-                    "one of " + found.getValue()))
+        .doOnNext(found -> checkMove(found.getValue(), from))
         .flatMap(found -> host.joinGroup(shard, peerUrl(found.getKey())))
         .delayUntil(node -> node.membership().promote(node.id()))
         .delayUntil(
@@ -144,6 +140,16 @@ public final class Shards {
                     .filter(member -> RaftHost.hostOf(member).equals(from))
                     .concatMap(node.membership()::remove))
         .map(node -> new Reply(200, hosts(node.status())));
+  }
+
+  /**
+   * Accepts a move that leaves three hosts, so one that is partly or fully done can be repeated.
+   */
+  private void checkMove(String hosts, MemberId from) {
+    Set<String> after = new TreeSet<>(List.of(hosts.replaceAll("\\D", "").split("")));
+    after.add(host.id().toString());
+    after.remove(from.toString());
+    check(after.size() == 3, "hosts after the move", after, "three");
   }
 
   /** Asks all hosts for a shard; emits the first that has it, and its list of the shard's hosts. */
@@ -158,6 +164,7 @@ public final class Shards {
                         (head, body) -> body.asString().filter(any -> head.status().code() == 200))
                     .map(hosts -> Map.entry(other, hosts.strip()))
                     .onErrorComplete())
+        .cache() // lets the other requests finish, which keeps their connections
         .next()
         .switchIfEmpty(Mono.error(() -> new IllegalStateException("no host has shard " + shard)));
   }

@@ -105,6 +105,8 @@ class ShardsTest {
     }
     awaitShards(1, 4, Shards.SHARDS);
     assertRefused(1, "/shards/0/from/1", "host: 1 (expected: another host)");
+    move(0, 1, 4, "[2, 3, 4]"); // repeating it changes nothing
+    assertRefused(4, "/shards/0/from/2", "hosts after the move: [3, 4] (expected: three)");
 
     // Host 1 misses the removal of two more shards, and learns of it after its restart.
     processes.get("1").destroyForcibly().waitFor();
