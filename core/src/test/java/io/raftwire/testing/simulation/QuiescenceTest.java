@@ -175,6 +175,31 @@ class QuiescenceTest {
   }
 
   @Test
+  void aRestartedReplicaFindsASleepingLeaderThatJoinedInItsAbsence() {
+    simulate(
+        settings -> settings.size = 4,
+        2,
+        s -> {
+          Placement placement = s.hosts.placement(1);
+          Node away = s.follower(1);
+          s.killForGood(away);
+          Host added = s.hosts.host(4);
+          placement.wanted.add(added);
+          s.within(5000, "the join", () -> placement.group.voters().contains(added.id));
+          s.leader(1).raft().membership().transferLeadership(added.id).subscribe();
+          s.within(
+              1000,
+              "the transfer",
+              () -> s.nodes(Node::leads).contains(placement.group.node(added)));
+          s.within(3000, "sleep", s::allAsleep);
+          ((HostIncarnation) away.incarnation).busy.clear();
+          s.within(3000, "the restart", () -> placement.group.up().size() == 4);
+          // Before its first pre-vote, which a learner would never send.
+          s.within(900, "catching up", s::converged);
+        });
+  }
+
+  @Test
   void aHostsOwnPauseIsNotTheOthersSilence() {
     simulate(
         6,
@@ -366,7 +391,7 @@ class QuiescenceTest {
             }
           };
       for (int id = 0; id < groups; id++) {
-        hosts.create(id, hosts.cluster.hosts);
+        hosts.create(id, hosts.cluster.hosts.subList(0, 3));
       }
       settle();
     }
@@ -452,7 +477,7 @@ class QuiescenceTest {
                 Node leader = each.liveness.leader();
                 return leader != null
                     && leader.raft().status().readyToLead()
-                    && each.group.up().size() == 3
+                    && each.group.up().size() == each.wanted.size()
                     && each.group.up().stream()
                         .allMatch(
                             node ->

@@ -40,8 +40,9 @@ import java.util.TreeMap;
  *       a woken replica runs ordinary Raft until it is in contact with a working leader.
  *   <li>Whatever such a replica needs from a sleeping one, it requests with a message that it
  *       repeats: a heartbeat, a pre-vote or a call. The first two wake the recipient. A call gets a
- *       heartbeat, whose response wakes the leader unless the caller needs nothing. So a request
- *       completes wherever it would without sleep, at most an election timeout later.
+ *       heartbeat, whose response wakes the leader unless the caller needs nothing. A follower
+ *       wakes the leader for a caller in an earlier term, which may not know that member. So a
+ *       request completes wherever it would without sleep, at most an election timeout later.
  *   <li>It remains that all sleep while one should not. A follower sleeps only while its leader's
  *       host keeps the generation that it had at the agreement, and a leader while a quorum's hosts
  *       do; that covers crashes, restarts, stalls, partitions and broken connections. On a live
@@ -54,6 +55,7 @@ import java.util.TreeMap;
  */
 final class Quiescence {
 
+  private static final long UNMARKED = 0;
   private static final long OFFER = 1;
   private static final long AGREEMENT = 2;
   private static final long CALL = 3;
@@ -208,7 +210,7 @@ final class Quiescence {
     long from = response.getFrom();
     long mark = response.getRejectHint();
     if (mark == CALL || mark == FAREWELL) {
-      called(from, mark);
+      called(from, response.getTerm(), mark);
       return false;
     }
     if (mark == AGREEMENT
@@ -228,10 +230,13 @@ final class Quiescence {
 
   // ---- waking
 
-  private void called(long from, long mark) {
+  private void called(long from, long term, long mark) {
     if (!state.isLeader()) {
       if (asleep && from == state.leader) {
         abandonLeader();
+      } else if (asleep && mark == CALL && term < state.term) {
+        // The leader may have joined while the caller was away, and so gets no call from it.
+        send(state.leader, UNMARKED);
       }
     } else if (mark == FAREWELL) {
       agreed.remove(from);
