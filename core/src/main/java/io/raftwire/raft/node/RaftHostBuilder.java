@@ -47,7 +47,7 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
   private int retainedRequestIds = 100_000;
   private long snapshotCount = 100_000;
   private long snapshotCatchUpEntries = 5_000;
-  private long maxLogBytes = 2L << 30;
+  private long maxLogBytes = Math.min(2L << 30, Runtime.getRuntime().maxMemory());
   private int maxConcurrentSnapshots = 4;
   private int threads = Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors()));
   private boolean balanceLeaders = true;
@@ -136,7 +136,9 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
   /**
    * Sets the intended maximum size in bytes of the shared log, at least 4096. From half of it on,
    * the oldest segments are reclaimed: groups with many entries there take a snapshot, and what
-   * remains is rewritten. The entries of stopped groups stay. Default 2 GiB.
+   * remains is rewritten. The entries of stopped groups stay. If many groups write small commands,
+   * the log's index takes about a tenth of this on the heap, besides {@link #memoryBytes}. Default:
+   * the maximum heap, up to 2 GiB.
    */
   public RaftHostBuilder<C, R, S> maxLogBytes(long bytes) {
     this.maxLogBytes = atLeast(4096, "maxLogBytes", bytes);
