@@ -170,13 +170,12 @@ public final class DataDirectory {
   }
 
   /**
-   * Makes a group's {@linkplain GroupLog#remove tombstone} durable unless it is already, and then
-   * closes and deletes the snapshots of its removed replicas. Those of a later replica stay. After
-   * a crash or a failure, the next {@link #open} deletes the rest.
+   * Closes and deletes the snapshots of a group's removed replicas, whose {@linkplain
+   * GroupLog#remove tombstone} must be durable. Those of a later replica stay. After a crash or a
+   * failure, the next {@link #open} deletes the rest.
    */
   public void deleteRemoved(long group) throws IOException {
     long removals = log.group(group).index().replica().removals();
-    log.sync();
     for (long earlier = 0; earlier < removals; earlier++) {
       Path path = snapshotPath(group, earlier);
       SnapshotDirectory opened;

@@ -68,6 +68,7 @@ class ManyGroupsTest {
     log.sync();
     data.snapshots(7).save(2, ByteString.EMPTY, Files::createFile);
     log.group(7).remove();
+    log.sync();
     data.deleteRemoved(7);
     assertThat(directory.resolve("snapshots")).isEmptyDirectory();
     replaceAllSegments();

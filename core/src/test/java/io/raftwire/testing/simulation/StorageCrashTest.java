@@ -281,6 +281,7 @@ class StorageCrashTest {
       expect(id, Group.empty(null, model(id).identity().member()));
       data.log().group(id).remove();
       if (random.nextBoolean()) {
+        data.log().sync();
         data.deleteRemoved(id);
         durable();
       }
