@@ -39,9 +39,9 @@ import reactor.core.publisher.Mono;
  * of their subscriptions, and cannot be cancelled. They fail with a {@link RequestException} unless
  * the host is running.
  *
- * <p><b>Errors.</b> A failure of the log or the transport stops the host. A failure of a state
- * machine stops its group only, which {@link #startGroup} can start again. A replica that learns of
- * its removal from its group is removed as by {@link #removeGroup}.
+ * <p><b>Errors.</b> A failure of the log stops the host. A failure of a state machine stops its
+ * group only, which {@link #startGroup} can start again. A replica that learns of its removal from
+ * its group is removed as by {@link #removeGroup}.
  *
  * @param <C> the command type
  * @param <R> the result type

@@ -84,6 +84,7 @@ class Sum implements StateMachine<Long, Long> {
 
     private final boolean eager;
 
+    volatile Runnable afterOpen = () -> {};
     volatile Path file;
     volatile boolean closed;
 
@@ -97,6 +98,7 @@ class Sum implements StateMachine<Long, Long> {
       if (Files.exists(file)) {
         load(file);
       }
+      afterOpen.run();
       return index;
     }
 

@@ -147,10 +147,13 @@ final class GroupStore {
             Host.call(
                 host.scheduler(Environment.Pool.IO, group)::schedule,
                 () -> {
-                  host.config.recorder().groupRemoved(group);
-                  directory().deleteRemoved(group);
-                  DurableFiles.deleteRecursively(
-                      stateDirectory(host.config, group, identity.member()));
+                  try {
+                    host.config.recorder().groupRemoved(group);
+                  } finally {
+                    directory().deleteRemoved(group);
+                    DurableFiles.deleteRecursively(
+                        stateDirectory(host.config, group, identity.member()));
+                  }
                   return true;
                 }))
         .then();

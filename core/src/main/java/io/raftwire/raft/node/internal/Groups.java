@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
@@ -155,8 +156,7 @@ final class Groups<C, R extends @Nullable Object, S extends StateMachine<C, R>> 
     try {
       machine = Objects.requireNonNull(machines.apply(group), "the factory returned null");
     } catch (Throwable e) {
-      recorder.groupFailed(group);
-      recorder.groupStopped(group);
+      recordStop(group, true);
       throw new RaftwireException(
           "cannot create the state machine of group " + group + ": " + e, e);
     }
@@ -168,17 +168,23 @@ final class Groups<C, R extends @Nullable Object, S extends StateMachine<C, R>> 
         return node;
       }
     }
-    recorder.groupStopped(group);
+    recordStop(group, false);
     throw DefaultRaftHost.notRunning(host);
   }
 
   private Mono<Void> released(long group, Termination why) {
-    if (why.cause() != null && !why.isRemoval()) {
+    return Flux.concatDelayError(
+            Mono.fromRunnable(() -> recordStop(group, why.cause() != null && !why.isRemoval())),
+            Mono.defer(() -> why.isRemoval() ? store.remove(group) : Mono.empty()))
+        .then()
+        .doOnTerminate(() -> nodes.remove(group));
+  }
+
+  private void recordStop(long group, boolean failed) {
+    if (failed) {
       recorder.groupFailed(group);
     }
     recorder.groupStopped(group);
-    return (why.isRemoval() ? store.remove(group) : Mono.<Void>empty())
-        .doOnTerminate(() -> nodes.remove(group));
   }
 
   Mono<Void> stop(long group) {

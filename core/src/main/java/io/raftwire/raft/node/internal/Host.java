@@ -58,13 +58,16 @@ public final class Host implements HostMonitor.Self {
   volatile boolean stopping;
 
   private volatile @Nullable LogWriter log;
+  private volatile Consumer<Throwable> onFailure = cause -> {};
 
   /** Creates a host that has opened nothing. */
   public Host(HostConfig config) {
     this.config = config;
     boolean shared = config.shared();
     tickers =
-        IntStream.range(0, config.threads()).mapToObj(each -> new Ticker(config, each)).toList();
+        IntStream.range(0, config.threads())
+            .mapToObj(each -> new Ticker(config, each, cause -> onFailure.accept(cause)))
+            .toList();
     monitor = new HostMonitor(config, tickers, this);
     applyPool =
         new SharedPool(
@@ -79,9 +82,14 @@ public final class Host implements HostMonitor.Self {
     applying = new Budget(shared ? memory / 8 : Long.MAX_VALUE, Long.MAX_VALUE, running::size);
   }
 
-  /** Opens and locks the directory; blocks. */
-  void open(Consumer<Throwable> onLogFailure) throws IOException {
-    log = new LogWriter(config, onLogFailure, this::compact);
+  /**
+   * Opens and locks the directory; blocks.
+   *
+   * @param onFailure receives a failure of the log or of a ticker, which concerns all groups
+   */
+  void open(Consumer<Throwable> onFailure) throws IOException {
+    this.onFailure = onFailure;
+    log = new LogWriter(config, onFailure, this::compact);
   }
 
   // The entries of a stopped group stay, and are rewritten.

@@ -141,10 +141,8 @@ final class HostMonitor {
     Ticker ticker = tickers.get(0);
     Ticker.Target target = () -> tick(view, epoch);
     ticker.worker().schedule(() -> ticker.add(target));
-    Disposable removal = () -> ticker.worker().schedule(() -> ticker.remove(target));
-    if (!subscriptions.add(removal)) {
-      removal.dispose();
-    }
+    // Disposed at once if the monitor has stopped already.
+    subscriptions.add(() -> ticker.worker().schedule(() -> ticker.remove(target)));
   }
 
   /** Stops the heartbeats. */

@@ -114,6 +114,7 @@ final class Lifecycle<C, R extends @Nullable Object> {
 
   private Mono<Void> open(Mode mode) {
     return Host.call(config.host().applyPool, () -> recover(mode == Mode.FORCE))
+        .delayUntil(recovered -> Recovery.commitStored(config, recovered))
         .flatMap(
             recovered -> {
               Bootstrap bootstrap =
@@ -145,7 +146,7 @@ final class Lifecycle<C, R extends @Nullable Object> {
             config,
             config.directory(),
             recovered.log().lastIndex(),
-            recovered.log().hardState().getCommit());
+            Math.max(recovered.log().hardState().getCommit(), recovered.storedIndex()));
     if (force) {
       log.warn("{}: forced a new cluster; the other members must never run again", config);
     }
@@ -174,13 +175,7 @@ final class Lifecycle<C, R extends @Nullable Object> {
     subscriptions.add(binding);
     ReadyLoop.Parts parts =
         new ReadyLoop.Parts(
-            config,
-            config.host().log(),
-            recovered,
-            applier,
-            new Peers(config, created, known),
-            binding,
-            this::fail);
+            config, recovered, applier, new Peers(config, created, known), binding, this::fail);
     return created
         .start()
         .then(raft.start(parts))
@@ -300,10 +295,11 @@ final class Lifecycle<C, R extends @Nullable Object> {
             raft.close(why),
             Mono.defer(this::closeTransport),
             applier.close(why.clean()),
-            Mono.<Void>fromRunnable(this::closeSnapshots)
-                .subscribeOn(config.scheduler(Environment.Pool.IO)),
             // The group's next node must find all of this one's writes in the log.
             config.shared() ? Mono.defer(config.host().log()::awaitWrites) : Mono.empty(),
+            // This also leaves the log's thread, which must not run the application's recorder.
+            Mono.<Void>fromRunnable(this::closeSnapshots)
+                .subscribeOn(config.scheduler(Environment.Pool.IO)),
             Mono.defer(() -> onReleased.apply(why)))
         .subscribe(null, e -> closed(why, e), () -> closed(why, null));
     return true;

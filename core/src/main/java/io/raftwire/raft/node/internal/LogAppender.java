@@ -32,7 +32,7 @@ final class LogAppender {
   }
 
   private final NodeConfig config;
-  private final LogWriter host;
+  private final LogWriter writer;
   private final GroupLog log;
   private final Executor raftThread;
   private final ArrayDeque<Pending> pending = new ArrayDeque<>();
@@ -41,9 +41,9 @@ final class LogAppender {
   private boolean commitChanged;
   private long lastProgress;
 
-  LogAppender(NodeConfig config, LogWriter host, GroupLog log, Executor raftThread) {
+  LogAppender(NodeConfig config, GroupLog log, Executor raftThread) {
     this.config = config;
-    this.host = host;
+    this.writer = config.host().log();
     this.log = log;
     this.pendingBytes = config.host().unwritten.share();
     this.raftThread = raftThread;
@@ -128,7 +128,7 @@ final class LogAppender {
       lastProgress = config.now();
     }
     pending.add(new Pending());
-    host.write(write, entries, sync, () -> raftThread.execute(this::written));
+    writer.write(write, entries, sync, () -> raftThread.execute(this::written));
   }
 
   private void written() {

@@ -50,8 +50,8 @@ final class LogWriter {
   private boolean mustSync;
   private int unsyncedEntries;
   private boolean stopped;
-  // The least size of the log since groups were last asked to compact.
-  private long leastBytes;
+  // The minimum size of the log since groups were last asked to compact.
+  private long minBytes;
 
   /**
    * Opens and locks the directory; blocks.
@@ -175,9 +175,9 @@ final class LogWriter {
   private void reclaim() throws IOException {
     WriteAheadLog log = directory.log();
     long threshold = config.maxLogBytes() / 2;
-    leastBytes = Math.min(leastBytes, log.bytes());
-    if (log.bytes() - leastBytes >= segmentBytes / 2) {
-      leastBytes = log.bytes();
+    minBytes = Math.min(minBytes, log.bytes());
+    if (log.bytes() - minBytes >= segmentBytes / 2) {
+      minBytes = log.bytes();
       log.groupsToCompact(threshold).forEach(compact::accept);
     }
     if (log.reclaim(threshold)) {

@@ -238,8 +238,8 @@ final class RaftThread implements Raft, Ticker.Target {
                       last.appliedIndex(),
                       false,
                       last.members()));
-              results.execute(statuses::tryEmitComplete);
             })
+        .doOnTerminate(() -> results.execute(statuses::tryEmitComplete))
         .subscribeOn(config.scheduler(Environment.Pool.RAFT));
   }
 
@@ -257,7 +257,6 @@ final class RaftThread implements Raft, Ticker.Target {
   private void publish(NodeStatus now) {
     NodeStatus before = status;
     status = now;
-    config.recorder().status(now);
     if (now.role() == RaftRole.LEADER && before.role() != RaftRole.LEADER) {
       config.host().leading.put(config.group(), this);
     } else if (now.role() != RaftRole.LEADER && before.role() == RaftRole.LEADER) {
@@ -270,6 +269,7 @@ final class RaftThread implements Raft, Ticker.Target {
         || !now.members().equals(before.members())) {
       results.execute(() -> statuses.tryEmitNext(now));
     }
+    config.recorder().status(now);
   }
 
   NodeStatus status() {

@@ -49,7 +49,6 @@ final class ReadyLoop {
   /** What a started node consists of. The failure callback may be called from any thread. */
   record Parts(
       NodeConfig config,
-      LogWriter host,
       Recovery.Recovered recovered,
       Applier<?, ?> applier,
       Peers peers,
@@ -99,7 +98,7 @@ final class ReadyLoop {
     SnapshotMetadata snapshot = storage.snapshot().orElseThrow().getMetadata();
     state =
         new RaftState(new RawNode(raftConfig(snapshot.getIndex())), storage.hardState(), snapshot);
-    appender = new LogAppender(config, parts.host(), storage, raftThread);
+    appender = new LogAppender(config, storage, raftThread);
     // Even with an empty log, an admitted member may have responded to a leader.
     restarted = !Objects.requireNonNull(storage.identity()).cluster().equals(Bootstrap.NO_CLUSTER);
     applying = config.host().applying.share();
@@ -312,8 +311,7 @@ final class ReadyLoop {
         dispatch(message);
       } else if (message.getType() == MessageType.MsgVote) {
         // The others' votes alone can elect a candidate. If it then forgot its term in a crash,
-        // they
-        // would elect it again, and it would write different entries with the same index and term.
+        // they would elect it again, and it would write other entries with the same index and term.
         held.add(message);
       } else {
         send(message);

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * Reconciles the directory's identity, the log, the latest snapshot and the state machine, before
@@ -91,10 +92,6 @@ final class Recovery {
           new Identity(config.id(), cluster, owner.directoryId(), Map.of(), ByteString.EMPTY));
       directory.log().sync();
     }
-    // The commit index is written lazily, but only committed entries are applied.
-    if (storedIndex > log.hardState().getCommit()) {
-      log.append(List.of(), log.hardState().toBuilder().setCommit(storedIndex).build());
-    }
     if (force) {
       removeOthers(config, log, members, snapshotIndex);
       directory.log().sync();
@@ -102,6 +99,19 @@ final class Recovery {
     snapshots.deleteBefore(snapshotIndex);
     applier.resumeAfter(snapshotIndex, storedIndex);
     return new Recovered(log, snapshots, members, storedIndex);
+  }
+
+  /**
+   * Raises the commit index, which is written lazily, to what the state machine has applied. Not on
+   * the apply thread, where a state machine's interrupt would close the file that all groups share.
+   */
+  static Mono<Void> commitStored(NodeConfig config, Recovered recovered) {
+    GroupLog log = recovered.log();
+    if (recovered.storedIndex() <= log.hardState().getCommit()) {
+      return Mono.empty();
+    }
+    HardState raised = log.hardState().toBuilder().setCommit(recovered.storedIndex()).build();
+    return config.host().log().writeAndSync(() -> log.append(List.of(), raised));
   }
 
   private static void checkIdentity(NodeConfig config, @Nullable Identity identity) {

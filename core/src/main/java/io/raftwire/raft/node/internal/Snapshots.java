@@ -73,7 +73,7 @@ final class Snapshots {
     this.applier = parts.applier();
     this.directory = parts.recovered().snapshots();
     this.raftThread = raftThread;
-    this.logBytes = parts.host().directory().log()::bytes;
+    this.logBytes = config.host().log().directory().log()::bytes;
     this.storage = parts.recovered().log();
     this.sender = new SnapshotSender(parts, state, this::permitted);
     this.storedIndex = parts.recovered().storedIndex();

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.scheduler.Scheduler;
@@ -32,7 +33,7 @@ final class Ticker {
   // In election timeouts.
   private static final int MIN_SWEEP_INTERVAL = 10;
 
-  /** A group, or anything else that needs ticks. Its methods must not throw. */
+  /** A group, or anything else that needs ticks. An exception from it stops the host. */
   interface Target {
 
     void tick();
@@ -43,6 +44,7 @@ final class Ticker {
 
   private final Environment environment;
   private final Scheduler worker;
+  private final Consumer<Throwable> onFailure;
   private final long intervalNanos;
   private final long sweepTicks;
   private final int maxSweeps;
@@ -56,7 +58,8 @@ final class Ticker {
   private volatile boolean hostsChanged;
 
   /** Creates the ticker of a Raft worker. It has a timer only while it has a target. */
-  Ticker(HostConfig config, int worker) {
+  Ticker(HostConfig config, int worker, Consumer<Throwable> onFailure) {
+    this.onFailure = onFailure;
     this.environment = config.environment();
     this.worker = environment.scheduler(Environment.Pool.RAFT, worker);
     this.intervalNanos = config.heartbeatInterval().toNanos();
@@ -107,7 +110,16 @@ final class Ticker {
     timer = worker.schedule(this::tick, intervalNanos, TimeUnit.NANOSECONDS);
   }
 
+  // The scheduler would only log an error, and the groups would run on without timeouts.
   private void tick() {
+    try {
+      pass();
+    } catch (Throwable e) {
+      onFailure.accept(e);
+    }
+  }
+
+  private void pass() {
     ticks++;
     for (Target target : List.copyOf(awake)) {
       target.tick();

@@ -50,6 +50,8 @@ public interface Environment {
   /** Returns the calling thread's source of randomness. It must differ for each start of a node. */
   RandomGenerator random();
 
-  /** Notifies the environment that its node has terminated, so that idle threads can exit. */
+  /**
+   * Notifies the environment that its node or host has terminated, so that idle threads can exit.
+   */
   default void release() {}
 }

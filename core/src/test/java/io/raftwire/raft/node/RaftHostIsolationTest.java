@@ -1,0 +1,152 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node;
+
+import static io.raftwire.raft.node.ClusterFixture.assertFails;
+import static io.raftwire.raft.node.ClusterFixture.await;
+import static io.raftwire.raft.node.ClusterFixture.change;
+import static io.raftwire.raft.node.ClusterFixture.get;
+import static io.raftwire.raft.node.ClusterFixture.id;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftwire.MemberRemovedException;
+import io.raftwire.raft.node.spi.HostRecorder;
+import io.raftwire.raft.node.spi.NodeRecorder;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
+
+/** What application code and errors can do to the threads and the log that groups share. */
+class RaftHostIsolationTest extends HostFixture {
+
+  @Test
+  void anInterruptInOneGroupsRecoveryDoesNotCloseTheLog() {
+    // Without ticks, the last commit index is lost, and its record must start a new segment.
+    settings =
+        builder ->
+            builder
+                .maxLogBytes(16 << 10)
+                .heartbeatInterval(Duration.ofHours(1))
+                .electionTimeout(Duration.ofHours(10));
+    padding = 1100;
+    machines = group -> Sum.of(Sum.Kind.EAGER);
+    start(1);
+    create(1, 1);
+    add(1, 0, 5);
+    get(host(1).kill());
+
+    machines =
+        group -> {
+          Sum.Durable sum = new Sum.Durable(true);
+          sum.afterOpen = () -> Thread.currentThread().interrupt();
+          return sum;
+        };
+    start(1);
+
+    assertThat(add(1, 0, 1)).isEqualTo(6);
+  }
+
+  @Test
+  void aRecorderThatIsSlowToReleaseAGroupDoesNotHoldUpTheLog() {
+    CountDownLatch releasing = new CountDownLatch(1);
+    HostRecorder recorder =
+        new HostRecorder() {
+          @Override
+          public void groupStopped(long group) {
+            releasing.countDown();
+            await(() -> gate.getCount() == 0);
+          }
+        };
+    settings = builder -> builder.recorder(recorder);
+    start(1);
+    create(2, 1);
+
+    host(1).stopGroup(0).subscribe();
+    await(() -> releasing.getCount() == 0);
+
+    assertThat(add(1, 1, 5)).isEqualTo(5);
+  }
+
+  @Test
+  void aRecorderThatThrowsDoesNotKeepARemovedReplica() {
+    HostRecorder recorder =
+        new HostRecorder() {
+          @Override
+          public void groupStopped(long group) {
+            throw new IllegalStateException("injected");
+          }
+
+          @Override
+          public void groupRemoved(long group) {
+            throw new IllegalStateException("injected");
+          }
+        };
+    machines = group -> Sum.of(Sum.Kind.DURABLE);
+    start(1, 2);
+    settings = builder -> builder.recorder(recorder);
+    start(3);
+    create(1, 1, 2, 3);
+    Mono<Void> termination = node(3, 0).onTermination();
+
+    get(change(node(1, 0).membership().remove(id(3))));
+
+    assertFails(termination).isInstanceOf(MemberRemovedException.class);
+    assertThat(host(3).storedGroups()).isEmpty();
+    assertThat(directory(3).resolve("state")).isEmptyDirectory();
+  }
+
+  @Test
+  void aGroupThatItsRecorderStopsNoLongerCountsAsALeader() {
+    AtomicBoolean failing = new AtomicBoolean();
+    NodeRecorder own =
+        new NodeRecorder() {
+          @Override
+          public void status(NodeStatus status) {
+            if (failing.get()) {
+              throw new IllegalStateException("injected");
+            }
+          }
+        };
+    HostRecorder recorder =
+        new HostRecorder() {
+          @Override
+          public NodeRecorder group(long group) {
+            return group == 0 ? own : NodeRecorder.NONE;
+          }
+        };
+    settings = builder -> builder.recorder(recorder);
+    start(1);
+    create(2, 1);
+    RaftNode<Long, Long, Sum> node = node(1, 0);
+
+    failing.set(true);
+    node.readIndex().onErrorComplete().subscribe();
+
+    assertFails(node.onTermination()).hasMessageContaining("injected");
+    assertThat(host(1)).hasToString("host 1: 1 groups, 1 leaders");
+    assertThat(get(node.statuses().last()).readyToLead()).isFalse();
+  }
+
+  @Test
+  void anErrorInTheTickerStopsTheHostInsteadOfItsTimers() {
+    AtomicBoolean failing = new AtomicBoolean();
+    TestEnvironment environment =
+        new TestEnvironment(
+            id(1),
+            () -> {
+              if (failing.getAndSet(false)) {
+                throw new IllegalStateException("injected");
+              }
+              return System.nanoTime();
+            });
+    settings = builder -> builder.environment(environment);
+    start(1);
+
+    // Without groups, only the ticker reads the clock.
+    failing.set(true);
+
+    assertFails(host(1).onTermination()).hasMessageContaining("injected");
+  }
+}
