@@ -46,7 +46,8 @@ public interface LogStorage {
    * Returns the entries in the range {@code [from, to)}, limited to a total size.
    *
    * @param maxBytes the maximum sum of the entries' {@code getSerializedSize()}; at least one entry
-   *     is returned regardless of its size
+   *     is returned regardless of its size. A storage may return fewer than would fit, to bound the
+   *     time that a call takes.
    * @return a list that is not modified afterwards
    * @throws CompactedException if {@code from} is before {@code firstIndex()}
    */

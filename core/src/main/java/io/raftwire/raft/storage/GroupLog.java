@@ -31,6 +31,10 @@ public final class GroupLog implements LogStorage {
   private static final int MAX_WRITE_BYTES = Segment.MAX_BODY_BYTES - 1024;
   private static final long MAX_VARINT_BYTES = 5;
 
+  // What a read may spend on finding its entries, in bytes of other groups' records.
+  private static final long MIN_SEARCH_BYTES = 2 << 20;
+  private static final int LOOKUP_BYTES = 8 << 10;
+
   private final WriteAheadLog log;
   private final long id;
   private final GroupIndex index = new GroupIndex();
@@ -205,8 +209,18 @@ public final class GroupLog implements LogStorage {
     return this.index.term(index);
   }
 
+  /**
+   * {@inheritDoc}
+   *
+   * <p>Entries that are scattered among those of other groups take a lookup each, so the result is
+   * then shorter: the caller's thread also serves other groups.
+   */
   @Override
   public List<Entry> entries(long from, long to, long maxBytes) {
+    return entries(from, to, maxBytes, Math.max(maxBytes, MIN_SEARCH_BYTES));
+  }
+
+  List<Entry> entries(long from, long to, long maxBytes, long maxSearchBytes) {
     Batch batch = new Batch(from, maxBytes);
     long generation = 0;
     do {
@@ -221,6 +235,7 @@ public final class GroupLog implements LogStorage {
         source.cached().forEach(batch::offer);
       } else if (batch.next != to) {
         read(source, batch);
+        batch.full |= batch.searchedBytes >= maxSearchBytes && batch.next != from;
       }
     } while (batch.next != to && !batch.full);
     return Collections.unmodifiableList(batch.entries);
@@ -257,6 +272,7 @@ public final class GroupLog implements LogStorage {
 
   private void read(GroupIndex.Source source, Batch batch) {
     Segment segment = log.segment(Segment.numberAt(source.position()));
+    batch.searchedBytes += LOOKUP_BYTES;
     try (SegmentReader reader = new SegmentReader(segment)) {
       int offset = Segment.offsetAt(source.position());
       while (batch.next != source.end() && !batch.full) {
@@ -264,7 +280,9 @@ public final class GroupLog implements LogStorage {
         if (header == null) {
           throw segment.damage(offset, "zeros in place of a record");
         }
-        if (header.group() == id && header.type() != LogRecord.STATE) {
+        if (header.group() != id) {
+          batch.searchedBytes += header.end() - offset;
+        } else if (header.type() != LogRecord.STATE) {
           LogRecord record = reader.body(header);
           if (record == null) {
             throw segment.damage(offset, "zeros in the record");
@@ -297,6 +315,7 @@ public final class GroupLog implements LogStorage {
     final List<Entry> entries = new ArrayList<>();
     long next;
     long bytesLeft;
+    long searchedBytes;
     boolean full;
 
     Batch(long from, long maxBytes) {

@@ -241,7 +241,7 @@ public final class WriteAheadLog {
       entries =
           range == null
               ? List.of()
-              : group.entries(range.from(), range.to(), EntryIndex.SPAN_BYTES);
+              : group.entries(range.from(), range.to(), EntryIndex.SPAN_BYTES, Long.MAX_VALUE);
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }

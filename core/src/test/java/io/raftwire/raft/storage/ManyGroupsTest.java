@@ -61,6 +61,24 @@ class ManyGroupsTest {
     data.close(false);
   }
 
+  @Test
+  void aReadOfScatteredEntriesReturnsThemInParts() throws IOException {
+    open(16 << 20);
+    create(7, 1, 10);
+    create(BUSY, 1, 10);
+    for (int index = 2; index <= 200; index++) {
+      log.group(BUSY).append(entries(index, 1, 1, 30_000), null);
+      log.group(7).append(entries(index, 1, 1, 10), null);
+    }
+    log.flush();
+    List<Entry> all = all(log.group(7));
+
+    List<Entry> part = log.group(7).entries(1, 201, 1 << 20);
+
+    assertThat(all).hasSize(200);
+    assertThat(part).hasSizeBetween(50, 100).isEqualTo(all.subList(0, part.size()));
+  }
+
   /** tikv/raft-engine#54. */
   @Test
   void raftEngine54ATombstoneOutlivesItsSegment() throws Exception {
