@@ -140,6 +140,12 @@ final class HostRun {
       dead.crash(loop.chance(0.5));
       hosts.awaitSleep();
       loop.count(HostCounter.ASLEEP_BESIDE_DEAD_HOST);
+    } else if (loop.chance(0.25)) {
+      // The host's heartbeats go on, so they do not reveal it.
+      hosts.restarting = false;
+      hosts.live().forEach(each -> each.group.leaders().forEach(this::stopAbruptly));
+      loop.run(cluster.timeouts(1));
+      hosts.awaitLeaders();
     } else {
       do {
         nemesis.injectAny();
@@ -153,5 +159,10 @@ final class HostRun {
     }
     hosts.heal();
     hosts.awaitConvergence();
+  }
+
+  private void stopAbruptly(Node node) {
+    loop.note(node + " is killed");
+    node.raft().kill().onErrorComplete().subscribe();
   }
 }

@@ -29,6 +29,9 @@ final class Hosts {
   /** Whether moves proceed, whose requests would wake their groups. */
   boolean moving = true;
 
+  /** Whether stopped replicas are started again. */
+  boolean restarting = true;
+
   /** Called when a host reports that it has removed a replica. */
   Consumer<Incarnation> onRemoval = incarnation -> {};
 
@@ -74,6 +77,7 @@ final class Hosts {
   void heal() {
     loop.note("healing all");
     cluster.network.faulty = false;
+    restarting = true;
     cluster.hosts.forEach(Host::heal);
     cluster.forEachLink(
         cluster.hosts,

@@ -115,7 +115,7 @@ final class Placement {
     Node node = group.node(host);
     Members latest = group.consensus.latest();
     boolean obsolete = node != null && (deleted() || latest.removed().contains(node.id));
-    if (via.stopping || via.busy.contains(id) || (node != null && !obsolete)) {
+    if (!hosts.restarting || via.stopping || via.busy.contains(id) || (node != null && !obsolete)) {
       return;
     }
     boolean stored = via.raft.storedGroups().contains(id);
