@@ -86,6 +86,10 @@ final class Peers {
     }
     wanted.keySet().removeIf(this::isLocal);
     wanted.keySet().removeAll(members.removed());
+    if (config.shared()) {
+      // The log of a replica that has joined again names its predecessor on this host.
+      wanted.keySet().removeIf(id -> RaftHost.hostOf(id).equals(config.host().config.id()));
+    }
     wanted.forEach(
         (id, urls) -> {
           PeerUrls previous = added.put(id, urls);
