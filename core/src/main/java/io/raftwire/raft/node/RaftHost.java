@@ -114,7 +114,9 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
    *
    * @param url the URL of any host of the group, or several, comma-separated
    * @return the running node, which is a learner until it has caught up. After a failure the group
-   *     is stored but stopped: join again, or remove it. A restart of the host also tries again.
+   *     is stored but stopped: join again, or remove it. A restart of the host also tries again. If
+   *     the group has removed the member id, it fails with a {@link MemberRemovedException}, and
+   *     the next call uses a new id.
    */
   Mono<RaftNode<C, R, S>> joinGroup(long group, String url);
 

@@ -75,6 +75,24 @@ class HostScriptTest {
         });
   }
 
+  @Test
+  void aHostThatWasRemovedBeforeItCreatedTheGroupCanJoin() {
+    simulate(
+        hosts -> {
+          Host absent = hosts.host(4);
+          absent.downUntil = Long.MAX_VALUE;
+          absent.crash(false);
+          Placement placement = hosts.create(9, List.of(hosts.host(1), hosts.host(2), absent));
+          placement.move(absent, hosts.host(3));
+          hosts.awaitConvergence();
+          hosts.heal();
+          placement.move(hosts.host(3), absent);
+          hosts.awaitConvergence();
+
+          assertThat(placement.group.voters()).contains(MemberId.of(1L << 48 | 4));
+        });
+  }
+
   private static void simulate(Consumer<Hosts> script) {
     Runner.ofHosts(
             settings -> {

@@ -3,6 +3,7 @@
 package io.raftwire.raft.node.internal;
 
 import io.raftwire.ClusterId;
+import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
@@ -137,6 +138,10 @@ final class OperationCall {
     lastResponder = from;
     if (response.getStatus() == ControlResponse.Status.DONE) {
       return Mono.just(response);
+    }
+    if (response.getRemoved() && config.shared()) {
+      // The host then writes a tombstone, without which it would never pick another member id.
+      return Mono.error(new MemberRemovedException(config.id()));
     }
     if (response.getStatus() == ControlResponse.Status.REJECTED) {
       return Mono.error(

@@ -104,6 +104,11 @@ final class Reconfiguration {
       return ControlResponse.newBuilder()
           .setStatus(ControlResponse.Status.REJECTED)
           .setMessage(String.valueOf(e.getMessage()))
+          .setRemoved(
+              operation.getKind() == Operation.Kind.JOIN
+                  && operation.getMembersList().stream()
+                      .anyMatch(
+                          one -> peers.members().removed().contains(MemberId.of(one.getId()))))
           .build();
     }
   }
