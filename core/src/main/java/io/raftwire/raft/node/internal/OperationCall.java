@@ -139,7 +139,8 @@ final class OperationCall {
     if (response.getStatus() == ControlResponse.Status.DONE) {
       return Mono.just(response);
     }
-    if (response.getRemoved()) {
+    if (response.getRemoved() && config.shared()) {
+      // The host then writes a tombstone, without which it would never pick another member id.
       return Mono.error(new MemberRemovedException(config.id()));
     }
     if (response.getStatus() == ControlResponse.Status.REJECTED) {

@@ -105,6 +105,11 @@ final class Reconfiguration {
       return ControlResponse.newBuilder()
           .setStatus(ControlResponse.Status.REJECTED)
           .setMessage(String.valueOf(e.getMessage()))
+          .setRemoved(
+              operation.getKind() == Operation.Kind.JOIN
+                  && operation.getMembersList().stream()
+                      .anyMatch(
+                          one -> peers.members().removed().contains(MemberId.of(one.getId()))))
           .build();
     }
   }
@@ -178,11 +183,6 @@ final class Reconfiguration {
     }
 
     private ControlResponse.Builder join(Member joiner) {
-      if (config.shared() && members.removed().contains(joiner.id())) {
-        return ControlResponse.newBuilder()
-            .setStatus(ControlResponse.Status.REJECTED)
-            .setRemoved(true);
-      }
       requireAddable(joiner, members.all().values());
       require(
           joiner.directoryId() > 0, "directory id: %d (expected: positive)", joiner.directoryId());
