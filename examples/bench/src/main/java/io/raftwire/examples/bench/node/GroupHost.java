@@ -47,12 +47,14 @@ abstract class GroupHost {
    *   <li>{@code load IN_FLIGHT MILLISECONDS}: proposes to random groups among those that it leads,
    *       and responds with the numbers of successes and of failures, and the elapsed nanoseconds.
    *   <li>{@code heap}: the live heap in bytes.
+   *   <li>{@code jit}: the milliseconds that the JIT compiler has used.
    * </ul>
    */
   String respond(String... request) throws IOException, InterruptedException {
     return switch (request[0]) {
       case "leaders" -> leaders();
       case "load" -> load(Integer.parseInt(request[1]), Long.parseLong(request[2]));
+      case "jit" -> "" + ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
       case "heap" -> Long.toString(liveHeap());
       default -> throw new IOException("unknown request: " + request[0]);
     };

@@ -40,6 +40,11 @@ public final class GroupsCommand implements Callable<Integer> {
   /** The longest wait for the leaders to stay where they are, in multiples of {@code --seconds}. */
   private static final int MAX_SETTLE_ROUNDS = 7;
 
+  private static final int MAX_JIT_SECONDS = 20;
+
+  /** The compilation time per second, of all hosts together, that counts as none. */
+  private static final int IDLE_JIT_MILLIS = 50;
+
   @Option(names = "--groups", required = true, paramLabel = "N", description = "Number of groups.")
   private int groups;
 
@@ -146,6 +151,7 @@ public final class GroupsCommand implements Callable<Integer> {
     List<Integer> leaders = settle(hosts);
     System.err.printf(
         Locale.ROOT, "%s: idle after %.1f s, with %s leaders%n", library, since(start), leaders);
+    awaitCompilers(hosts);
     double idleCpu = idleCpuPercent(hosts);
     double heap = hosts.heapMib();
     settle(hosts); // a long GC pause looks like a failure
@@ -194,6 +200,17 @@ public final class GroupsCommand implements Callable<Integer> {
       System.err.println("the leaders are still moving");
     }
     return leaders.stream().map(BitSet::cardinality).toList();
+  }
+
+  /** Waits for the compilation that the start has caused, which is no cost of idle groups. */
+  private static void awaitCompilers(Hosts hosts) throws IOException, InterruptedException {
+    long before = 0;
+    long millis = Hosts.sum(hosts.request("jit"), 0);
+    for (int waited = 0; waited < MAX_JIT_SECONDS && millis - before > IDLE_JIT_MILLIS; waited++) {
+      Thread.sleep(1000);
+      before = millis;
+      millis = Hosts.sum(hosts.request("jit"), 0);
+    }
   }
 
   private double idleCpuPercent(Hosts hosts) throws InterruptedException {
