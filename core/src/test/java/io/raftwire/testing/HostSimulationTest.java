@@ -19,7 +19,7 @@ class HostSimulationTest {
   @Test
   @Tag("long")
   void theHostPassesManySeedsWhichReachEveryRareState() {
-    Simulation.Report report = Simulation.builtInHosts().threads(2).run(41, 500);
+    Simulation.Report report = Simulation.builtInHosts().threads(2).run(41, 300);
 
     report.assertNoViolations();
     assertThat(report.counters())

@@ -39,7 +39,7 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
   private @Nullable Path directory;
   private @Nullable PeerUrls urls;
   private MultiplexTransport.@Nullable Factory transport;
-  private Duration heartbeatInterval = Duration.ofMillis(100);
+  private @Nullable Duration heartbeatInterval;
   private Duration electionTimeout = Duration.ofSeconds(1);
   private Duration requestTimeout = Duration.ofSeconds(7);
   private int maxCommandBytes = 4 << 20;
@@ -81,7 +81,10 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
     return this;
   }
 
-  /** Sets each group's {@link RaftNodeBuilder#heartbeatInterval}. Default 100 ms. */
+  /**
+   * Sets each group's {@link RaftNodeBuilder#heartbeatInterval}. The default is a fifth of the
+   * election timeout, not a tenth, because heartbeats are much of the cost of many awake groups.
+   */
   public RaftHostBuilder<C, R, S> heartbeatInterval(Duration interval) {
     this.heartbeatInterval = checkDuration("heartbeatInterval", interval);
     return this;
@@ -194,7 +197,9 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
 
   /** Builds a host that is not started. Opens nothing and does not block. */
   public RaftHost<C, R, S> build() {
-    Arguments.checkTicks(heartbeatInterval, electionTimeout);
+    Duration heartbeat =
+        heartbeatInterval != null ? heartbeatInterval : electionTimeout.dividedBy(5);
+    Arguments.checkTicks(heartbeat, electionTimeout);
     HostConfig config =
         new HostConfig(
             id,
@@ -202,7 +207,7 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
             required("directory", directory),
             null,
             required("urls", urls),
-            heartbeatInterval,
+            heartbeat,
             electionTimeout,
             requestTimeout,
             maxCommandBytes,

@@ -61,8 +61,6 @@ final class Quiescence {
   private static final long CALL = 3;
   private static final long FAREWELL = 4;
 
-  // Falling asleep costs no more than one round of heartbeats, so there is no reason to wait long.
-  private static final int IDLE_TICKS = 3;
   private static final int CALL_TICKS = 2;
 
   /** The rest of the replica. */
@@ -89,7 +87,6 @@ final class Quiescence {
   private boolean asleep;
   private boolean offering;
   private long offeredAt;
-  private long idleTicks;
   private int ticksToCall = CALL_TICKS;
 
   /** Creates the protocol; if disabled, it only discards the calls and farewells of others. */
@@ -117,7 +114,8 @@ final class Quiescence {
       }
       return true;
     }
-    offering = ++idleTicks >= IDLE_TICKS && isSettled(state.raft.status());
+    // An offer costs no more than the heartbeat that is due anyway, so it is made at once.
+    offering = isSettled(state.raft.status());
     if (offering
         && hasQuorum()
         && peers.members().all().keySet().stream().allMatch(this::mayOmit)) {
@@ -248,9 +246,8 @@ final class Quiescence {
     }
   }
 
-  /** Resumes the ticks if necessary, and starts the idle time anew. */
+  /** Resumes the ticks if necessary, and withdraws an offer. */
   void wake() {
-    idleTicks = 0;
     offering = false;
     if (asleep) {
       if (!state.isLeader() && monitor.generation(state.leader) == 0) {

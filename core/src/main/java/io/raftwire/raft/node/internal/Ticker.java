@@ -28,7 +28,7 @@ final class Ticker {
   private static final int MAX_CHECKS = 200;
 
   // Per tick, of all workers together. This is what idle groups cost, however many there are.
-  private static final int MAX_SWEEPS = 8;
+  private static final int MAX_SWEEPS = 16;
 
   // In election timeouts.
   private static final int MIN_SWEEP_INTERVAL = 10;
