@@ -2,7 +2,7 @@
 # Copyright 2026 The Raftwire Authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# Takes the README's figures for many groups in about ten minutes. Arguments are passed to each run, and WARMUP is in seconds.
+# Takes the README's figures for many groups in about 13 minutes. Arguments are passed to each run, and WARMUP is in seconds.
 # First build with:
 #
 #   mvn -q package -DskipTests -Pcontenders -pl examples/bench,:sofajraft,:ratis -am

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
           + " live heap and idle CPU time (100 is one core) of the host with the highest value, and"
           + " the rate of writes, each of which is durable and applied on every host. Commands of"
           + " 128 bytes are proposed at the leaders of random groups. It takes about a minute for"
-          + " each contender.",
+          + " each contender, and three with 10,000 groups.",
       ""
     },
     sortOptions = false,

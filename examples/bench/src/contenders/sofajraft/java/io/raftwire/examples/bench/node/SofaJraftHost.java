@@ -37,6 +37,8 @@ final class SofaJraftHost extends GroupHost {
       NodeOptions options = SofaJraftCluster.options(directory.resolve("group-" + group), ports);
       // With 1 s, the heartbeats of 100 groups saturate two cores.
       options.setElectionTimeoutMs(5000);
+      // With pipelining, some groups stop replicating for good under this load.
+      options.getRaftOptions().setReplicatorPipeline(false);
       options.setSharedTimerPool(true);
       options.setSharedElectionTimer(true);
       options.setSharedVoteTimer(true);
