@@ -55,11 +55,11 @@ import java.util.TreeMap;
  */
 final class Quiescence {
 
-  private static final long UNMARKED = 0;
   private static final long OFFER = 1;
   private static final long AGREEMENT = 2;
   private static final long CALL = 3;
   private static final long FAREWELL = 4;
+  private static final long RELAYED_CALL = 5;
 
   private static final int CALL_TICKS = 2;
 
@@ -211,6 +211,10 @@ final class Quiescence {
       called(from, response.getTerm(), mark);
       return false;
     }
+    if (mark == RELAYED_CALL) {
+      wake();
+      return false;
+    }
     if (mark == AGREEMENT
         && offering
         && response.getTerm() == state.term
@@ -234,7 +238,7 @@ final class Quiescence {
         abandonLeader();
       } else if (asleep && mark == CALL && term < state.term) {
         // The leader may have joined while the caller was away, and so gets no call from it.
-        send(state.leader, UNMARKED);
+        send(state.leader, RELAYED_CALL);
       }
     } else if (mark == FAREWELL) {
       agreed.remove(from);
