@@ -194,6 +194,10 @@ class GatewayInteropTest {
     for (JsonNode header : json.findValues("header")) {
       ((ObjectNode) header).retain("revision");
     }
+    // In etcd, the deadlines of the gateway and of the server race, and are worded differently.
+    if (json.at("/error/message").asText().endsWith("RST_STREAM with error code: CANCEL")) {
+      ((ObjectNode) json.get("error")).put("message", "context deadline exceeded");
+    }
     String message = json.path("message").asText();
     if (message.matches("(?s)(bad JSON|proto:|invalid character|unexpected EOF).*")) {
       ((ObjectNode) json).put("message", "malformed");
