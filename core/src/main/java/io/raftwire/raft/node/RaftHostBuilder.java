@@ -159,8 +159,9 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
   }
 
   /**
-   * Sets the number of threads for Raft, and as many for the state machines, 1 to 256. Default: the
-   * number of processors, but 2 to 8. Spare threads stand in for those that state machines block.
+   * Sets the number of threads each for Raft, the state machines, file operations and results, 1 to
+   * 256. Default: the number of processors, but 2 to 8. Spare threads stand in for those that state
+   * machines block.
    */
   public RaftHostBuilder<C, R, S> threads(int count) {
     check(count >= 1 && count <= 256, "threads", count, "1 to 256");
