@@ -222,12 +222,11 @@ final class Host {
 
   /**
    * Returns whether a caller with this host's id is a second process: the link is up with one that
-   * has advertised other URLs, and no route leads to the caller's. The two would replace each
+   * has not advertised the caller's URLs, and no route leads to them. The two would replace each
    * other's streams without end. A host that has moved gets through once the old link is down.
    */
   boolean isDuplicate(PeerUrls urls) {
     return up
-        && advertised != null
         && !urls.equals(advertised)
         && routes.stream()
             .allMatch(route -> Collections.disjoint(route.urls().urls(), urls.urls()));
