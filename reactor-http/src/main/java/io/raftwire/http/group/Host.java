@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -227,7 +228,7 @@ final class Host {
    */
   boolean isDuplicate(PeerUrls urls) {
     return up
-        && !urls.equals(advertised)
+        && !Objects.equals(urls, advertised)
         && routes.stream()
             .allMatch(route -> Collections.disjoint(route.urls().urls(), urls.urls()));
   }
