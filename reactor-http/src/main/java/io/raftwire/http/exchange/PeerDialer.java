@@ -11,17 +11,22 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import io.raftwire.PeerUrl;
 import io.raftwire.http.tls.PeerTls;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSessionContext;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 import reactor.netty.http.client.HttpClient;
 import reactor.netty.tcp.SslProvider;
 
@@ -62,9 +67,14 @@ public final class PeerDialer {
       return directed.noSSL();
     }
     PeerTls given = tls;
-    return given == null || !given.hasClient()
-        ? directed.secure()
-        : directed.secure(providers.computeIfAbsent(url, key -> provider(given, key)));
+    if (given != null && given.hasClient()) {
+      return directed.secure(providers.computeIfAbsent(url, key -> provider(given, key)));
+    }
+    return directed
+        .secure(
+            providers.computeIfAbsent(
+                url, key -> provider(new NamedPeerContext(PlatformTrust::context, key), true)))
+        .mapConnect(connect -> PlatformTrust.LOADED.then(connect));
   }
 
   private static SocketAddress address(PeerUrl url, HttpClient client) {
@@ -75,9 +85,15 @@ public final class PeerDialer {
 
   private SslProvider provider(PeerTls tls, PeerUrl url) {
     SslContext context = tls.clientContext();
-    String algorithm = tls.verifiesHostName() ? "HTTPS" : NO_IDENTIFICATION;
+    return provider(
+        url.socketPath().isPresent() ? new NamedPeerContext(() -> context, url) : context,
+        tls.verifiesHostName());
+  }
+
+  private SslProvider provider(SslContext context, boolean verifyHostName) {
+    String algorithm = verifyHostName ? "HTTPS" : NO_IDENTIFICATION;
     return SslProvider.builder()
-        .sslContext(url.socketPath().isPresent() ? new NamedPeerContext(context, url) : context)
+        .sslContext(context)
         .handshakeTimeout(handshakeTimeout)
         .handlerConfigurator(handler -> identify(handler.engine(), algorithm))
         .build();
@@ -87,6 +103,25 @@ public final class PeerDialer {
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm(algorithm);
     engine.setSSLParameters(parameters);
+  }
+
+  /**
+   * Reads the platform's trust store on first use. Reactor Netty's default context would read it on
+   * the calling thread, which may be an event loop.
+   */
+  private static final class PlatformTrust {
+
+    private static volatile @Nullable SslContext context;
+
+    // Caches only a success.
+    static final Mono<SslContext> LOADED =
+        Mono.fromCallable(() -> context = SslContextBuilder.forClient().build())
+            .subscribeOn(Schedulers.boundedElastic())
+            .cacheInvalidateIf(loaded -> false);
+
+    static SslContext context() {
+      return Objects.requireNonNull(context);
+    }
   }
 
   /** Reactor Netty 1.3 takes an NIO domain socket for QUIC, and labels its requests HTTP/3.0. */
@@ -104,10 +139,10 @@ public final class PeerDialer {
   /** Supplies the host name to verify, which the address of a Unix domain socket lacks. */
   private static final class NamedPeerContext extends SslContext {
 
-    private final SslContext delegate;
+    private final Supplier<SslContext> delegate;
     private final PeerUrl url;
 
-    NamedPeerContext(SslContext delegate, PeerUrl url) {
+    NamedPeerContext(Supplier<SslContext> delegate, PeerUrl url) {
       this.delegate = delegate;
       this.url = url;
     }
@@ -115,12 +150,12 @@ public final class PeerDialer {
     @Override
     public SSLEngine newEngine(ByteBufAllocator allocator) {
       // Port -1 disables session resumption: all socket files may share one host and port.
-      return delegate.newEngine(allocator, url.host(), -1);
+      return delegate.get().newEngine(allocator, url.host(), -1);
     }
 
     @Override
     public SSLEngine newEngine(ByteBufAllocator allocator, String host, int port) {
-      return delegate.newEngine(allocator, host, port);
+      return delegate.get().newEngine(allocator, host, port);
     }
 
     @Override
@@ -130,18 +165,18 @@ public final class PeerDialer {
 
     @Override
     public List<String> cipherSuites() {
-      return delegate.cipherSuites();
+      return delegate.get().cipherSuites();
     }
 
     @Override
     @SuppressWarnings("deprecation") // SslContext declares it abstract.
     public io.netty.handler.ssl.ApplicationProtocolNegotiator applicationProtocolNegotiator() {
-      return delegate.applicationProtocolNegotiator();
+      return delegate.get().applicationProtocolNegotiator();
     }
 
     @Override
     public SSLSessionContext sessionContext() {
-      return delegate.sessionContext();
+      return delegate.get().sessionContext();
     }
   }
 }

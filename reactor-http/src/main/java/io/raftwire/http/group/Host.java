@@ -118,12 +118,10 @@ final class Host {
 
   private Mono<Boolean> dial(PeerChannel kind, String path) {
     PeerUrl url = member.urls().pick();
-    HttpClient client = clients.dedicated(url);
     AtomicBoolean wellFormed = new AtomicBoolean();
     return StreamDial.open(
             member,
-            // Otherwise two hosts could keep a link only because each is dialled by the other.
-            wanted ? client : client.headers(PeerHeaders::omitPeerUrls),
+            () -> client(url),
             kind,
             path,
             channel ->
@@ -137,6 +135,12 @@ final class Host {
               return Mono.empty();
             })
         .then(Mono.fromSupplier(wellFormed::get));
+  }
+
+  private HttpClient client(PeerUrl url) {
+    HttpClient client = clients.dedicated(url);
+    // Otherwise two hosts could keep a link only because each is dialled by the other.
+    return wanted ? client : client.headers(PeerHeaders::omitPeerUrls);
   }
 
   private Mono<LinkFailure> read(PeerChannel kind, Channel channel) {

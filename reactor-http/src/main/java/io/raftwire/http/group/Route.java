@@ -152,11 +152,9 @@ final class Route {
 
   private Mono<Void> identify() {
     PeerUrl url = picker.pick();
-    return clients
-        .dedicated(url)
-        .get()
-        .uri(GroupEndpoints.HOST)
-        .response((response, body) -> body.take(1).then(Mono.just(response)))
+    return Mono.fromSupplier(() -> clients.dedicated(url).get().uri(GroupEndpoints.HOST))
+        .flatMapMany(
+            request -> request.response((response, body) -> body.take(1).then(Mono.just(response))))
         .single()
         .timeout(
             config.linkTimeout().multipliedBy(2),

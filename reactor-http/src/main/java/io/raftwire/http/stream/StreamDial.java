@@ -16,6 +16,7 @@ import io.raftwire.http.member.Member;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.netty.Connection;
@@ -30,23 +31,27 @@ public final class StreamDial {
   /**
    * Dials one stream.
    *
-   * @param client a client with a dedicated connection
+   * @param client creates a client with a dedicated connection; an exception fails the result
    * @param read reads the accepted stream, and completes when it has closed
    * @return completes when the stream has closed; fails if it could not be opened
    */
   public static Mono<Void> open(
       Member member,
-      HttpClient client,
+      Supplier<HttpClient> client,
       PeerChannel channel,
       String path,
       Function<Channel, Mono<Void>> read) {
     Duration responseTimeout = member.config().linkTimeout().multipliedBy(2);
-    return client
-        .headers(headers -> PeerHeaders.to(headers, member.id()))
-        .get()
-        .uri(path)
-        .responseConnection(
-            (response, connection) -> accept(member, channel, response, connection, read))
+    return Flux.defer(
+            () ->
+                client
+                    .get()
+                    .headers(headers -> PeerHeaders.to(headers, member.id()))
+                    .get()
+                    .uri(path)
+                    .responseConnection(
+                        (response, connection) ->
+                            accept(member, channel, response, connection, read)))
         .timeout(
             Mono.delay(responseTimeout),
             accepted -> Mono.never(),

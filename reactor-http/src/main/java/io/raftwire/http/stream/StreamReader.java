@@ -81,7 +81,11 @@ public final class StreamReader {
   private Mono<Void> dialAndRead() {
     PeerUrl url = member.urls().pick();
     return StreamDial.open(
-            member, clients.dedicated(url), type.channel(), type.path(member.local()), this::read)
+            member,
+            () -> clients.dedicated(url),
+            type.channel(),
+            type.path(member.local()),
+            this::read)
         .onErrorResume(
             cause -> {
               dialFailed(url, Failures.of(type.channel(), "dial", cause));
