@@ -39,6 +39,8 @@ public final class Groups {
 
   private static final Logger log = LoggerFactory.getLogger(Groups.class);
 
+  private static final String DROPPED = "{}: dropped a message for group {} from host {} ({})";
+
   private final RaftHttpConfig config;
   private final Hosts hosts;
   private final ControlCalls calls;
@@ -47,8 +49,7 @@ public final class Groups {
   private final Map<Long, GroupView> views = new ConcurrentHashMap<>();
 
   // Shared, so that the number of log lines does not grow with the number of groups.
-  private final RateLimitedLogger dropped =
-      new RateLimitedLogger(log, "{}: dropped a message for group {} from host {} ({})");
+  private final RateLimitedLogger dropped = new RateLimitedLogger(log, DROPPED);
 
   // Changed under the lock, with which views are registered.
   private volatile boolean running;
@@ -170,7 +171,13 @@ public final class Groups {
           host.member()
               .recorder()
               .dropped(channel, MessageClass.of(raft.message()), reason, 1, size);
-          failed(host, channel, address.group(), reason.label());
+          if (reason == DropReason.UNKNOWN_GROUP || reason == DropReason.REMOVED) {
+            // Routine: hosts start, stop and remove a group at different times.
+            host.member().recorder().receiveFailed(channel);
+            log.debug(DROPPED, config.id(), address.group(), host.member().id(), reason.label());
+          } else {
+            failed(host, channel, address.group(), reason.label());
+          }
         }
       } else if (record instanceof Notice notice) {
         notice(host, address, notice.status());

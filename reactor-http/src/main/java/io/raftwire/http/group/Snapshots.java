@@ -115,6 +115,10 @@ final class Snapshots {
   }
 
   private static LinkException ofMember(Address address, LinkFailure failure) {
-    return new LinkException(MemberId.of(address.to()), failure);
+    String detail = failure.detail() + " (group " + address.group() + ")";
+    return new LinkException(
+        MemberId.of(address.to()),
+        new LinkFailure(
+            failure.channel(), failure.action(), failure.reason(), detail, failure.cause()));
   }
 }

@@ -328,6 +328,35 @@ class MultiplexHostileTest {
   }
 
   @Test
+  void aSecondHostIsAlsoRefusedIfTheFirstHasAdvertisedNoUrls() {
+    try (TestHost real = new TestHost(3);
+        TestHost duplicate = new TestHost(3)) {
+      // It has no peer, so it dials only in return.
+      real.view(9);
+      TestHost.awaitActive(host.view(9, real));
+
+      duplicate.view(9, host);
+
+      Await.until(
+          "it is refused",
+          () -> warnings().stream().anyMatch(line -> line.contains("host id: a3 is in use")));
+      assertThat(host.recorder.peer(real.id).closed).isEmpty();
+    }
+  }
+
+  @Test
+  void aMessageForAnUnknownGroupIsNoWarning() throws Exception {
+    Collection<Message> received = TestHost.collect(host.view(7).inbound());
+    try (RawHttp notices = stream("control")) {
+      control.get().sendChunk(frame("02 08 00000000000000c1 02 01 05 06 02 " + ADDRESS + " 05 06"));
+
+      Await.until("the next one arrives", () -> received.size() == 1);
+      assertThat(nextFrame(notices)).isEqualTo(frame("06 08 00000000000000c1 01 02"));
+      assertThat(warnings()).isEmpty();
+    }
+  }
+
+  @Test
   void bytesAfterTheRequestCloseTheStream() {
     try (RawHttp stream = stream("data")) {
       assertThat(stream.send("x").closedWithin(10_000)).isTrue();
