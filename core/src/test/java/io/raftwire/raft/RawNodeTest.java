@@ -59,6 +59,26 @@ class RawNodeTest {
     assertThat(leader.work()).extracting(Message::getEntriesCount).containsExactly(1);
   }
 
+  @Test
+  void committedEntriesWaitWhileTheLimitIsZeroAndThenFollowInParts() {
+    TestMember member = TestMember.of(1).log(1, 1, 1).state(1, 1, 3).start(1);
+
+    member.node.limitApplying(0);
+    member.work();
+    assertThat(member.applied).isEmpty();
+
+    member.node.limitApplying(1);
+    assertThat(member.node.ready().committedEntries())
+        .extracting(Entry::getIndex)
+        .containsExactly(1L);
+    member.node.advance();
+
+    member.node.limitApplying(Long.MAX_VALUE);
+    assertThat(member.node.ready().committedEntries())
+        .extracting(Entry::getIndex)
+        .containsExactly(2L, 3L);
+  }
+
   // Reads.
 
   @Test

@@ -200,6 +200,28 @@ class QuiescenceTest {
   }
 
   @Test
+  void aRelayedCallDoesNotCountTowardsTheLeadersQuorum() {
+    simulate(
+        1,
+        s -> {
+          Node relay = s.leader(0);
+          Node stale = s.others(relay).get(0);
+          Node leader = s.others(relay).get(1);
+          s.lose = message -> Set.of(message.getFrom(), message.getTo()).contains(stale.id.value());
+          relay.raft().membership().transferLeadership(leader.id).subscribe();
+          s.within(1000, "the transfer", leader::leads);
+          s.within(3000, "sleep", s::allAsleep);
+          // Only the calls from an earlier term get through, and only by way of the follower.
+          s.lose =
+              message ->
+                  message.getType() != MessageType.MsgHeartbeatResp
+                      || !Set.of(message.getFrom(), message.getTo()).contains(relay.id.value());
+          stale.raft().readIndex().onErrorComplete().subscribe();
+          s.within(3000, "stepping down", () -> !leader.leads());
+        });
+  }
+
+  @Test
   void aHostsOwnPauseIsNotTheOthersSilence() {
     simulate(
         6,
