@@ -17,12 +17,14 @@ import reactor.netty.http.server.HttpServerRequest;
 
 /**
  * Closes a connection whose response was sent before the request body was read: shuts down the
- * output, then discards input for a short time. Closing a socket with unread bytes resets the
+ * output, then discards input for a limited time. Closing a socket with unread bytes resets the
  * connection, and the client might never see the response.
  */
 public final class LingeringClose extends ChannelDuplexHandler {
 
-  private static final Duration LINGER = Duration.ofSeconds(2);
+  // Outlasts a pause that the client's other connections survive by default. A client that is in a
+  // burst of writes reads only afterwards; once it has the response, it closes the connection.
+  private static final Duration LINGER = Duration.ofSeconds(10);
 
   private boolean lingering;
 

@@ -129,9 +129,9 @@ class ServerTest {
       client.request("POST", "/raft/nowhere", RawClient.peerHeaders(2), new byte[10]);
       assertThat(client.response().status()).isEqualTo(404);
       member.close();
-      // The write triggers a reset, after which writing fails.
+      // The write triggers a reset, after which writing fails. Lingering would take longer.
       await()
-          .atMost(Duration.ofSeconds(1))
+          .atMost(Duration.ofSeconds(5))
           .until(
               () -> {
                 try {
