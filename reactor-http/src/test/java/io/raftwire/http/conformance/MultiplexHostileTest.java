@@ -56,9 +56,7 @@ class MultiplexHostileTest {
   // Group 7, cluster c1, from 2 to 1.
   private static final String ADDRESS = "07 00000000000000c1 02 01";
 
-  // The hand-written host sends no link heartbeats.
-  private final TestHost host =
-      new TestHost(1, config -> config.linkTimeout(Duration.ofMinutes(1)));
+  private final TestHost host = new TestHost(1);
   private final Logger logger = (Logger) LoggerFactory.getLogger("io.raftwire");
   private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
   private final CompletableFuture<RawHttp> control = new CompletableFuture<>();

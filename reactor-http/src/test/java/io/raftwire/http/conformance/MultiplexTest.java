@@ -128,13 +128,10 @@ class MultiplexTest {
       }
       Await.until("every group has a vote request", () -> terms.size() == groups);
       assertThat(terms.keySet()).allMatch(group -> terms.get(group).equals(group));
-      assertThat(
-              Flux.range(0, groups)
-                  .flatMap(group -> request(group, b.url()), groups)
-                  .filter(PING::equals)
-                  .count()
-                  .block(BOUND))
-          .isEqualTo(groups);
+      // Not flatMap, which would visit all pending requests for each response, on the event loop.
+      List<CompletableFuture<ByteString>> responses =
+          IntStream.range(0, groups).mapToObj(group -> request(group, b.url()).toFuture()).toList();
+      assertThat(responses).map(CompletableFuture::join).containsOnly(PING);
 
       Await.until("two connections each way", () -> sockets(a) == 2 && sockets(b) == 2);
       pools = pools == null ? threadPools() : pools;

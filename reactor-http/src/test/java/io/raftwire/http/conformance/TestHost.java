@@ -31,6 +31,10 @@ final class TestHost implements AutoCloseable {
   static final ClusterId CLUSTER = ClusterId.of(0xc1);
   static final Duration BOUND = Duration.ofSeconds(20);
 
+  // A slow machine must not break a link, nor a hand-written host that sends no link heartbeats.
+  private static final Consumer<RaftHttpConfig.Builder> PATIENT =
+      config -> config.linkTimeout(Duration.ofMinutes(1));
+
   final MemberId member;
   final MemberId id;
   final TestRecorder recorder = new TestRecorder();
@@ -48,7 +52,7 @@ final class TestHost implements AutoCloseable {
     this.member = MemberId.of(member);
     this.id = MemberId.of(0xa0 + member);
     this.transport =
-        RaftHttpTransport.multiplexFactory(HOSTS, customizer)
+        RaftHttpTransport.multiplexFactory(HOSTS, PATIENT.andThen(customizer))
             .create(
                 new MultiplexTransport.Context(
                     id, PeerUrls.of("http://127.0.0.1:0"), recorder, 1024, memoryBytes, 4));
