@@ -35,7 +35,6 @@ final class Peers {
   private final Map<MemberId, PeerUrls> added = new TreeMap<>();
   private final Map<Long, Long> lastContact = new HashMap<>();
   private Members members = Members.NONE;
-  private int voterCount;
   private long configIndex;
   private boolean knownIsNewer;
   private long ticksAtOtherUrls;
@@ -52,10 +51,6 @@ final class Peers {
     return members;
   }
 
-  int voterCount() {
-    return voterCount;
-  }
-
   /** Returns an index at or after the last change, and before the next one. */
   long configIndex() {
     return configIndex;
@@ -64,7 +59,6 @@ final class Peers {
   /** Adds and updates the transport's peers. Removed ones stay until {@link #ban}. */
   void update(Members next, long index) {
     members = next;
-    voterCount = next.voters().size();
     configIndex = index;
     knownIsNewer = index < known.index();
     updateTransport();

@@ -52,10 +52,6 @@ final class Hosts {
     return started;
   }
 
-  List<Jvm> running() {
-    return List.copyOf(running);
-  }
-
   /** Sends SIGKILL to the running host with this index, and waits for its exit. */
   void kill(int host) throws InterruptedException {
     runningPorts.remove(host);
