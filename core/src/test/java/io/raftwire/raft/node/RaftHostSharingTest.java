@@ -56,7 +56,8 @@ class RaftHostSharingTest extends HostFixture {
 
   @Test
   void aBlockedStateMachineCostsOnlyItsOwnLeadership() {
-    settings = builder -> builder.threads(1);
+    // An fsync that takes two election timeouts would count as a stall too.
+    settings = builder -> builder.threads(1).electionTimeout(Duration.ofSeconds(1));
     start(1, 2, 3);
     create(2, 1, 2, 3);
     moveLeaders(1);

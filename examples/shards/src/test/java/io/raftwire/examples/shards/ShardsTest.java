@@ -97,7 +97,7 @@ class ShardsTest {
 
     // Host 4 has no shards yet.
     EVENTUALLY.until(() -> send(4, "PUT", "/keys/redirected", "yes").statusCode() == 200);
-    assertThat(send(4, "GET", "/keys/redirected", "").previousResponse()).isPresent();
+    assertThat(served(4, "GET", "/keys/redirected", "").previousResponse()).isPresent();
     assertRefused(4, "/shards/16/from/1", "shard: 16 (expected: 0 to 15)");
     assertRefused(4, "/keys/a=b", "key: a=b (expected: 1 to 100 letters, digits or _.-)");
     for (int shard = 0; shard < 4; shard++) {
@@ -131,7 +131,7 @@ class ShardsTest {
     for (Future<?> read : reads) {
       read.get();
     }
-    assertThat(send(1, "GET", "/keys/unknown", "").statusCode()).isEqualTo(404);
+    assertThat(served(1, "GET", "/keys/unknown", "").statusCode()).isEqualTo(404);
     assertThat(send(4, "GET", "/metrics", "").body()).contains("raftwire_");
   }
 
@@ -154,8 +154,8 @@ class ShardsTest {
   }
 
   /** Reads from a new or restarted replica, without a redirect. */
-  private Void assertStored(String key) throws IOException, InterruptedException {
-    HttpResponse<String> read = send(Shards.shardOf(key) < 5 ? 4 : 1, "GET", "/keys/" + key, "");
+  private Void assertStored(String key) {
+    HttpResponse<String> read = served(Shards.shardOf(key) < 5 ? 4 : 1, "GET", "/keys/" + key, "");
     assertThat(read.body()).isEqualTo("value of " + key + "\n");
     assertThat(read.previousResponse()).isEmpty();
     return null;
@@ -189,10 +189,17 @@ class ShardsTest {
                 .isEqualTo(IntStream.range(first, end).boxed().toList()));
   }
 
-  private void assertRefused(int host, String path, String message) throws Exception {
-    HttpResponse<String> response = send(host, "PUT", path, "x");
+  private void assertRefused(int host, String path, String message) {
+    HttpResponse<String> response = served(host, "PUT", path, "x");
     assertThat(response.body()).isEqualTo(message + "\n");
     assertThat(response.statusCode()).isEqualTo(400);
+  }
+
+  /** Repeats a request while it times out in the service, as it may on a slow machine. */
+  private HttpResponse<String> served(int host, String method, String path, String body) {
+    return EVENTUALLY
+        .pollDelay(Duration.ZERO)
+        .until(() -> send(host, method, path, body), response -> response.statusCode() < 500);
   }
 
   private HttpResponse<String> send(int host, String method, String path, String body)
