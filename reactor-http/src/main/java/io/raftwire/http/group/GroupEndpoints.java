@@ -172,6 +172,10 @@ public final class GroupEndpoints {
     if (view == null) {
       throw new Refusal(HttpResponseStatus.NOT_FOUND, "unknown group or member");
     }
+    if (view.isActiveElsewhere(
+        MemberId.of(address.from()), PeerHeaders.from(request.requestHeaders()))) {
+      throw new Refusal(HttpResponseStatus.CONFLICT, "the sender is active on another host");
+    }
     return switch (view.check(address)) {
       case OTHER_CLUSTER ->
           throw new Refusal(HttpResponseStatus.CONFLICT, "the group has another cluster id");

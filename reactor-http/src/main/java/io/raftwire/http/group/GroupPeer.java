@@ -93,8 +93,12 @@ final class GroupPeer implements Peer, Route.Listener, FairLane.Owner {
     return linkUp;
   }
 
-  boolean isActiveAtOtherThan(Host host) {
-    return activeSince != null && !isLearned() && !isAt(host);
+  boolean isActiveAtOtherThan(@Nullable MemberId host) {
+    Link current = link;
+    return activeSince != null
+        && !isLearned()
+        && current != null
+        && !Objects.equals(current.host().member().id(), host);
   }
 
   // ---- lifecycle --------------------------------------------------------------------------------

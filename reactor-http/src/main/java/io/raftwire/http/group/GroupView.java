@@ -191,6 +191,12 @@ final class GroupView implements RaftTransport {
     return removed.test(MemberId.of(address.from())) ? Status.REMOVED : Status.PRESENT;
   }
 
+  /** Returns whether a member is active on another host than the one that speaks for it. */
+  boolean isActiveElsewhere(MemberId sender, @Nullable MemberId host) {
+    GroupPeer member = members.get(sender);
+    return member != null && member.isActiveAtOtherThan(host);
+  }
+
   /** Sends a notice to the sender of a record. */
   void respond(Host host, Address received, Status status) {
     Address address = new Address(group, clusterId().value(), id().value(), received.from());
@@ -230,7 +236,7 @@ final class GroupView implements RaftTransport {
     Message message = raft.message();
     MemberId sender = MemberId.of(raft.address().from());
     GroupPeer member = members.get(sender);
-    if (!isOther(sender) || (member != null && member.isActiveAtOtherThan(host))) {
+    if (!isOther(sender) || (member != null && member.isActiveAtOtherThan(host.member().id()))) {
       return DropReason.WRONG_ADDRESS;
     }
     InboundQueue queue = inbox.queue(message);

@@ -385,6 +385,9 @@ class MultiplexTest {
 
       Await.until(
           "it is dropped", () -> b.recorder.peer(c.id).dropped(DropReason.WRONG_ADDRESS) == 1);
+      assertThatThrownBy(() -> clone.sendSnapshot(snapshot()).block(BOUND))
+          .hasMessageContaining("the sender is active on another host")
+          .hasMessageContaining("(group 1)");
       clone.stop().block(BOUND);
     }
     assertThat(received).isEmpty();
