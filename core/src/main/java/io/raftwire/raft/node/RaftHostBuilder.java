@@ -199,7 +199,10 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
   /** Builds a host that is not started. Opens nothing and does not block. */
   public RaftHost<C, R, S> build() {
     Duration heartbeat =
-        heartbeatInterval != null ? heartbeatInterval : electionTimeout.dividedBy(5);
+        heartbeatInterval != null
+            ? heartbeatInterval
+            : checkDuration(
+                "heartbeatInterval, a fifth of electionTimeout", electionTimeout.dividedBy(5));
     Arguments.checkTicks(heartbeat, electionTimeout);
     HostConfig config =
         new HostConfig(
