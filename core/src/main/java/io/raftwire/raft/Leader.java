@@ -188,6 +188,13 @@ final class Leader implements Role {
     progress.forEachPeer(replicator::send);
   }
 
+  void sendBacklog(long to, List<Entry> entries) {
+    Progress peer = progress.get(to);
+    if (peer != null) {
+      replicator.sendBacklog(to, peer, entries);
+    }
+  }
+
   private void broadcastHeartbeat() {
     ByteString context = reads.heartbeatContext();
     progress.forEachPeer((id, peer) -> replicator.sendHeartbeat(id, peer, context));

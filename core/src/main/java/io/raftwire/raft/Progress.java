@@ -30,6 +30,7 @@ final class Progress {
 
   Progress(long next, boolean learner, Inflights inflights) {
     this.next = next;
+    this.backlogIndex = next - 1;
     this.learner = learner;
     this.inflights = inflights;
   }
@@ -131,7 +132,9 @@ final class Progress {
     appendBytes = bytes;
   }
 
-  /** Returns whether the next entry existed at the time of an earlier append. */
+  /**
+   * Returns whether the next entry existed at the time of an earlier append, or before the first.
+   */
   boolean hasBacklog() {
     return !Unsigned.less(backlogIndex, next);
   }

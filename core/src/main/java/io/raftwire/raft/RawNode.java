@@ -118,6 +118,18 @@ public final class RawNode {
     core.setPacer(pacer);
   }
 
+  /**
+   * Has a leader send entries that a {@link BacklogPacer} has withheld and read on another thread.
+   * Does nothing unless they are in the log and the next ones for the member.
+   *
+   * @param entries at least one, from one call of {@link LogStorage#entries}
+   */
+  public void sendBacklog(long member, List<Entry> entries) {
+    if (core.role() instanceof Leader leader) {
+      leader.sendBacklog(member, entries);
+    }
+  }
+
   /** Makes a leader a follower in the same term, so that the others elect a new one. */
   public void stepDown() {
     if (core.role().name() == RaftRole.LEADER) {

@@ -67,12 +67,31 @@ final class Replicator {
     if (entries.isEmpty() && !evenIfEmpty) {
       return false;
     }
+    append(to, peer, previousTerm.getAsLong(), entries);
+    return true;
+  }
+
+  /** Sends entries that were read earlier and continues after them, unless they no longer fit. */
+  void sendBacklog(long to, Progress peer, List<Entry> entries) {
+    OptionalLong previousTerm = log.term(peer.next() - 1);
+    // If the last entry is in this log, so are the others (Log Matching Property).
+    if (!peer.isPaused()
+        && peer.canSendEntries()
+        && previousTerm.isPresent()
+        && entries.get(0).getIndex() == peer.next()
+        && log.contains(EntryId.of(entries.get(entries.size() - 1)))) {
+      append(to, peer, previousTerm.getAsLong(), entries);
+      sendAll(to, peer);
+    }
+  }
+
+  private void append(long to, Progress peer, long previousTerm, List<Entry> entries) {
     core.send(
         Message.newBuilder()
             .setType(MessageType.MsgApp)
             .setTo(to)
-            .setIndex(previous)
-            .setLogTerm(previousTerm.getAsLong())
+            .setIndex(peer.next() - 1)
+            .setLogTerm(previousTerm)
             .addAllEntries(entries)
             .setCommit(log.committed()));
     long bytes = Entries.payloadSize(entries);
@@ -81,7 +100,6 @@ final class Replicator {
       peer.noteBacklog(log.lastIndex(), bytes);
     }
     peer.sentCommit(log.committed());
-    return true;
   }
 
   /** Returns the size limit of the next append's entries, or -1 if it must have none. */
@@ -89,7 +107,10 @@ final class Replicator {
     if (!peer.canSendEntries()) {
       return -1;
     }
-    long paced = peer.hasBacklog() ? core.pacer().acquire(to, peer.appendBytes()) : Long.MAX_VALUE;
+    long paced =
+        peer.hasBacklog()
+            ? core.pacer().acquire(to, peer.next(), peer.appendBytes())
+            : Long.MAX_VALUE;
     return paced == 0 ? -1 : Math.min(paced, core.config().maxMessageBytes());
   }
 

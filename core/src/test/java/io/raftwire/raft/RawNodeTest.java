@@ -42,7 +42,7 @@ class RawNodeTest {
   @Test
   void aBacklogWaitsForThePacerButNewEntriesDoNot() {
     TestMember leader = TestMember.of(2).start(1).lead();
-    leader.node.paceBacklogs((to, bytes) -> 0);
+    leader.node.paceBacklogs((to, next, bytes) -> 0);
     Message response = from(2, MessageType.MsgHeartbeatResp, 1).build();
 
     leader.node.propose(DATA);
@@ -54,9 +54,28 @@ class RawNodeTest {
     leader.acceptAll(probes);
     assertThat(leader.work()).allMatch(sent -> sent.getEntriesCount() == 0);
 
-    leader.node.paceBacklogs((to, bytes) -> to == 2 && bytes == DATA.size() ? 1 : 0);
+    leader.node.paceBacklogs((to, next, bytes) -> to == 2 && bytes == DATA.size() ? 1 : 0);
     leader.node.step(response);
     assertThat(leader.work()).extracting(Message::getEntriesCount).containsExactly(1);
+  }
+
+  @Test
+  void entriesThatWereReadElsewhereAreSentOnlyIfTheyAreTheMembersNext() {
+    TestMember leader = TestMember.of(2).start(1).lead();
+    leader.node.paceBacklogs((to, next, bytes) -> 0);
+    leader.node.propose(DATA);
+    Message lost = leader.work().get(0);
+    Entry entry = lost.getEntries(0);
+    leader.node.reportUnreachable(2);
+
+    leader.node.sendBacklog(2, List.of(entry.toBuilder().setTerm(entry.getTerm() + 1).build()));
+    leader.node.sendBacklog(2, leader.storage.entries(entry.getIndex() - 1, entry.getIndex(), 1));
+    leader.node.sendBacklog(3, List.of(entry));
+    assertThat(leader.work()).isEmpty();
+
+    leader.node.sendBacklog(2, List.of(entry));
+    leader.node.sendBacklog(2, List.of(entry));
+    assertThat(leader.work()).containsExactly(lost);
   }
 
   @Test

@@ -98,10 +98,14 @@ final class GroupIndex {
     return stateSegment != 0 && stored.isComplete(compactedIndex + 1);
   }
 
+  synchronized long firstCached() {
+    return lastIndex() + 1 - (cache.size() - cacheHead);
+  }
+
   /** Locates entries; of cached ones it returns a prefix that reaches {@code maxBytes}. */
   synchronized Source locate(long from, long to, long maxBytes) {
     checkRange(from, to);
-    long firstCached = lastIndex() + 1 - (cache.size() - cacheHead);
+    long firstCached = firstCached();
     if (from == to || compareUnsigned(from, firstCached) >= 0) {
       List<Entry> found = new ArrayList<>((int) Math.min(to - from, 256));
       long left = Math.max(maxBytes, 0);

@@ -209,6 +209,11 @@ public final class GroupLog implements LogStorage {
     return this.index.term(index);
   }
 
+  /** Returns whether {@link #entries} from an index on would read from the disk at present. */
+  public boolean isEvicted(long from) {
+    return compareUnsigned(from, index.firstCached()) < 0;
+  }
+
   /**
    * {@inheritDoc}
    *

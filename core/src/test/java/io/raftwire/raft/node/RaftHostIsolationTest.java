@@ -10,11 +10,13 @@ import static io.raftwire.raft.node.ClusterFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.MemberRemovedException;
+import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
@@ -127,6 +129,39 @@ class RaftHostIsolationTest extends HostFixture {
     assertFails(node.onTermination()).hasMessageContaining("injected");
     assertThat(host(1)).hasToString("host 1: 1 groups, 1 leaders");
     assertThat(get(node.statuses().last()).readyToLead()).isFalse();
+  }
+
+  @Test
+  void aBacklogIsReadFromTheDiskOnAnIoThread() {
+    TestEnvironment environment = new TestEnvironment(id(1), System::nanoTime);
+    Consumer<RaftHostBuilder<Long, Long, Sum>> small =
+        builder -> builder.memoryBytes(4 << 20).electionTimeout(Duration.ofSeconds(10));
+    settings = small.andThen(builder -> builder.environment(environment));
+    start(1);
+    settings = small;
+    start(2, 3);
+    create(8, 1, 2, 3);
+    moveLeaders(1);
+    get(host(3).kill());
+    // Twice the cache, of which group 0 has the oldest entries.
+    padding = 32 << 10;
+    for (int i = 0; i < 64; i++) {
+      add(1, i / 8, 1);
+    }
+    padding = 0;
+
+    environment.hang(Environment.Pool.IO, gate);
+    start(3);
+    await(() -> node(3, 0).status().leader().isPresent());
+    for (int i = 1; i <= 20; i++) {
+      assertThat(add(3, 7, 1)).isEqualTo(8 + i);
+    }
+    assertThat(get(node(3, 0).read(ReadConsistency.STALE, Sum::value))).isZero();
+
+    gate.countDown();
+    for (int group = 0; group < 7; group++) {
+      assertThat(read(3, group)).isEqualTo(8);
+    }
   }
 
   @Test

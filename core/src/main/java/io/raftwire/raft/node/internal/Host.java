@@ -44,6 +44,7 @@ public final class Host implements HostMonitor.Self {
   final Budget applying;
   final Permits snapshotsTaken;
   final Permits snapshotsSent;
+  final Permits backlogReads;
 
   /** The groups that this host leads. */
   final NavigableMap<Long, RaftThread> leading = new ConcurrentSkipListMap<>();
@@ -76,6 +77,7 @@ public final class Host implements HostMonitor.Self {
     snapshotPool = new SharedPool(config, Environment.Pool.SNAPSHOT, snapshots, snapshots);
     snapshotsTaken = new Permits(snapshots);
     snapshotsSent = new Permits(shared ? snapshots : Integer.MAX_VALUE);
+    backlogReads = new Permits(2 * config.threads());
     long memory = config.memoryBytes();
     requests = new Budget(memory / 4, config.groupBytes(), running::size);
     unwritten = new Budget(memory / (shared ? 8 : 4), config.groupBytes(), running::size);

@@ -103,7 +103,7 @@ final class ReadyLoop {
     // Even with an empty log, an admitted member may have responded to a leader.
     restarted = !Objects.requireNonNull(storage.identity()).cluster().equals(Bootstrap.NO_CLUSTER);
     applying = config.host().applying.share();
-    catchUp = new CatchUp(peers);
+    catchUp = new CatchUp(parts, state, raftThread);
     if (config.shared()) {
       state.raft.paceBacklogs(catchUp);
     }
@@ -500,6 +500,7 @@ final class ReadyLoop {
     appender.release();
     applying.close();
     snapshots.release();
+    catchUp.release();
   }
 
   /** The loop as {@link Quiescence} sees it. Whatever {@link #tick} advances must be idle. */

@@ -21,7 +21,7 @@ public interface Environment {
     APPLY,
     /** Writing a snapshot of the state machine. */
     SNAPSHOT,
-    /** Snapshot transfers and other short file operations. */
+    /** Snapshot transfers, reads of old entries and other short file operations. */
     IO,
     /** The signals to subscribers. */
     RESULTS
