@@ -258,6 +258,7 @@ class RaftHostTest extends HostFixture {
     assertFails(node(1, 0).propose(1L).repeat().then(), Reason.NOT_RUNNING);
     assertFails(host(1).onTermination()).hasMessageContaining("cannot write the log");
     assertFails(idle.onTermination()).hasMessageContaining("cannot write the log");
+    assertFails(host(1).startGroup(1)).hasMessageContaining("has failed: cannot write the log");
     assertThat(host(1).groups()).isEmpty();
   }
 

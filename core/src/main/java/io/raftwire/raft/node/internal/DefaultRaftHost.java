@@ -92,9 +92,16 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
   }
 
   static RequestException notRunning(Host host) {
-    String state = host.stopping ? "was stopped" : "is not started";
+    Throwable cause = host.failure.get();
+    String state =
+        cause != null
+            ? "has failed: " + Termination.describe(cause)
+            : host.stopping ? "was stopped" : "is not started";
     return new RequestException(
-        RequestException.Reason.NOT_RUNNING, false, "host " + host.config.id() + " " + state, null);
+        RequestException.Reason.NOT_RUNNING,
+        false,
+        "host " + host.config.id() + " " + state,
+        cause);
   }
 
   // ---- starting
@@ -299,6 +306,7 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
   private void fail(Throwable failure) {
     Throwable cause =
         Termination.explain(failure, "host " + id(), config.directory(), REPLACE_HOST);
+    host.failure.compareAndSet(null, cause);
     if (host.started && aborted.get() == null) {
       log.error("host {}: fatal error, stopping: {}", id(), cause.getMessage(), cause.getCause());
     }

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,9 @@ public final class Host implements HostMonitor.Self {
 
   /** Whether a shared host is shutting down. */
   volatile boolean stopping;
+
+  /** The first fatal error of a shared host. */
+  final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
   private volatile @Nullable LogWriter log;
   private volatile Consumer<Throwable> onFailure = cause -> {};
