@@ -53,6 +53,7 @@ abstract class HostFixture {
 
   volatile LongFunction<Sum> machines = group -> new Sum();
   volatile UnaryOperator<TransportFactory.Context> views = context -> context;
+  volatile UnaryOperator<Mono<ByteString>> responses = response -> response;
 
   /** The number of bytes that are appended to each command. */
   volatile int padding;
@@ -190,7 +191,7 @@ abstract class HostFixture {
           @Override
           public Mono<ByteString> request(PeerUrl url, ByteString request) {
             controlRequests.incrementAndGet();
-            return real.group(group).request(url, request);
+            return responses.apply(real.group(group).request(url, request));
           }
         };
       }

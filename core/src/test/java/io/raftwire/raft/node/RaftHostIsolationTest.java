@@ -9,16 +9,21 @@ import static io.raftwire.raft.node.ClusterFixture.get;
 import static io.raftwire.raft.node.ClusterFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Hooks;
 import reactor.core.publisher.Mono;
+import reactor.test.publisher.TestPublisher;
 
 /** What application code and errors can do to the threads and the log that groups share. */
 class RaftHostIsolationTest extends HostFixture {
@@ -162,6 +167,27 @@ class RaftHostIsolationTest extends HostFixture {
     for (int group = 0; group < 7; group++) {
       assertThat(read(3, group)).isEqualTo(8);
     }
+  }
+
+  @Test
+  void aControlRequestThatFailsAsItTimesOutIsNoDroppedError() {
+    RuntimeException late = new IllegalStateException("injected");
+    List<Throwable> dropped = new CopyOnWriteArrayList<>();
+    TestPublisher<ByteString> response =
+        TestPublisher.createNoncompliant(TestPublisher.Violation.DEFER_CANCELLATION);
+    responses = real -> response.mono();
+    start(1);
+    get(host(1).createGroup(0, members(1, 2)));
+    await(response::wasCancelled);
+
+    Hooks.onErrorDropped(dropped::add);
+    try {
+      response.error(late);
+    } finally {
+      Hooks.resetOnErrorDropped();
+    }
+
+    assertThat(dropped).doesNotContain(late);
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.raftwire.RaftwireException;
 import io.raftwire.http.codec.GroupRecord.Control;
 import io.raftwire.http.codec.GroupRecord.Step;
 import io.raftwire.http.exchange.Failures;
+import io.raftwire.http.exchange.LateSignals;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,18 +51,19 @@ final class ControlCalls {
     if (body.size() > MAX_CONTROL_BYTES) {
       return Mono.error(new IllegalArgumentException(tooLarge("control request")));
     }
-    return Mono.create(
-        sink -> {
-          Call call =
-              new Call(new Control(step, group, lastCall.incrementAndGet(), body), urls, sink);
-          pending.put(call.request.call(), call);
-          hosts.subscribe(urls, call);
-          sink.onDispose(
-              () -> {
-                call.finish();
-                hosts.unsubscribe(urls, call);
-              });
-        });
+    return Mono.<ByteString>create(
+            sink -> {
+              Call call =
+                  new Call(new Control(step, group, lastCall.incrementAndGet(), body), urls, sink);
+              pending.put(call.request.call(), call);
+              hosts.subscribe(urls, call);
+              sink.onDispose(
+                  () -> {
+                    call.finish();
+                    hosts.unsubscribe(urls, call);
+                  });
+            })
+        .contextWrite(LateSignals.context());
   }
 
   /**

@@ -66,7 +66,10 @@ final class OperationCall {
               return config.transport().request(url, request.toByteString());
             })
         .flatMap(bytes -> Mono.fromCallable(() -> ControlResponse.parseFrom(bytes)))
+        // As a value, since Reactor logs an error that loses the race with the timeout.
+        .materialize()
         .timeout(config.controlTimeout(), config.scheduler(Environment.Pool.RAFT))
+        .<ControlResponse>dematerialize()
         .onErrorMap(
             e ->
                 new RaftwireException(
