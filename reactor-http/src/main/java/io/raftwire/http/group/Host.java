@@ -9,6 +9,7 @@ import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
+import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.exchange.Failures;
 import io.raftwire.http.exchange.HttpClients;
 import io.raftwire.http.exchange.PeerHeaders;
@@ -61,6 +62,7 @@ final class Host {
   private final List<Route> routes = new ArrayList<>();
   private @Nullable PeerUrls advertised;
   private boolean idle;
+  private boolean oneWayLogged;
   private boolean closed;
   private volatile boolean up;
 
@@ -169,6 +171,7 @@ final class Host {
           member.recorder().streamOpened(channel, direction);
           if (streams.size() == STREAMS) {
             up = true;
+            oneWayLogged = false;
             member.status().streamUp(control.channel(), Direction.RECEIVE);
             routes.forEach(route -> route.linkUp(this));
           }
@@ -209,6 +212,24 @@ final class Host {
   private void failed(LinkFailure cause) {
     if (!closed) {
       member.status().failed(cause);
+    }
+  }
+
+  /** Called periodically. A host that cannot be dialled has no failure of its own to log. */
+  void checkDialled(RaftHttpConfig config) {
+    long before = System.nanoTime() - config.linkTimeout().toNanos() / 2;
+    boolean oneWay =
+        wanted
+            && !streams.isEmpty()
+            && streams.keySet().stream().allMatch(slot -> slot.direction() == Direction.RECEIVE)
+            && streams.values().stream().allMatch(stream -> stream.sinceNanos() - before < 0);
+    if (oneWay && !oneWayLogged) {
+      oneWayLogged = true;
+      log.warn(
+          "{}: host {} is reachable, but does not connect to this host (expected: that it can reach {})",
+          member.local(),
+          member.id(),
+          Objects.requireNonNullElse(config.advertisedUrls(), "the port"));
     }
   }
 

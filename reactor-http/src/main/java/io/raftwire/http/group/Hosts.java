@@ -112,6 +112,8 @@ final class Hosts implements Callers {
       if (all || host.hasExpired()) {
         hosts.remove(host.member().id());
         host.close();
+      } else {
+        host.checkDialled(config);
       }
     }
   }

@@ -121,6 +121,23 @@ class MultiplexHostileTest {
         .toList();
   }
 
+  @Test
+  void aHostThatAdvertisesAWrongUrlLogsThatItIsNotDialled() {
+    PeerUrls wrong = PeerUrls.of(RaftwirePeer.NOWHERE);
+    try (TestHost hidden =
+            new TestHost(
+                3, config -> config.advertisedUrls(wrong).linkTimeout(Duration.ofSeconds(1)));
+        TestHost seed = new TestHost(4, config -> config.linkTimeout(Duration.ofSeconds(1)))) {
+      hidden.view(7, seed);
+
+      String warning =
+          "a3: host a4 is reachable, but does not connect to this host (expected: that it can reach "
+              + wrong
+              + ")";
+      Await.until("it warns", () -> warnings().contains(warning));
+    }
+  }
+
   @ParameterizedTest
   @CsvSource({
     "POST, stream/control, Host, x, 405",
