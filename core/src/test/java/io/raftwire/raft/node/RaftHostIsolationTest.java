@@ -155,7 +155,7 @@ class RaftHostIsolationTest extends HostFixture {
     }
     padding = 0;
 
-    environment.hang(Environment.Pool.IO, gate);
+    get(environment.hang(Environment.Pool.IO, gate));
     start(3);
     await(() -> node(3, 0).status().leader().isPresent());
     for (int i = 1; i <= 20; i++) {

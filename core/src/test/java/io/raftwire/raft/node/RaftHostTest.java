@@ -102,7 +102,8 @@ class RaftHostTest extends HostFixture {
   private int syncsOf(TestEnvironment environment, Function<Integer, Mono<?>> operation) {
     int before = syncs.get();
     CountDownLatch disk = new CountDownLatch(1);
-    environment.hang(Pool.LOG, disk);
+    // A burst that is still ahead of the hang would take the first writes.
+    get(environment.hang(Pool.LOG, disk));
     var done = Flux.range(0, 200).flatMap(operation).then().toFuture();
     get(Mono.empty().publishOn(environment.scheduler(Pool.RAFT)));
     disk.countDown();

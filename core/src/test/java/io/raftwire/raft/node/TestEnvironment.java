@@ -9,6 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 
 /** Real threads that a test can block, and a clock that it can replace. */
@@ -22,15 +23,22 @@ final class TestEnvironment implements Environment {
     this.clock = clock;
   }
 
-  /** Blocks a pool's thread, after the tasks that it has now, until a gate opens. */
-  void hang(Pool pool, CountDownLatch gate) {
+  /**
+   * Blocks a pool's thread, after the tasks that it has now, until a gate opens.
+   *
+   * @return completes once the thread is blocked
+   */
+  Mono<Void> hang(Pool pool, CountDownLatch gate) {
+    Sinks.Empty<Void> blocked = Sinks.empty();
     Mono.fromCallable(
             () -> {
+              blocked.tryEmitEmpty();
               gate.await();
               return true;
             })
         .subscribeOn(scheduler(pool))
         .subscribe();
+    return blocked.asMono();
   }
 
   @Override
