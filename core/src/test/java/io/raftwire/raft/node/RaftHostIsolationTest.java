@@ -19,8 +19,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Hooks;
 import reactor.core.publisher.Mono;
 import reactor.test.publisher.TestPublisher;
@@ -190,24 +193,25 @@ class RaftHostIsolationTest extends HostFixture {
     assertThat(dropped).doesNotContain(late);
   }
 
-  @Test
-  void anErrorInTheTickerStopsTheHostInsteadOfItsTimers() {
-    AtomicBoolean failing = new AtomicBoolean();
+  @ParameterizedTest(name = "after {0} ticks")
+  @ValueSource(ints = {0, 1})
+  void anErrorInTheTickerStopsTheHostInsteadOfItsTimers(int ticks) {
+    // Without groups, only the ticker reads the clock: when it starts, and after each tick.
+    AtomicInteger reads = new AtomicInteger();
     TestEnvironment environment =
         new TestEnvironment(
             id(1),
             () -> {
-              if (failing.getAndSet(false)) {
+              if (Thread.currentThread().getName().equals("raftwire-raft-1")
+                  && reads.getAndIncrement() == ticks) {
                 throw new IllegalStateException("injected");
               }
               return System.nanoTime();
             });
-    settings = builder -> builder.environment(environment);
-    start(1);
+    RaftHost<Long, Long, Sum> host = builder(1).environment(environment).build();
 
-    // Without groups, only the ticker reads the clock.
-    failing.set(true);
-
-    assertFails(host(1).onTermination()).hasMessageContaining("injected");
+    // The error may come before the start has completed.
+    assertFails(host.start().then(host.onTermination())).hasMessageContaining("injected");
+    assertFails(host.onTermination()).hasMessageContaining("injected");
   }
 }

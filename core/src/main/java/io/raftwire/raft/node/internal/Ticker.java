@@ -78,7 +78,7 @@ final class Ticker {
     unchecked.remove(target);
     awake.add(target);
     if (timer == null) {
-      schedule();
+      guarded(this::schedule);
     }
   }
 
@@ -107,13 +107,13 @@ final class Ticker {
 
   private void schedule() {
     scheduledAt = environment.nanoTime();
-    timer = worker.schedule(this::tick, intervalNanos, TimeUnit.NANOSECONDS);
+    timer = worker.schedule(() -> guarded(this::pass), intervalNanos, TimeUnit.NANOSECONDS);
   }
 
   // The scheduler would only log an error, and the groups would run on without timeouts.
-  private void tick() {
+  private void guarded(Runnable task) {
     try {
-      pass();
+      task.run();
     } catch (Throwable e) {
       onFailure.accept(e);
     }
