@@ -71,7 +71,10 @@ final class Greeter {
       pending.update(
           bootstrap
               .greet()
-              .subscribe(finished -> worker.schedule(() -> greeted(finished)), onFailure));
+              // Not in the subscriber, which logs an error that loses the race with stop().
+              .doOnError(onFailure)
+              .onErrorComplete()
+              .subscribe(finished -> worker.schedule(() -> greeted(finished))));
     }
   }
 
