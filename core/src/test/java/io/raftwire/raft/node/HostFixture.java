@@ -38,6 +38,10 @@ import reactor.core.publisher.Mono;
 @Timeout(180)
 abstract class HostFixture {
 
+  /** Keeps a pause from causing an election, or the timeout of a control request. */
+  static final Consumer<RaftHostBuilder<Long, Long, Sum>> LONG_TIMEOUTS =
+      builder -> builder.electionTimeout(Duration.ofMinutes(1));
+
   @TempDir Path root;
 
   final MemoryNetwork network = new MemoryNetwork();
@@ -139,11 +143,15 @@ abstract class HostFixture {
   }
 
   final void moveLeaders(int to) {
-    get(
-        Flux.fromIterable(host(to).groups().values())
-            .flatMap(node -> node.membership().transferLeadership(node.id()).retry(20))
-            .then());
-    await(() -> leaders(to) == host(to).groups().size());
+    // A pause may cost one group its new leader while the others are still moving.
+    await(
+        () -> {
+          get(
+              Flux.fromIterable(host(to).groups().values())
+                  .flatMap(node -> node.membership().transferLeadership(node.id()).retry(20))
+                  .then());
+          return leaders(to) == host(to).groups().size();
+        });
   }
 
   /** Returns how often all replicas together have recorded an event. */

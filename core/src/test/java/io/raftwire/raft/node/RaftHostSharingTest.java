@@ -65,6 +65,7 @@ class RaftHostSharingTest extends HostFixture {
     block(1, 0);
     assertThat(add(1, 1, 5)).isEqualTo(5);
 
+    await(() -> count(Event.STALLED) > 0);
     await(() -> node(2, 0).status().readyToLead() || node(3, 0).status().readyToLead());
     assertThat(count(Event.STALLED)).isEqualTo(1);
   }
@@ -211,8 +212,10 @@ class RaftHostSharingTest extends HostFixture {
   }
 
   @Test
-  void cockroach73288QueuedSnapshotsAreSentInTurnAndNoneTimesOut() {
-    settings = builder -> builder.maxConcurrentSnapshots(1).snapshotCatchUpEntries(0);
+  void queuedSnapshotsAreSentInTurn() {
+    settings =
+        LONG_TIMEOUTS.andThen(
+            builder -> builder.maxConcurrentSnapshots(1).snapshotCatchUpEntries(0));
     start(1, 2, 3);
     create(8, 1, 2, 3);
     moveLeaders(1);
@@ -221,9 +224,8 @@ class RaftHostSharingTest extends HostFixture {
       add(1, group, 5);
       get(node(1, group).snapshot());
     }
-    moveLeaders(1);
 
-    // Together, the transfers take several election timeouts.
+    // Slow enough to overlap. QuiescenceTest has transfers that outlast the timeouts.
     AtomicInteger transfers = new AtomicInteger();
     AtomicInteger open = new AtomicInteger();
     AtomicInteger maxOpen = new AtomicInteger();

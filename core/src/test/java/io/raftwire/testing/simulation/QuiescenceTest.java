@@ -7,10 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftwire.MemberId;
 import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.spi.Environment.Pool;
+import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
+import io.raftwire.testing.Simulation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -131,6 +134,44 @@ class QuiescenceTest {
           s.within(1000, "catching up", s::converged);
           s.within(1000, "sleep", s::allAsleep);
         });
+  }
+
+  @Test
+  void cockroach73288_queuedSnapshotsAreSentInTurnAndNoneTimesOut() {
+    Map<String, Long> counters =
+        simulate(
+            settings -> {
+              settings.maxConcurrentSnapshots = 1;
+              settings.snapshotCatchUpEntries = 0;
+            },
+            8,
+            s -> {
+              Host sender = s.hosts.host(1);
+              Host behind = s.hosts.host(3);
+              List<Node> leaders = s.nodes(node -> node.host.equals(sender));
+              leaders.forEach(
+                  node -> node.raft().membership().transferLeadership(node.id).subscribe());
+              s.within(1000, "the transfers", () -> leaders.stream().allMatch(Node::leads));
+              s.kill(behind);
+              for (Node leader : leaders) {
+                s.write(leader, 1000);
+                s.hosts.placement(leader.group.id).workload.snapshot(leader);
+              }
+              s.run(1000);
+
+              s.hosts.cluster.network.link(sender.id, behind.id).extraDelay = 200 * MILLISECOND;
+              behind.downUntil = 0;
+              behind.supervise();
+              // The last one waits for several election timeouts.
+              s.run(5000);
+              assertThat(s.converged()).isFalse();
+              s.within(30_000, "catching up", () -> s.converged() && s.allAsleep());
+            });
+
+    assertThat(counters)
+        .containsEntry(Event.SNAPSHOT_SENT.name(), 8L)
+        .containsEntry(HostCounter.TRANSFER_OVER_LIMIT.name(), 0L);
+    assertThat(counters.getOrDefault(Counter.TRANSFER_ABORTED.name(), 0L)).isZero();
   }
 
   @Test
@@ -357,8 +398,9 @@ class QuiescenceTest {
     simulate(settings -> {}, groups, test);
   }
 
-  /** Runs a test that starts when all groups have just fallen asleep. */
-  private static void simulate(Consumer<Settings> overrides, int groups, Consumer<Script> test) {
+  /** Runs a test that starts when all groups have just fallen asleep; returns the counters. */
+  private static Map<String, Long> simulate(
+      Consumer<Settings> overrides, int groups, Consumer<Script> test) {
     Consumer<Settings> defaults =
         settings -> {
           settings.size = 3;
@@ -389,7 +431,9 @@ class QuiescenceTest {
             defaults.andThen(overrides),
             hosts -> test.accept(new Script(hosts, groups)),
             Boolean.getBoolean("trace") ? System.out::println : null);
-    assertThat(runner.run(SEED, 1, 1).violations()).isEmpty();
+    Simulation.Report report = runner.run(SEED, 1, 1);
+    assertThat(report.violations()).isEmpty();
+    return report.counters();
   }
 
   /** Times are in milliseconds. */
