@@ -71,6 +71,16 @@ abstract class ClusterFixture {
     assertThat(cluster.leader()).isEqualTo(1);
   }
 
+  /** Starts a member per priority without any election, so that no pause deposes member 1. */
+  final void startWithoutElections(int... priorities) {
+    cluster.configure(
+        (id, builder) -> builder.priority(priorities[id - 1]).electionTimeout(Duration.ofHours(1)));
+    cluster.start(1);
+    for (int id = 2; id <= priorities.length; id++) {
+      cluster.join();
+    }
+  }
+
   /** Starts a member per priority, and waits until each knows the priorities of all. */
   final void startWithPriorities(int... priorities) {
     cluster.configure(

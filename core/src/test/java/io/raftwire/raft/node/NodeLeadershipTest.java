@@ -42,15 +42,17 @@ class NodeLeadershipTest extends ClusterFixture {
     }
     await(() -> node(1).status().term() == 1 && node(2).status().term() == 1);
     await(() -> node(3).status().role() == RaftRole.PRE_CANDIDATE);
-    candidate.hang(Pool.LOG, gate);
+    get(candidate.hang(Pool.LOG, gate));
 
     cluster.transport(3).faults(Faults.none());
 
     await(() -> count(3, Event.STALLED) > 0);
     assertThat(node(1).status().term()).isEqualTo(1);
     assertThat(node(2).status().term()).isEqualTo(1);
+    // If a pause deposed it, the others would not vote again for a day.
+    CompletableFuture<Boolean> elected = node(3).statuses().any(NodeStatus::isLeader).toFuture();
     gate.countDown();
-    awaitLeader(3);
+    assertThat(get(Mono.fromFuture(elected))).isTrue();
   }
 
   @Test
@@ -59,7 +61,7 @@ class NodeLeadershipTest extends ClusterFixture {
     TestEnvironment follower = new TestEnvironment(id(2), System::nanoTime);
     get(cluster.create(2, builder -> builder.environment(follower)).start());
     add(2, 1);
-    follower.hang(Pool.LOG, gate);
+    get(follower.hang(Pool.LOG, gate));
 
     CompletableFuture<Long> result = node(1).propose(1L).toFuture();
 
@@ -96,12 +98,8 @@ class NodeLeadershipTest extends ClusterFixture {
 
   @Test
   void aStoppingLeaderTransfersToAMemberThatMayLead() {
-    startWithPriorities(1, 0, 1);
-    transfer(1, 1);
-    // Member 3 now leads only if the leadership is transferred to it.
-    get(cluster.create(3, builder -> builder.electionTimeout(Duration.ofHours(1))).start());
+    startWithoutElections(1, 0, 1);
     add(3, 1);
-    awaitLeader(1);
 
     cluster.stop(1);
 

@@ -131,15 +131,13 @@ class NodeMembershipTest extends ClusterFixture {
 
   @Test
   void addingAMemberTimesOutIfItsSnapshotsKeepFailing() {
-    cluster.configure(
-        (id, builder) -> builder.snapshotCatchUpEntries(0).requestTimeout(Duration.ofSeconds(1)));
-    cluster.start(1);
-    get(node(1).propose(1L).retry().then(node(1).snapshot()));
+    cluster.configure((id, builder) -> builder.snapshotCatchUpEntries(0)).start(1);
+    get(node(1).propose(1L).then(node(1).snapshot()));
+    get(cluster.create(1, builder -> builder.requestTimeout(Duration.ofSeconds(1))).start());
     cluster.stateMachine(1).beforeWrite =
         () -> {
           throw new IOException("disk failed");
         };
-    cluster.configure((id, builder) -> builder.requestTimeout(WAIT));
     cluster.restart(2);
     await(() -> count(1, Event.SNAPSHOT_FAILED) > 0);
 

@@ -15,6 +15,7 @@ import io.raftwire.testing.Faults;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -91,7 +92,7 @@ class NodeProposalTest extends ClusterFixture {
     int joined = cluster.join();
 
     assertThat(get(node(joined).propose("a", 5L))).isEqualTo(5);
-    assertThat(count(joined, Event.SNAPSHOT_INSTALLED)).isPositive();
+    await(() -> count(joined, Event.SNAPSHOT_INSTALLED) > 0);
     assertThat(read(joined)).isEqualTo(15);
   }
 
@@ -126,21 +127,18 @@ class NodeProposalTest extends ClusterFixture {
     kind = Sum.Kind.EAGER;
     Duration timeout = Duration.ofHours(1);
     cluster.configure((id, builder) -> builder.requestTimeout(timeout));
-    startLedByOne(2);
+    startWithoutElections(1, 0);
     get(node(2).propose("a", 5L));
     cluster.kill(2);
     AtomicLong clock = new AtomicLong();
     TestEnvironment environment = new TestEnvironment(id(2), clock::get);
-    get(
-        cluster
-            .create(2, builder -> builder.environment(environment).electionTimeout(timeout))
-            .start());
+    get(cluster.create(2, builder -> builder.environment(environment)).start());
     assertThat(read(2)).isEqualTo(5);
     // Member 1 has the result, but does not respond.
     cluster.stateMachine(1).beforeApply = gate::await;
     add(2, 1);
     CountDownLatch delay = new CountDownLatch(1);
-    environment.hang(Pool.APPLY, delay);
+    get(environment.hang(Pool.APPLY, delay));
 
     CompletableFuture<Long> repeated = node(2).propose("a", 5L).toFuture();
     clock.set(timeout.toNanos() - 1);
@@ -249,21 +247,26 @@ class NodeProposalTest extends ClusterFixture {
 
   @Test
   void aFloodIsRefusedInsteadOfFillingTheLog() {
-    cluster.configure((id, builder) -> builder.requestTimeout(Duration.ofSeconds(2))).start(1);
-    CountDownLatch release = new CountDownLatch(1);
-    cluster.stateMachine(1).beforeApply = release::await;
+    AtomicLong clock = new AtomicLong();
+    TestEnvironment environment = new TestEnvironment(id(1), clock::get);
+    cluster
+        .configure(
+            (id, builder) -> builder.environment(environment).requestTimeout(Duration.ofSeconds(4)))
+        .start(1);
+    cluster.stateMachine(1).beforeApply = gate::await;
 
-    List<RequestException> failures;
-    try {
-      failures =
-          get(
-              Flux.range(0, 1000)
-                  .flatMap(i -> node(1).propose(1L).materialize(), 1000)
-                  .map(signal -> (RequestException) signal.getThrowable())
-                  .collectList());
-    } finally {
-      release.countDown();
+    List<RequestException> failures = new CopyOnWriteArrayList<>();
+    for (int i = 0; i < 1000; i++) {
+      node(1).propose(1L).subscribe(null, failure -> failures.add((RequestException) failure));
     }
+    // The timeouts start on the Raft thread.
+    get(node(1).log().progress());
+    await(() -> cluster.stateMachine(1).applyCalls == 1);
+    clock.set(Duration.ofSeconds(3).toNanos());
+    await(() -> !failures.isEmpty());
+    clock.set(Duration.ofSeconds(4).toNanos());
+    await(() -> failures.size() == 1000);
+    gate.countDown();
 
     long appended = failures.stream().filter(RequestException::isIndeterminate).count();
     assertThat(appended).isBetween(1L, 64L);

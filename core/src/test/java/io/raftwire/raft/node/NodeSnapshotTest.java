@@ -25,7 +25,7 @@ class NodeSnapshotTest extends ClusterFixture {
 
     cluster.restart(3);
     assertThat(read(3)).isEqualTo(30);
-    assertThat(count(3, Event.SNAPSHOT_INSTALLED)).isPositive();
+    await(() -> count(3, Event.SNAPSHOT_INSTALLED) > 0);
 
     cluster.kill(3);
     cluster.restart(3);
@@ -195,7 +195,10 @@ class NodeSnapshotTest extends ClusterFixture {
     startLedByOne(3);
     cluster.stop(3);
     increment(1, 30);
-    get(node(1).snapshot());
+    // Member 2 leads as a last resort.
+    for (int id = 1; id <= 2; id++) {
+      get(node(id).readIndex().then(node(id).snapshot()));
+    }
   }
 
   private static void failDisk() throws IOException {

@@ -158,10 +158,11 @@ class RaftHostTest extends HostFixture {
 
   @Test
   void aHostThatHasLostItsDirectoryIsRefused() {
+    settings = LONG_TIMEOUTS;
     start(1, 2, 3);
     create(1, 1, 2, 3);
     get(host(3).kill());
-    settings = builder -> builder.directory(root.resolve("empty"));
+    settings = LONG_TIMEOUTS.andThen(builder -> builder.directory(root.resolve("empty")));
     start(3);
 
     assertFails(host(3).createGroup(0, members(1, 2, 3)))
@@ -174,6 +175,7 @@ class RaftHostTest extends HostFixture {
 
   @Test
   void aCreationWithWrongMembersCanBeCorrected() {
+    settings = LONG_TIMEOUTS;
     start(1, 2, 3);
     get(host(1).createGroup(0, members(1, 2, 3)));
     get(host(2).createGroup(0, members(1, 2, 3)));
@@ -185,6 +187,7 @@ class RaftHostTest extends HostFixture {
 
   @Test
   void aJoinReplacesAReplicaThatHasMissedItsRemoval() {
+    settings = LONG_TIMEOUTS;
     start(1, 2, 3);
     create(1, 1, 2);
     add(2, 0, 5);
@@ -325,7 +328,7 @@ class RaftHostTest extends HostFixture {
 
   @Test
   void theFirstLeadersAreSpreadWithoutTransfersOrTimeouts() {
-    settings = builder -> builder.electionTimeout(Duration.ofMinutes(1));
+    settings = LONG_TIMEOUTS;
     start(1, 2, 3);
     create(12, 1, 2, 3);
 
@@ -334,7 +337,7 @@ class RaftHostTest extends HostFixture {
 
   @Test
   void leadersLeaveAHostThatStopsWithoutATimeout() {
-    settings = builder -> builder.electionTimeout(Duration.ofMinutes(1));
+    settings = LONG_TIMEOUTS;
     start(1, 2, 3);
     create(12, 1, 2, 3);
 
@@ -367,7 +370,7 @@ class RaftHostTest extends HostFixture {
 
   @Test
   void cockroach35063ARestartDeposesNoLeaderElsewhere() {
-    settings = builder -> builder.electionTimeout(Duration.ofMinutes(1));
+    settings = LONG_TIMEOUTS;
     start(1, 2, 3);
     create(150, 1, 2, 3);
     get(host(3).stop());
@@ -386,6 +389,10 @@ class RaftHostTest extends HostFixture {
   }
 
   private List<Long> terms(int host) {
-    return host(host).groups().values().stream().map(node -> node.status().term()).toList();
+    // A follower may not have learned of the latest election yet.
+    return get(
+        Flux.fromIterable(host(host).groups().values())
+            .flatMapSequential(node -> node.readIndex().map(index -> node.status().term()))
+            .collectList());
   }
 }
