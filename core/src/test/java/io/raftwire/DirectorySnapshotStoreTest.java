@@ -24,11 +24,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -59,7 +59,7 @@ class DirectorySnapshotStoreTest {
 
   @TempDir Path directory;
 
-  private final List<ByteBuf> handedOut = new ArrayList<>();
+  private final Queue<ByteBuf> handedOut = new ConcurrentLinkedQueue<>();
   private DirectorySnapshotStore store;
 
   @BeforeEach
@@ -159,8 +159,7 @@ class DirectorySnapshotStoreTest {
   @Test
   void targetFileAppearsOnlyWhenBodyIsComplete() {
     TestPublisher<ByteBuf> body = TestPublisher.create();
-    List<Long> saved = new ArrayList<>();
-    Disposable save = store.save(snapshot(1), body.flux()).subscribe(saved::add);
+    CompletableFuture<Long> saved = store.save(snapshot(1), body.flux()).toFuture();
     await().atMost(WAIT).until(body::wasSubscribed);
     body.next(random(5000));
     body.next(random(300_000));
@@ -168,11 +167,10 @@ class DirectorySnapshotStoreTest {
 
     assertThat(files()).hasSize(1).allMatch(name -> name.startsWith("tmp"));
     assertThat(store.file(1)).doesNotExist();
-    assertThat(saved).isEmpty();
+    assertThat(saved).isNotDone();
 
     body.complete();
-    await().atMost(WAIT).until(save::isDisposed);
-    assertThat(saved).containsExactly(305_000L);
+    assertThat(saved).succeedsWithin(WAIT).isEqualTo(305_000L);
     assertThat(files()).containsExactly("0000000000000001.snap.db");
   }
 
@@ -232,10 +230,12 @@ class DirectorySnapshotStoreTest {
   @Test
   void aBodyIsRequestedAsItIsWritten() {
     AtomicLong requested = new AtomicLong();
-    TestPublisher<ByteBuf> body = TestPublisher.create();
+    // A request is counted before it reaches the publisher.
+    TestPublisher<ByteBuf> body =
+        TestPublisher.createNoncompliant(TestPublisher.Violation.REQUEST_OVERFLOW);
     Disposable save =
         store.save(snapshot(1), body.flux().doOnRequest(requested::addAndGet)).subscribe();
-    await().atMost(WAIT).until(() -> requested.get() > 0);
+    await().atMost(WAIT).until(body::wasSubscribed);
     assertThat(requested).hasValueLessThan(64);
     for (int i = 0; i < 100; i++) {
       int sent = i;
@@ -385,9 +385,7 @@ class DirectorySnapshotStoreTest {
         .untilAsserted(
             () -> {
               assertThat(files()).noneMatch(name -> name.startsWith("tmp"));
-              synchronized (handedOut) {
-                assertThat(handedOut).allMatch(bytes -> bytes.refCnt() == 0);
-              }
+              assertThat(handedOut).allMatch(bytes -> bytes.refCnt() == 0);
             });
   }
 
@@ -532,9 +530,7 @@ class DirectorySnapshotStoreTest {
 
   private ByteBuf allocate(int size) {
     ByteBuf bytes = PooledByteBufAllocator.DEFAULT.directBuffer(size);
-    synchronized (handedOut) {
-      handedOut.add(bytes);
-    }
+    handedOut.add(bytes);
     return bytes;
   }
 
