@@ -150,6 +150,8 @@ class RaftHostIsolationTest extends HostFixture {
     start(2, 3);
     create(8, 1, 2, 3);
     moveLeaders(1);
+    // Otherwise this group's backlog may start at the new leader's empty entry, which gets evicted.
+    read(3, 7);
     get(host(3).kill());
     // Twice the cache, of which group 0 has the oldest entries.
     padding = 32 << 10;
