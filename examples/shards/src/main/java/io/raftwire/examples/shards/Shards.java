@@ -15,16 +15,15 @@ import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.metrics.RaftwireMetrics;
 import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.node.CommandRejectedException;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -121,8 +120,7 @@ public final class Shards {
     int shard = shardOf(key);
     return voter(shard)
         .map(node -> call.apply(node).map(result -> new Reply(200, result)))
-        .orElseGet(
-            () -> locate(shard).map(other -> new Reply(307, url(other.getKey()) + request.uri())));
+        .orElseGet(() -> locate(shard).map(other -> new Reply(307, url(other) + request.uri())));
   }
 
   /** Moves a shard here: joins its group, catches up, and removes the other host's member. */
@@ -131,29 +129,31 @@ public final class Shards {
     MemberId from = MemberId.of(number("host", request.param("host"), 1, HOSTS));
     check(!from.equals(host.id()), "host", from, "another host");
     return locate(shard)
-        .doOnNext(found -> checkMove(found.getValue(), from))
-        .flatMap(found -> host.joinGroup(shard, peerUrl(found.getKey())))
+        .flatMap(other -> host.joinGroup(shard, peerUrl(other)))
         .delayUntil(node -> node.membership().promote(node.id()))
-        .delayUntil(
-            node ->
-                Flux.fromIterable(node.status().members().voters())
-                    .filter(member -> RaftHost.hostOf(member).equals(from))
-                    .concatMap(node.membership()::remove))
+        .delayUntil(node -> remove(node, from))
         .map(node -> new Reply(200, hosts(node.status())));
   }
 
-  /**
-   * Accepts a move that leaves three hosts, so one that is partly or fully done can be repeated.
-   */
-  private void checkMove(String hosts, MemberId from) {
-    Set<String> after = new TreeSet<>(List.of(hosts.replaceAll("\\D", "").split("")));
-    after.add(host.id().toString());
-    after.remove(from.toString());
+  /** Removes a host's member, if any, provided that three voters remain. */
+  private static Flux<Void> remove(RaftNode<String, Long, Shard> node, MemberId from) {
+    NodeStatus status = node.status();
+    List<MemberId> after = hosts(status).stream().filter(other -> !other.equals(from)).toList();
     check(after.size() == 3, "hosts after the move", after, "three");
+    // Overlapping moves all pass that check, and see the same members. With those as the request
+    // id, the log accepts only the first move and its repetitions.
+    Set<MemberId> members = status.members().all().keySet();
+    return Flux.fromIterable(members)
+        .filter(member -> RaftHost.hostOf(member).equals(from))
+        .delayUntil(member -> node.propose(members.toString(), "leaving host=" + from))
+        .onErrorMap(
+            CommandRejectedException.class,
+            e -> new IllegalArgumentException("another move of this shard came first"))
+        .concatMap(node.membership()::remove);
   }
 
-  /** Asks all hosts for a shard; emits the first that has it, and its list of the shard's hosts. */
-  private Mono<Map.Entry<Integer, String>> locate(int shard) {
+  /** Asks all hosts for a shard, and emits the first that has it. */
+  private Mono<Integer> locate(int shard) {
     return Flux.range(1, HOSTS)
         .flatMap(
             other ->
@@ -162,7 +162,7 @@ public final class Shards {
                     .uri(url(other) + "/shards/" + shard)
                     .responseSingle(
                         (head, body) -> body.asString().filter(any -> head.status().code() == 200))
-                    .map(hosts -> Map.entry(other, hosts.strip()))
+                    .map(hosts -> other)
                     .onErrorComplete())
         .cache() // lets the other requests finish, which keeps their connections
         .next()

@@ -120,6 +120,14 @@ class ShardsTest {
     // A shard can return to a host that it has left.
     move(5, 4, 1, "[1, 2, 3]");
     awaitShards(4, 0, 5);
+
+    // Of two overlapping moves, one is refused.
+    Future<HttpResponse<String>> one =
+        threads.submit(() -> served(4, "PUT", "/shards/6/from/2", ""));
+    HttpResponse<String> other = served(4, "PUT", "/shards/6/from/3", "");
+    assertThat(List.of(one.get().statusCode(), other.statusCode())).containsOnly(200, 400);
+    assertThat(served(4, "GET", "/shards/6", "").body())
+        .isEqualTo(other.statusCode() == 200 ? "[1, 2, 4]\n" : "[1, 3, 4]\n");
     awaitWritesToEveryShard();
     writing = false;
     for (Future<?> writer : writers) {
@@ -238,10 +246,10 @@ class ShardsTest {
     return process;
   }
 
-  /** Returns the start of a free range below the ephemeral ports. */
+  /** Returns the start of a free range below the ports that other tests and the kernel allocate. */
   private static int freeBasePort() {
     while (true) {
-      int base = ThreadLocalRandom.current().nextInt(10_000, 30_000);
+      int base = ThreadLocalRandom.current().nextInt(3_000, 8_000);
       if (IntStream.rangeClosed(base + 1, base + 14).allMatch(ShardsTest::isFree)) {
         return base;
       }
