@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd;
 
+import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.examples.etcd.server.EtcdServer;
 import io.raftwire.examples.etcd.server.ServerConfig;
@@ -25,8 +26,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * An in-process etcd cluster for tests. Any etcd client can connect to it.
@@ -281,14 +280,16 @@ public final class EtcdCluster implements AutoCloseable {
 
   /**
    * {@linkplain #heal Heals} the cluster, then removes all keys, leases, users, roles and alarms.
-   * The revision is not reset.
+   * Returns when all members have applied that. The revision is not reset.
    */
   public void clear() {
     heal();
-    Mono.defer(() -> member(leader()).clear())
-        .subscribeOn(Schedulers.boundedElastic())
-        .retry(2) // The leader may change meanwhile.
-        .block();
+    Set<MemberId> current = member(leader()).status().members().all().keySet();
+    // On each member, since one that lags would otherwise still serve the old data and users.
+    running()
+        .filter(member -> current.contains(network(member).id()))
+        // The leader may change meanwhile.
+        .forEach(member -> member(member).clear().retry(2).block());
   }
 
   /** Stops all members. */

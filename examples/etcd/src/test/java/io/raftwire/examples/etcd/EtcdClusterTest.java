@@ -2,10 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd;
 
+import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
+import io.raftwire.examples.etcd.server.Internals;
+import io.raftwire.examples.etcd.store.mvcc.KvStore;
+import io.raftwire.examples.etcd.store.mvcc.Watch;
 import io.raftwire.examples.etcd.testing.Ports;
 import java.io.IOException;
 import java.net.Socket;
@@ -14,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -101,6 +108,28 @@ class EtcdClusterTest {
           .isNotNull();
       cluster.healPartitions();
       assertThat(client(cluster, isolated).get("a").retry().block()).isEqualTo("2");
+    }
+  }
+
+  @Test
+  void clearWaitsForALaggingMember() {
+    try (EtcdCluster cluster = EtcdCluster.start(3)) {
+      int leader = cluster.leader();
+      KvStore lagging = Internals.host(cluster.member((leader + 1) % 3)).store().keys();
+      // A watch is notified on the apply thread, which this one holds up.
+      CompletableFuture<Boolean> cleared = new CompletableFuture<>();
+      Runnable lag = () -> cleared.completeOnTimeout(false, 500, TimeUnit.MILLISECONDS).join();
+      lagging
+          .watches()
+          .watch(copyFromUtf8("a"), ByteString.EMPTY, Watch.Options.NEWEST, lag)
+          .poll();
+      long revision =
+          cluster.member(leader).client().put("a", "1").block().getHeader().getRevision();
+
+      cluster.clear();
+
+      assertThat(lagging.revision()).isGreaterThan(revision);
+      cleared.complete(true);
     }
   }
 
