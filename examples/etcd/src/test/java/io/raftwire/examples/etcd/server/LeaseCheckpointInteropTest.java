@@ -71,6 +71,8 @@ class LeaseCheckpointInteropTest {
                   }
                   return members.get("a").host().leader() == id;
                 });
+        // It takes over the leases with the first entry of its term, which a read waits for.
+        real.post("/v3/kv/range", Map.of("key", "YQ=="));
         assertThat(remaining(real)).isLessThanOrEqualTo(checkpoint(members));
 
         assertThat(members.get("a").operations().renew(1).block(SOON)).isEqualTo(TTL);
