@@ -273,7 +273,7 @@ class AccessTest {
 
   @Test
   void aMemberServesNothingUntilItHasCaughtUp() {
-    try (Members members = new Members(directory, "a", "b", "c")) {
+    try (Members members = new Members(directory, "a", "b", "c").withLongElectionTimeout()) {
       members.start("a", "b", "c");
       members.put("a", "secret", "value");
       members.read("c", "secret");

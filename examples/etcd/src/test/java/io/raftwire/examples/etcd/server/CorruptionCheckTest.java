@@ -68,7 +68,7 @@ class CorruptionCheckTest {
   }
 
   private Members begin(Settings settings) {
-    Members members = new Members(directory, "a", "b", "c");
+    Members members = new Members(directory, "a", "b", "c").withLongElectionTimeout();
     Flux.merge(
             List.of("a", "b", "c").stream()
                 .map(

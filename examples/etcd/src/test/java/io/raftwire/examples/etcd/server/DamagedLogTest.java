@@ -161,6 +161,7 @@ class DamagedLogTest {
   void wipedMemberTerminates() throws IOException {
     members.add("b");
     members.add("c");
+    members.withLongElectionTimeout(); // Only this leader knows what the member has acknowledged.
     members.start("a", "b", "c");
     String wiped = members.leader().equals("a") ? "b" : "a";
     members.put(wiped, "key", "value");

@@ -161,7 +161,7 @@ class EtcdServerTest {
 
   @Test
   void threeMembersSurviveLossOfLeader() {
-    try (Members members = new Members(directory, "a", "b", "c")) {
+    try (Members members = new Members(directory, "a", "b", "c").withLongElectionTimeout()) {
       members.start("a", "b", "c");
       members.put("a", "key", "1");
       assertThat(members.read("b", "key")).isEqualTo("1");
@@ -183,7 +183,7 @@ class EtcdServerTest {
 
   @Test
   void laggingMemberReceivesSnapshot() {
-    try (Members members = new Members(directory, "a", "b", "c")) {
+    try (Members members = new Members(directory, "a", "b", "c").withLongElectionTimeout()) {
       members.start("a", "b", "c");
       members.put("a", "key", "1");
       members.stop("c");
@@ -305,7 +305,7 @@ class EtcdServerTest {
   @Test
   @Tag("long")
   void leasesExpireAfterLeaderStops() {
-    try (Members members = new Members(directory, "a", "b", "c")) {
+    try (Members members = new Members(directory, "a", "b", "c").withLongElectionTimeout()) {
       members.start("a", "b", "c");
       grant(members, 7, 5);
       members.put("a", "key", "value", 7);
@@ -366,7 +366,7 @@ class EtcdServerTest {
 
   @Test
   void forceNewClusterRecoversFromQuorumLoss() {
-    try (Members members = new Members(directory, "a", "b", "c")) {
+    try (Members members = new Members(directory, "a", "b", "c").withLongElectionTimeout()) {
       members.start("a", "b", "c");
       members.put("a", "key", "1");
       List.of("a", "b", "c").forEach(members::stop);

@@ -33,12 +33,22 @@ final class Members implements AutoCloseable {
   private final Path directory;
   private final Map<String, PeerUrls> cluster = new TreeMap<>();
   private final Map<String, EtcdServer> running = new TreeMap<>();
+  private Duration election = Duration.ofMillis(500);
 
   public Members(Path directory, String... names) {
     this.directory = directory;
     for (String name : names) {
       add(name);
     }
+  }
+
+  /**
+   * Keeps the leader through a pause of the machine, since an election fails the proposals in
+   * flight. This costs little: a new cluster campaigns early, and a stopping leader transfers.
+   */
+  Members withLongElectionTimeout() {
+    election = Duration.ofSeconds(2);
+    return this;
   }
 
   PeerUrls add(String name) {
@@ -60,7 +70,7 @@ final class Members implements AutoCloseable {
         ServerConfig.builder(name, directory.resolve(name))
             .listenPeerUrls(cluster.get(name))
             .listenClientUrls(PeerUrls.of("http://127.0.0.1:0"))
-            .timing(Duration.ofMillis(50), Duration.ofMillis(500))
+            .timing(Duration.ofMillis(50), election)
             .auth(AuthTokens.DEFAULT, 4)
             .strictReconfigCheck(false)
             .snapshots(50, 10);

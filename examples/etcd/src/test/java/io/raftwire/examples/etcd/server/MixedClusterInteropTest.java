@@ -38,7 +38,7 @@ class MixedClusterInteropTest {
 
   @Test
   void goAndJavaMembersHaveTheSameKeys() throws Exception {
-    try (Members members = new Members(directory, "a", "b", "real")) {
+    try (Members members = new Members(directory, "a", "b", "real").withLongElectionTimeout()) {
       ours = members;
       ours.start("a", "b");
       long id;
@@ -139,7 +139,7 @@ class MixedClusterInteropTest {
         "--snapshot-count=50",
         "--snapshot-catchup-entries=10",
         "--heartbeat-interval=50",
-        "--election-timeout=500");
+        "--election-timeout=2000");
   }
 
   private long id(String name) {

@@ -24,7 +24,7 @@ class StalledLeaderTest {
   @Tag("long")
   void leasesAreRenewedAndExpireWhileTheLeadersStoreHangs() {
     CompletableFuture<Void> recovery = new CompletableFuture<>();
-    try (Members members = new Members(directory, "a", "b", "c")) {
+    try (Members members = new Members(directory, "a", "b", "c").withLongElectionTimeout()) {
       members.start("a", "b", "c");
       String leader = members.leader();
       String other = leader.equals("a") ? "b" : "a";
