@@ -128,16 +128,19 @@ public final class ApiServer {
   /**
    * Begins a graceful stop on subscription: stops listening, sends GOAWAY, and completes when the
    * calls in flight have finished, or after the timeout. Does not wait for endless streams such as
-   * watches, which continue until {@link #close}. A paused server completes at once.
+   * watches, which continue until {@link #close}. A paused server waits for no call.
    */
   public Mono<Void> drain(Duration timeout) {
     return Mono.defer(
         () -> {
-          listener().dispose();
+          Mono<Void> portClosed = closePort();
           draining = true;
           return paused
-              ? Mono.empty()
-              : Flux.fromIterable(connections).flatMap(ApiServer::goAway).then(open.drain(timeout));
+              ? portClosed
+              : Flux.fromIterable(connections)
+                  .flatMap(ApiServer::goAway)
+                  .then(open.drain(timeout))
+                  .then(portClosed);
         });
   }
 
@@ -146,7 +149,7 @@ public final class ApiServer {
    * Starts eagerly, without a subscriber. A paused server sends nothing, like a crashed one.
    */
   public Mono<Void> close() {
-    listener().dispose();
+    Mono<Void> portClosed = closePort();
     if (paused) {
       connections.forEach(PausedConnection::drop);
     }
@@ -154,7 +157,14 @@ public final class ApiServer {
     List<Channel> closing = List.copyOf(connections);
     return FutureMono.from(connections.close())
         .timeout(CLOSE_TIMEOUT, Mono.fromRunnable(() -> closing.forEach(ApiServer::drop)))
-        .onErrorComplete();
+        .onErrorComplete()
+        .then(portClosed);
+  }
+
+  /** The listener's event loop closes the port later; a restart must not bind it before. */
+  private Mono<Void> closePort() {
+    listener().dispose();
+    return listener().onDispose();
   }
 
   /** Simulates a hung server: connections stay open, but no data is read or written. */

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.netty.http.HttpResources;
 import reactor.netty.http.client.HttpClient;
 import reactor.test.StepVerifier;
 
@@ -199,6 +201,19 @@ class ApiServerTest {
         .thenCancel()
         .verify(Duration.ofSeconds(30));
     assertThat(produced).hasValueLessThan(100);
+  }
+
+  @Test
+  void drainingAndClosingWaitUntilThePortIsClosed() {
+    CompletableFuture<Void> busy = new CompletableFuture<>();
+    try {
+      HttpResources.get().onServerSelect(true).forEach(loop -> loop.execute(busy::join));
+
+      assertThat(server.drain(Duration.ofHours(1)).toFuture()).isNotDone();
+      assertThat(server.close().toFuture()).isNotDone();
+    } finally {
+      busy.complete(null);
+    }
   }
 
   @Test
