@@ -35,6 +35,7 @@ final class Greeter {
   private boolean admitted;
   private boolean waiting;
   private int failures;
+  private volatile boolean stopped;
 
   Greeter(
       NodeConfig config, Bootstrap bootstrap, Runnable onAdmitted, Consumer<Throwable> onFailure) {
@@ -60,6 +61,7 @@ final class Greeter {
 
   /** From any thread. */
   void stop() {
+    stopped = true;
     // Cancelling a timer from another thread could interrupt the worker.
     worker.schedule(pending::dispose);
     events.dispose();
@@ -71,8 +73,8 @@ final class Greeter {
       pending.update(
           bootstrap
               .greet()
-              // Not in the subscriber, which logs an error that loses the race with stop().
-              .doOnError(onFailure)
+              // A round fails when its node stops, possibly before stop() has cancelled it.
+              .doOnError(any -> !stopped, onFailure)
               .onErrorComplete()
               .subscribe(finished -> worker.schedule(() -> greeted(finished))));
     }
