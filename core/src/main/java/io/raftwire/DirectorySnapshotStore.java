@@ -32,6 +32,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
+import reactor.util.context.Context;
 
 /**
  * Stores each received snapshot body in a file named as in etcd: {@code <index>.snap.db}, with the
@@ -190,6 +191,11 @@ public final class DirectorySnapshotStore implements SnapshotStore {
     }
 
     @Override
+    public Context currentContext() {
+      return Context.of(saved.contextView());
+    }
+
+    @Override
     protected void hookOnSubscribe(Subscription subscription) {
       request(PREFETCH_BUFFERS);
     }
@@ -229,7 +235,7 @@ public final class DirectorySnapshotStore implements SnapshotStore {
     private void open() throws IOException {
       file = createPrivate(temporary);
       file.lock(); // See isBeingReceived.
-      body.contextWrite(saved.contextView()).subscribe(this);
+      body.subscribe(this);
     }
 
     private void write(ByteBuf bytes) throws IOException {

@@ -228,6 +228,27 @@ class DirectorySnapshotStoreTest {
   }
 
   @Test
+  void anErrorAfterACancelReachesTheSubscribersHook() {
+    RuntimeException late = new IllegalStateException("injected");
+    Queue<Throwable> dropped = new ConcurrentLinkedQueue<>();
+    Consumer<Throwable> hook = dropped::add;
+    TestPublisher<ByteBuf> body =
+        TestPublisher.createNoncompliant(TestPublisher.Violation.DEFER_CANCELLATION);
+    Disposable save =
+        store
+            .save(snapshot(1), body.flux())
+            .contextWrite(context -> context.put("reactor.onErrorDropped.local", hook))
+            .subscribe();
+    await().atMost(WAIT).until(body::wasRequested);
+    save.dispose();
+
+    body.error(late);
+
+    assertThat(dropped).contains(late);
+    await().atMost(WAIT).until(() -> files().isEmpty());
+  }
+
+  @Test
   void aBodyIsRequestedAsItIsWritten() {
     AtomicLong requested = new AtomicLong();
     // A request is counted before it reaches the publisher.

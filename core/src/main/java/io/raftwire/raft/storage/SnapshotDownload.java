@@ -13,6 +13,7 @@ import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.MonoSink;
 import reactor.core.scheduler.Scheduler;
+import reactor.util.context.Context;
 
 /** Receives one snapshot. Signals only queue buffers and steps; the steps write the files. */
 final class SnapshotDownload extends BaseSubscriber<ByteBuf> {
@@ -52,9 +53,12 @@ final class SnapshotDownload extends BaseSubscriber<ByteBuf> {
           abort();
           tasks.add(this::discard);
         });
-    body.doOnDiscard(ByteBuf.class, ByteBuf::release)
-        .contextWrite(result.contextView())
-        .subscribe(this);
+    body.doOnDiscard(ByteBuf.class, ByteBuf::release).subscribe(this);
+  }
+
+  @Override
+  public Context currentContext() {
+    return Context.of(result.contextView());
   }
 
   @Override
