@@ -16,6 +16,7 @@ import io.raftwire.raftpb.MessageType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -77,14 +78,16 @@ class BackPressureTest {
   @Test
   @Tag("long")
   void aSubscriberPausedLongerThanAllTimeoutsLosesNothing() {
-    sender = create(3, SHORT_TIMEOUTS);
-    receiver = create(4, SHORT_TIMEOUTS);
+    // With a link heartbeat after each third of it, the streams survive a 1 s pause of the JVM.
+    Duration linkTimeout = Duration.ofSeconds(2);
+    sender = create(3, config -> config.linkTimeout(linkTimeout));
+    receiver = create(4, config -> config.linkTimeout(linkTimeout));
     RaftwirePeer.join(sender, receiver);
     receiver.pauseReading();
     sender.pauseReading();
     AtomicLong there = new AtomicLong();
     AtomicLong back = new AtomicLong();
-    long end = System.nanoTime() + Duration.ofMillis(2_500).toNanos();
+    long end = System.nanoTime() + linkTimeout.toNanos() * 5 / 2;
     Await.until(
         "the senders have run long enough",
         () -> {
@@ -143,9 +146,10 @@ class BackPressureTest {
         "those over the bound are dropped",
         () -> leaderless.records(follower.id()).dropped(DropReason.FULL) == 200);
     Await.until("and reported", () -> leaderless.reportedDrops() == 200);
-    List<Long> proposals = new ArrayList<>();
+    List<Long> proposals = new CopyOnWriteArrayList<>();
     Disposable subscription =
         leaderless.transport().proposals().subscribe(m -> proposals.add(m.getIndex()));
+    Await.until("the queued ones arrive", () -> proposals.size() >= 100);
     assertThat(proposals).isEqualTo(LongStream.range(1_000, 1_100).boxed().toList());
     // There is capacity again.
     assertThat(follower.send(proposal(7_777))).isTrue();
@@ -250,7 +254,7 @@ class BackPressureTest {
     receiver.resumeReading();
     Await.until("all arrive", () -> receiver.receivedCount() == count);
     Await.until("it completes", done::get);
-    assertThat(sending.isDisposed()).isTrue();
+    Await.until("it is disposed", sending::isDisposed);
     assertThat(numbers(receiver)).isEqualTo(LongStream.range(0, count).boxed().toList());
     assertThat(sender.events(TransportEvent.PeerUnreachable.class)).isEmpty();
     assertThat(sender.records(receiver.id()).dropped.get()).isZero();
@@ -332,7 +336,7 @@ class BackPressureTest {
       proxy.closeConnections();
     }
     Await.until("it completes", done::get);
-    assertThat(sending.isDisposed()).isTrue();
+    Await.until("it is disposed", sending::isDisposed);
     // The last ones may have been lost at the final disconnect, so send more to detect the end.
     Await.until(
         "later ones arrive",

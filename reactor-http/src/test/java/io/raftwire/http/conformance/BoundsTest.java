@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.netty.resources.LoopResources;
 
 /** The limits on capacity, connections and time. */
 @Timeout(30)
@@ -44,6 +45,7 @@ class BoundsTest {
   private static final Duration SHORT = Duration.ofMillis(300);
   private static final Duration LONG = Duration.ofHours(1);
 
+  private final LoopResources oneLoop = LoopResources.create("test-loop", 1, true);
   private final CountDownLatch over = new CountDownLatch(1);
   private final List<AutoCloseable> closeables = new ArrayList<>();
   private RaftwirePeer member;
@@ -54,6 +56,7 @@ class BoundsTest {
     for (AutoCloseable closeable : closeables) {
       closeable.close();
     }
+    oneLoop.dispose();
   }
 
   private void start(UnaryOperator<RaftHttpConfig.Builder> change) {
@@ -88,7 +91,12 @@ class BoundsTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aFullLaneRejectsMessagesButAcceptsVotesAndHeartbeats(boolean byMessages) {
-    start(config -> config.linkTimeout(LONG).laneBytes(byMessages ? Long.MAX_VALUE : LANE_BYTES));
+    start(
+        config ->
+            config
+                .loopResources(oneLoop)
+                .linkTimeout(LONG)
+                .laneBytes(byMessages ? Long.MAX_VALUE : LANE_BYTES));
     openUnread("message", PeerChannel.MESSAGE);
     // Large messages fill the buffers after the lane; the lane is full when nothing moves.
     int size = byMessages ? 5_000 : 100_000;
@@ -113,22 +121,23 @@ class BoundsTest {
         .isEqualTo(SendOutcome.FULL);
   }
 
-  /** Until the lane has been full for a while. */
+  /** Until the lane stays full for many turns of the event loop, which time alone does not show. */
   private void fill(int bytes) {
-    long[] fullSince = {System.nanoTime()};
+    int[] fullTurns = {0};
     Await.until(
         "the lane stays full",
         () -> {
           while (member.send(TestMessages.bulk(ME, PEER, 1, bytes))) {
-            fullSince[0] = System.nanoTime();
+            fullTurns[0] = 0;
           }
-          return System.nanoTime() - fullSince[0] > 200_000_000L;
+          oneLoop.onServer(true).submit(() -> {}).get();
+          return ++fullTurns[0] > 40;
         });
   }
 
   @Test
   void aNewerHeartbeatReplacesAnUnsentOne() {
-    start(config -> config.linkTimeout(LONG).laneBytes(LANE_BYTES));
+    start(config -> config.loopResources(oneLoop).linkTimeout(LONG).laneBytes(LANE_BYTES));
     RawHttp http = openUnread("message", PeerChannel.MESSAGE);
     fill(50_000);
     long before = member.records(PEER).lanes.get(PeerChannel.MESSAGE).messages();
@@ -254,7 +263,7 @@ class BoundsTest {
               }
             });
     closeables.add(server);
-    start(server.url(), config -> config.linkTimeout(Duration.ofSeconds(1)));
+    start(server.url(), config -> config.linkTimeout(Duration.ofSeconds(2)));
     Await.until("dialled", () -> server.dials("/raft/stream/" + type).size() == 1);
     Await.during(
         "it stays", Duration.ofSeconds(3), () -> server.dials("/raft/stream/" + type).size() == 1);

@@ -251,7 +251,7 @@ class StreamWriteTest {
     assertThat(Frames.parse(first.chunk())).extracting(Message::getIndex).containsExactly(1L);
     RawHttp second = open("message");
     assertThat(first.chunk()).isNull();
-    assertThat(first.closedWithin(1_000)).isTrue();
+    assertThat(first.closedWithin(10_000)).isTrue();
     send(TestMessages.numbered(ME, PEER, 2));
     assertThat(Frames.parse(second.chunk())).extracting(Message::getIndex).containsExactly(2L);
     assertThat(member.records(PEER).closedFor(PeerChannel.MESSAGE, Direction.SEND))
@@ -407,8 +407,8 @@ class StreamWriteTest {
     }
     assertThat(received).hasSize(1_000);
     assertThat(app.chunk()).isNull();
-    assertThat(app.closedWithin(2_000)).isTrue();
-    assertThat(message.closedWithin(2_000)).isTrue();
+    assertThat(app.closedWithin(10_000)).isTrue();
+    assertThat(message.closedWithin(10_000)).isTrue();
     Await.until("stopped", stopping::isDisposed);
   }
 

@@ -233,7 +233,7 @@ class TlsTest {
 
   @Test
   void anIncompleteHandshakeTimesOut() throws Exception {
-    try (Member two = withShortTimeout();
+    try (Member two = withLinkTimeout(Duration.ofMillis(300));
         RawClient silent = RawClient.connect(two.port());
         RawClient halfway = RawClient.connect(two.port())) {
       // The record header of a ClientHello that is never sent.
@@ -247,14 +247,15 @@ class TlsTest {
   void anIdleClientTimesOutAfterTheHandshake() throws Exception {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(null, new TrustManager[] {ca.toTrustManager()}, null);
-    try (Member two = withShortTimeout();
+    // The link timeout also limits the handshake, which takes long in a cold JVM.
+    try (Member two = withLinkTimeout(Duration.ofSeconds(2));
         Socket plain = new Socket(InetAddress.getLoopbackAddress(), two.port());
         SSLSocket socket =
             (SSLSocket)
                 context.getSocketFactory().createSocket(plain, "localhost", two.port(), true);
         RawClient client = RawClient.over(socket)) {
       socket.startHandshake();
-      assertThat(client.patience(4_000).isClosed()).isTrue();
+      assertThat(client.isClosed()).isTrue();
     }
   }
 
@@ -291,10 +292,9 @@ class TlsTest {
         .started();
   }
 
-  private Member withShortTimeout() throws Exception {
+  private Member withLinkTimeout(Duration timeout) throws Exception {
     PeerTls tls = files(member).tls().clientAuth(false).build();
-    return Member.create(2, "https", config -> config.tls(tls).linkTimeout(Duration.ofMillis(300)))
-        .started();
+    return Member.create(2, "https", config -> config.tls(tls).linkTimeout(timeout)).started();
   }
 
   private PemDirectory files(X509Bundle leaf) throws Exception {
