@@ -58,7 +58,7 @@ class LifecycleTest {
                 && other.records(one.id()).open(PeerChannel.MSGAPP, Direction.RECEIVE) == 0);
     assertThat(other.records(one.id()).closedFor(PeerChannel.MESSAGE, Direction.RECEIVE))
         .containsExactly(Reason.CLOSED_BY_PEER);
-    assertThat(other.activePeers()).isZero();
+    Await.until("its outgoing streams have closed too", () -> other.activePeers() == 0);
     other.stop();
     Await.until("its threads are gone", () -> threads("raftwire-52").isEmpty());
   }

@@ -63,7 +63,7 @@ class MultiplexTest {
 
   private static final ByteString PING = ByteString.copyFromUtf8("ping");
 
-  private final TestHost a = new TestHost(1);
+  private final TestHost a = new TestHost(1, config -> config.drainTimeout(BOUND));
   private TestHost b = new TestHost(2);
 
   @AfterEach
@@ -475,7 +475,8 @@ class MultiplexTest {
       Stream.of(views).forEach(view -> view.updatePeer(b.member, PeerUrls.of(address.url())));
       b.close();
       Await.until("all are inactive", () -> Stream.of(views).noneMatch(TestHost::isActive));
-      assertThat(views[0].send(heartbeat(1))).isEqualTo(SendOutcome.FULL);
+      // The members' last notices arrive before the link is lost.
+      Await.until("the link is down", () -> views[0].send(heartbeat(1)) == SendOutcome.FULL);
 
       b = new TestHost(2);
       address.target(b.url().port());

@@ -155,7 +155,9 @@ class SendersTest {
           inThread(
               () -> {
                 for (int i = 0; i < each; i++) {
-                  assertThat(member.send(TestMessages.numbered(ME, PEER, base + i))).isTrue();
+                  Message message = TestMessages.numbered(ME, PEER, base + i);
+                  // Together they send more than the lane holds while its event loop is paused.
+                  Await.until("the lane has capacity", () -> member.send(message));
                   LockSupport.parkNanos(pauses.nextInt(50_000));
                 }
               }));

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /** A TCP proxy on 127.0.0.1 that can close, stall or delay connections. */
@@ -25,6 +26,7 @@ final class TcpProxy implements Closeable {
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final AtomicInteger accepted = new AtomicInteger();
 
+  private final AtomicLong forwarded = new AtomicLong();
   private volatile int target;
   private volatile boolean stalled;
   private volatile boolean refusing;
@@ -53,6 +55,11 @@ final class TcpProxy implements Closeable {
   /** How many connections were made so far. */
   int accepted() {
     return accepted.get();
+  }
+
+  /** Returns the number of bytes forwarded so far, in both directions. */
+  long forwarded() {
+    return forwarded.get();
   }
 
   /** Closes all connections; new ones may come. */
@@ -131,6 +138,7 @@ final class TcpProxy implements Closeable {
           LockSupport.parkNanos(1_000_000);
         }
         out.write(buffer, 0, read);
+        forwarded.addAndGet(read);
       }
     } catch (IOException e) {
       // One side is gone; the other follows.

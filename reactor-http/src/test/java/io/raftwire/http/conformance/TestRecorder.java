@@ -160,8 +160,8 @@ final class TestRecorder implements TransportRecorder {
     @Override
     public void streamClosed(
         PeerChannel channel, Direction direction, LinkFailure.Reason reason, Duration age) {
-      open.get(channel.label() + direction.label()).decrementAndGet();
       closed.add(new Closed(channel, direction, reason));
+      open.get(channel.label() + direction.label()).decrementAndGet();
     }
 
     @Override

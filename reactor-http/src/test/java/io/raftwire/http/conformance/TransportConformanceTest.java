@@ -310,11 +310,15 @@ abstract class TransportConformanceTest {
       settle();
     }
     for (Way way : ways) {
-      way.begin();
+      // The sender may learn late of the last disconnect, and earlier messages may still arrive.
+      long disturbed = way.taken;
+      Await.until("a message gets through", () -> way.offer(10) && way.arrivedAfter(disturbed) > 0);
+      long undisturbed = way.taken;
       for (int i = 0; i < 500; i++) {
         Await.until("the member accepts a message", () -> way.offer(10));
       }
-      Await.until("undisturbed, nothing is lost: " + way, () -> way.lost() == 0);
+      Await.until(
+          "undisturbed, nothing is lost: " + way, () -> way.arrivedAfter(undisturbed) == 500);
       assertThat(way.to.received().stream().map(Message::getIndex)).doesNotHaveDuplicates();
     }
   }
@@ -348,6 +352,10 @@ abstract class TransportConformanceTest {
 
     long lost() {
       return taken - to.received().size() - lostBefore;
+    }
+
+    long arrivedAfter(long index) {
+      return to.received().stream().filter(message -> message.getIndex() > index).count();
     }
 
     boolean isAccountedFor() {
@@ -568,9 +576,11 @@ abstract class TransportConformanceTest {
     for (TestPeer[] way : new TestPeer[][] {{left, right}, {right, left}}) {
       TcpProxy proxy = way[1] == left ? toLeft : toRight;
       proxy.delay(Duration.ofMillis(5));
+      long before = proxy.forwarded();
       CompletableFuture<String> transfer =
           way[0].sendSnapshot(snapshot(way[0], way[1]), 200L << 20, false);
-      Await.during("a while", Duration.ofMillis(300), () -> !transfer.isDone());
+      Await.until("it is under way", () -> proxy.forwarded() > before + (1 << 20));
+      assertThat(transfer).isNotDone();
       proxy.closeConnections();
       assertThatThrownBy(() -> transfer.get(20, TimeUnit.SECONDS))
           .isInstanceOf(ExecutionException.class);

@@ -9,7 +9,6 @@ import io.raftwire.MemberId;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -220,7 +219,7 @@ class UntrustedClientTest {
 
   @ParameterizedTest
   @MethodSource("brokenEnds")
-  void aSnapshotWithATruncatedBodyIsNeitherSavedNorDelivered(String end) throws IOException {
+  void aSnapshotWithATruncatedBodyIsNeitherSavedNorDelivered(String end) {
     start(config -> config);
     Message snapshot = TestMessages.message(MessageType.MsgSnap, PEER, ME).build();
     breakOff(
@@ -229,9 +228,14 @@ class UntrustedClientTest {
         end);
     assertOnlyAGoodMessageArrived();
     assertThat(member.saved()).isEmpty();
-    try (Stream<Path> files = Files.list(directory)) {
-      assertThat(files).isEmpty();
-    }
+    // A cancelled save deletes its temporary file on another thread.
+    Await.until(
+        "no file is left",
+        () -> {
+          try (Stream<Path> files = Files.list(directory)) {
+            return files.findAny().isEmpty();
+          }
+        });
   }
 
   private void breakOff(RawRequest request, byte[] body, String end) {

@@ -293,14 +293,18 @@ class MembershipTest {
       }
       await().atMost(WAIT).until(() -> one.activePeers().isEmpty());
       await().atMost(WAIT).until(() -> recording.log().contains("inactive 2"));
-      assertThat(one.events(TransportEvent.PeerInactive.class))
-          .last()
-          .satisfies(
-              event -> {
-                assertThat(event.peer()).isEqualTo(TWO);
-                assertThat(event.cause().reason())
-                    .isIn(Reason.CLOSED_BY_PEER, Reason.BROKEN, Reason.CONNECT);
-              });
+      await()
+          .atMost(WAIT)
+          .untilAsserted(
+              () ->
+                  assertThat(one.events(TransportEvent.PeerInactive.class))
+                      .last()
+                      .satisfies(
+                          event -> {
+                            assertThat(event.peer()).isEqualTo(TWO);
+                            assertThat(event.cause().reason())
+                                .isIn(Reason.CLOSED_BY_PEER, Reason.BROKEN, Reason.CONNECT);
+                          }));
       assertThat(recording.log()).containsSubsequence("open 2", "active 2", "inactive 2");
     }
     assertThat(recording.log()).endsWith("close 2");
@@ -325,8 +329,9 @@ class MembershipTest {
     try (Member one = Member.start(1);
         Member two = Member.start(2)) {
       String dead = Ports.freeUrl();
-      one.transport().addPeer(TWO, PeerUrls.of(dead, two.url(), Ports.freeUrl()));
+      // First, because a refused stream would also count against the good URL.
       two.addPeers(one);
+      one.transport().addPeer(TWO, PeerUrls.of(dead, two.url(), Ports.freeUrl()));
       await().atMost(WAIT).until(() -> one.active(two) && two.active(one));
       // Four at once, so that no more than these can find the first URL dead.
       AtomicInteger failed = new AtomicInteger();
@@ -363,13 +368,15 @@ class MembershipTest {
   @Test
   @Tag("long")
   void peersAreAddedAndRemovedWhileMessagesFlow() {
-    try (Member one = Member.start(1);
+    Recording recording = new Recording();
+    try (Member one = Member.start(1, config -> config.recorder(recording));
         Member two = Member.start(2);
         Member three = Member.start(3)) {
       one.addPeers(two, three);
       two.addPeers(one);
       three.addPeers(one);
-      await().atMost(WAIT).until(() -> one.activePeers().size() == 2);
+      // A peer is active before that, but POSTs keep no order.
+      await().atMost(WAIT).until(() -> recording.outgoingStreams(three.id()) == 2);
       AtomicBoolean stop = new AtomicBoolean();
       AtomicLong sent = new AtomicLong();
       Disposable traffic =

@@ -413,6 +413,9 @@ class PipelineSendTest {
       await().atMost(WAIT).until(() -> member.droppedMessages() == 1);
       assertThat(Duration.ofNanos(System.nanoTime() - began))
           .isGreaterThanOrEqualTo(linkTimeout.multipliedBy(2));
+      await()
+          .atMost(WAIT)
+          .until(() -> !member.events(TransportEvent.PeerUnreachable.class).isEmpty());
       assertThat(member.events(TransportEvent.PeerUnreachable.class))
           .extracting(event -> event.cause().reason())
           .contains(Reason.WRITE_STALLED);

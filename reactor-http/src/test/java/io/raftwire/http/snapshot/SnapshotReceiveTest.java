@@ -306,12 +306,21 @@ class SnapshotReceiveTest {
   }
 
   /** Asserts that no earlier transfer still holds a slot: the limit is 4, and 5 succeed. */
-  private void assertAcceptsTransfers() throws Exception {
+  private void assertAcceptsTransfers() {
     for (int i = 0; i < 5; i++) {
-      try (RawClient client = RawClient.connect(member.port())) {
-        send(client, false, HEAD, HEAD.length, true);
-        assertThat(client.response().status()).isEqualTo(204);
-      }
+      // An aborted transfer has no response, which would show that its slot is free again.
+      int status =
+          await()
+              .pollDelay(Duration.ZERO)
+              .atMost(WAIT)
+              .until(
+                  () -> {
+                    try (RawClient client = RawClient.connect(member.port())) {
+                      return status(client, HEAD);
+                    }
+                  },
+                  response -> response != 503);
+      assertThat(status).isEqualTo(204);
     }
   }
 

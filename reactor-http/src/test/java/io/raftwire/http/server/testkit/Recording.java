@@ -28,6 +28,7 @@ public final class Recording implements TransportRecorder {
   private final Queue<MemberId> probeFailures = new ConcurrentLinkedQueue<>();
   private final Map<PeerChannel, Long> sent = new ConcurrentHashMap<>();
   private final Map<PeerChannel, Long> sentBytes = new ConcurrentHashMap<>();
+  private final Queue<MemberId> outgoingStreams = new ConcurrentLinkedQueue<>();
   private final Queue<String> log = new ConcurrentLinkedQueue<>();
 
   /** Returns the successful probes of a peer over one kind of connection. */
@@ -50,6 +51,11 @@ public final class Recording implements TransportRecorder {
   /** How many probes of a peer failed. */
   public long probeFailures(MemberId peer) {
     return probeFailures.stream().filter(peer::equals).count();
+  }
+
+  /** Returns the number of streams that have been opened for sending to a peer. */
+  public long outgoingStreams(MemberId peer) {
+    return outgoingStreams.stream().filter(peer::equals).count();
   }
 
   /** Changes of status and of peers, as texts. */
@@ -90,6 +96,13 @@ public final class Recording implements TransportRecorder {
     public void sent(PeerChannel channel, long messages, long messageBytes, long wireBytes) {
       sentBytes.merge(channel, messageBytes, Long::sum);
       sent.merge(channel, messages, Long::sum);
+    }
+
+    @Override
+    public void streamOpened(PeerChannel channel, Direction direction) {
+      if (direction == Direction.SEND) {
+        outgoingStreams.add(peer);
+      }
     }
 
     @Override
