@@ -156,6 +156,18 @@ final class Host {
 
   // ---- the link ---------------------------------------------------------------------------------
 
+  /**
+   * Makes an accepted stream that of a lane, unless the lane is closed. Atomic, so that the link
+   * and the lane agree on which of two concurrent streams has replaced the other.
+   */
+  synchronized boolean attach(FairLane lane, FairLane.Stream stream) {
+    boolean attached = lane.attach(stream);
+    if (attached) {
+      streamOpened(stream, lane.channel(), Direction.SEND);
+    }
+    return attached;
+  }
+
   /** Called by a stream, on any thread. */
   void streamOpened(Object handler, PeerChannel channel, Direction direction) {
     hosts.execute(

@@ -70,11 +70,10 @@ final class OutgoingFrames extends ChannelInboundHandlerAdapter implements FairL
       PeerPipeline.stream(channel, this);
     }
     // Bytes after the request may already have closed the stream.
-    if (context == null || terminated || !lane.attach(this)) {
+    if (context == null || terminated || !host.attach(lane, this)) {
       channel.close();
       return;
     }
-    host.streamOpened(this, lane.channel(), Direction.SEND);
     if (lane.channel() == PeerChannel.MESSAGE) {
       channel.config().setOption(ChannelOption.SO_SNDBUF, CONTROL_BUFFER_BYTES);
     }
