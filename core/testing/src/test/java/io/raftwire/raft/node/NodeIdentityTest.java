@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -192,6 +193,43 @@ class NodeIdentityTest {
   }
 
   @Test
+  void aMemberThatWasUnreachableWhileTheOthersMovedFindsThem() {
+    found("abc", 5);
+    stop("ab");
+    undialable.add(urls("c"));
+    initial = urls("xyc");
+    get(create("a", "x").start());
+    get(create("b", "y").start());
+    for (String name : each("ab")) {
+      await(() -> node(name).status().ready() && storedUrls(name).equals(urls("cxy")));
+    }
+
+    undialable.clear();
+
+    await(() -> storedUrls("c").equals(urls("cxy")));
+    assertThat(read("c")).isEqualTo(5);
+  }
+
+  @Test
+  void aSoleMemberMayMoveToWhereAnotherClusterWasFounded() {
+    initial = urls("t");
+    found("t", 7);
+    stop("t");
+    initial = urls("a");
+    found("a", 5);
+    start("bc");
+    awaitVoters("abc");
+    stop("a");
+
+    get(create("t", "a").start());
+    IntSupplier notices = () -> requests.get("b").get() + requests.get("c").get();
+    int before = notices.getAsInt();
+    await(() -> notices.getAsInt() >= before + 5);
+
+    assertThat(read("t")).isEqualTo(7);
+  }
+
+  @Test
   void aCopyOfARunningMembersDirectoryIsRefusedUnlessItIsForced() throws IOException {
     found("abc", 100);
     assertThat(read("a")).isEqualTo(100);
@@ -316,6 +354,14 @@ class NodeIdentityTest {
 
   private RaftNode<Long, Long, Sum> node(String name) {
     return nodes.get(name);
+  }
+
+  /** Returns the URLs of all members in the view of one, in alphabetical order. */
+  private String storedUrls(String name) {
+    return node(name).status().members().all().values().stream()
+        .map(member -> member.urls().toString())
+        .sorted()
+        .collect(Collectors.joining(","));
   }
 
   private static List<String> each(String names) {

@@ -129,7 +129,7 @@ abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMac
   @SuppressWarnings("unchecked") // The applier completes it with the state machine's result.
   final Mono<R> submit(ByteString requestId, Supplier<ByteString> command) {
     return (Mono<R>)
-        new ProposalMono(raft, requestId, command, tracer != null)
+        new ProposalMono(node, raft, requestId, command, tracer != null)
             .doOnError(RequestException.class, e -> node.recorder().failed(e.reason()));
   }
 

@@ -42,7 +42,8 @@ import reactor.util.retry.Retry;
  * cluster. Once there is a leader, the member has its URLs, priority and application version
  * written to the log.
  *
- * <p>A healthy member sends nothing. Accessed on the Raft thread, unless noted.
+ * <p>A member that has moved also greets its silent peers, which may have missed the news.
+ * Otherwise a healthy member sends nothing. Accessed on the Raft thread, unless noted.
  */
 final class Discovery {
 
@@ -66,6 +67,7 @@ final class Discovery {
   private final Set<PeerUrls> hints = new LinkedHashSet<>();
   // Set when the cluster has had this member's URLs. A later change is an operator's, and stays.
   private boolean published;
+  private boolean hasMoved;
   private boolean greetAtOnce;
 
   Discovery(
@@ -188,8 +190,9 @@ final class Discovery {
   private Mono<Void> search(Need need) {
     boolean greet = greetAtOnce;
     greetAtOnce = false;
+    hasMoved |= need == Need.NEW_URLS;
     if (need == Need.NOTHING) {
-      return Mono.empty();
+      return hasMoved ? greetSilentMembers() : Mono.empty();
     }
     WaitLog waiting = new WaitLog(node, warnings);
     HelloCall hellos = new HelloCall(node, transport, identity, waiting);
@@ -246,6 +249,18 @@ final class Discovery {
         }
       }
     }
+  }
+
+  // A member that was unreachable while all others moved cannot dial any of them.
+  private Mono<Void> greetSilentMembers() {
+    HelloCall hellos = new HelloCall(node, transport, identity, new WaitLog(node, warnings));
+    return raft.delayWhileAsleep(Duration.ofNanos(node.settings().patienceNanos()))
+        .thenMany(
+            Flux.defer(
+                () ->
+                    hellos.sendAll(raft.silentMembers().stream().map(Member::urls).toList(), true)))
+        .repeat()
+        .then();
   }
 
   /** Keeps notifying a sole founder that is silent; see {@link Bootstrap#hasFoundedAgain}. */

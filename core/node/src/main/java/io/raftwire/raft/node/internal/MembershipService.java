@@ -215,7 +215,10 @@ final class MembershipService implements Membership {
         .onErrorComplete();
   }
 
-  /** Asks the other members for the result of a request id; empty if none has it by a deadline. */
+  /**
+   * Asks the other members for the result of a request id; empty if none has it by a deadline. The
+   * member that has it may be ahead of this one, so the result waits until this one has caught up.
+   */
   Mono<Sessions.Outcome> findResult(ByteString requestId, ByteString command, long deadline) {
     OutcomeRecord.Builder wanted =
         OutcomeRecord.newBuilder()
@@ -232,6 +235,7 @@ final class MembershipService implements Membership {
         .filter(result -> result.kind() != OutcomeRecord.Kind.UNAVAILABLE)
         .next()
         .as(this::enqueue)
+        .flatMap(result -> raft.readIndex().thenReturn(result).onErrorComplete())
         .takeUntilOther(terminating)
         .take(
             Duration.ofNanos(Math.max(0, deadline - node.now())),

@@ -5,8 +5,11 @@ package io.raftwire.raft.node.internal;
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.internal.replica.Mailbox;
+import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raft.node.internal.support.Submission;
 import io.raftwire.raft.node.internal.support.SubscriptionSpan;
+import io.raftwire.raft.node.spi.Environment;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -23,6 +26,7 @@ import reactor.util.context.Context;
  */
 final class ProposalMono extends Mono<Object> {
 
+  private final NodeContext node;
   private final Mailbox raft;
   private final ByteString requestId;
   private final Supplier<ByteString> encoder;
@@ -32,7 +36,13 @@ final class ProposalMono extends Mono<Object> {
   private @Nullable ArrayDeque<Submission> unfinished;
 
   /** Creates a proposal; if it is traced, each subscriber's context has its span. */
-  ProposalMono(Mailbox raft, ByteString requestId, Supplier<ByteString> encoder, boolean traced) {
+  ProposalMono(
+      NodeContext node,
+      Mailbox raft,
+      ByteString requestId,
+      Supplier<ByteString> encoder,
+      boolean traced) {
+    this.node = node;
     this.traced = traced;
     this.raft = raft;
     this.requestId = requestId;
@@ -53,9 +63,25 @@ final class ProposalMono extends Mono<Object> {
         new Attempt(actual, earlier != null ? earlier : Submission.unordered(requestId));
     Mono<Object> outcome = attempt.propose(command);
     if (earlier != null) {
-      outcome = outcome.onErrorResume(earlier::isSkip, skip -> attempt.startOver(command));
+      long deadline = node.now() + node.settings().requestTimeout().toNanos();
+      outcome =
+          outcome.onErrorResume(
+              earlier::isSkip, skip -> within(deadline, attempt.startOver(command)));
     }
     outcome.subscribe(attempt);
+  }
+
+  /** Keeps a second request of one subscription from getting a whole request timeout again. */
+  private Mono<Object> within(long deadline, Mono<Object> request) {
+    String message =
+        "the request did not complete within "
+            + node.settings().requestTimeout().toMillis()
+            + " ms";
+    return request.timeout(
+        Duration.ofNanos(Math.max(0, deadline - node.now())),
+        Mono.error(
+            () -> new RequestException(RequestException.Reason.TIMEOUT, true, message, null)),
+        node.scheduler(Environment.Pool.RESULTS));
   }
 
   private synchronized @Nullable Submission takeUnfinished() {

@@ -426,12 +426,13 @@ public final class Bootstrap {
 
   /**
    * Returns whether this member has founded a cluster alone and without a backup, has never had
-   * another member, and is where the other cluster was founded. From any thread.
+   * another member, and has done so where the other cluster was founded. From any thread.
    */
   public boolean hasFoundedAgain(ClusterId other, Members members) {
     return identity.stored().getFoundersCount() == 1
         && identity.stored().getBackupId() == 0
         && members.all().size() + members.removed().size() <= 1
+        && wasFoundedAt(identity.cluster(), node.urls())
         && wasFoundedAt(other, node.urls());
   }
 }
