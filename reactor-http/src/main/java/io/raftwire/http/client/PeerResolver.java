@@ -57,7 +57,15 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
 
   /** Creates a resolver that queries the system's name servers. */
   PeerResolver(LoopResources loops, Duration timeout) {
-    this(loops, timeout, DnsServerAddressStreamProviders.platformDefault());
+    this(loops, timeout, systemServers());
+  }
+
+  // Netty reads files for this, which should not happen on an event loop. On macOS it also warns
+  // about an optional native library, which members with IP addresses do not need.
+  private static DnsServerAddressStreamProvider systemServers() {
+    return System.getProperty("os.name", "").startsWith("Mac")
+        ? host -> DnsServerAddressStreamProviders.platformDefault().nameServerAddressStream(host)
+        : DnsServerAddressStreamProviders.platformDefault();
   }
 
   public PeerResolver(

@@ -116,6 +116,31 @@ class NodeIdentityTest {
   }
 
   @Test
+  void theLastOldMemberIsReplacedOnlyByAnUpgradedOne() throws IOException {
+    settings = builder -> builder.applicationVersion(2);
+    start("ab");
+    settings = builder -> builder.applicationVersion(1);
+    start("c");
+    awaitVoters("abc");
+    await(() -> node("a").status().members().minApplicationVersion() == 1);
+    MemberId lost = node("c").id();
+    stop("c");
+    wipe("c");
+
+    start("c");
+    for (int i = 0; i < 5; i++) {
+      awaitRounds("c");
+    }
+    assertThat(node("a").status().members().removed()).isEmpty();
+
+    stop("c");
+    settings = builder -> builder.applicationVersion(2);
+    start("c");
+    awaitVoters("abc");
+    assertThat(node("a").status().members().removed()).containsExactly(lost);
+  }
+
+  @Test
   void twoEmptyMembersDoNotFoundBesideOneWithData() throws IOException {
     found("abc", 5);
     stop("abc");

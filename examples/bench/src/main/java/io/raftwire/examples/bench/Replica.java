@@ -62,7 +62,7 @@ final class Replica implements Callable<Integer> {
       names = "--listen",
       paramLabel = "URL",
       description = "Peer URL that the replica listens on. Default: ${DEFAULT-VALUE}")
-  private PeerUrls listen = PeerUrls.of("http://127.0.0.1:12380");
+  private PeerUrls listen = PeerUrls.of("http://127.0.0.1:2480");
 
   @Option(
       names = "--data-dir",

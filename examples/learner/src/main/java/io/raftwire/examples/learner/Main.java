@@ -54,7 +54,7 @@ import reactor.core.publisher.Mono;
           + " resumes where it stopped after any crash.",
       "",
       "    java -jar raftwire-learner.jar --endpoints http://127.0.0.1:2379 \\",
-      "        --listen-peer-urls http://127.0.0.1:12380 --data-dir learner",
+      "        --listen-peer-urls http://127.0.0.1:2480 --data-dir learner",
       ""
     },
     sortOptions = false,
@@ -100,7 +100,7 @@ public final class Main implements Callable<Integer> {
   @Option(
       names = "--listen-peer-urls",
       paramLabel = "URL",
-      defaultValue = "http://127.0.0.1:12380",
+      defaultValue = "http://127.0.0.1:2480",
       description = "Where to listen for members. Default: ${DEFAULT-VALUE}")
   private String listenPeerUrls = "";
 

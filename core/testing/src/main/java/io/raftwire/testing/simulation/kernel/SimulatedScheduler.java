@@ -22,6 +22,7 @@ public final class SimulatedScheduler implements Scheduler {
   private final Runnable runNext = this::runNext;
   private boolean awake;
   private int hangs;
+  private long resumedAt = Long.MIN_VALUE;
   private long slowdown;
 
   SimulatedScheduler(SimulatedProcess process, Pool pool, long latency) {
@@ -48,12 +49,19 @@ public final class SimulatedScheduler implements Scheduler {
     return hangs > 0;
   }
 
+  /** Returns the time at which the last hang of this thread was over, or the minimum. */
+  public long resumedAt() {
+    return resumedAt;
+  }
+
   public void resume() {
+    resumedAt = hangs() ? process.loop.now() : resumedAt;
     hangs = Math.max(0, hangs - 1);
     wake();
   }
 
   void heal() {
+    resumedAt = hangs() ? process.loop.now() : resumedAt;
     hangs = 0;
     slowdown = 0;
     wake();

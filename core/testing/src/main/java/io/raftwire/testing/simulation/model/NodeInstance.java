@@ -7,6 +7,7 @@ import io.raftwire.MemberId;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftNode;
+import io.raftwire.raft.node.spi.Environment.Pool;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raft.node.spi.RequestTracer;
 import io.raftwire.testing.simulation.kernel.SimulatedProcess;
@@ -89,9 +90,12 @@ public final class NodeInstance implements NodeRecorder {
 
   void terminated() {
     // A node waits only a second for a snapshot writer, and a simulated one cannot be interrupted.
+    boolean hung =
+        process.hangs()
+            || process.scheduler(Pool.SNAPSHOT).resumedAt() > loop.now() - 1_000_000_000L;
     boolean slowWriter =
         replica.openWriters() > 0
-            && (process.hangs() || group.cluster.settings.snapshotLatency >= 1_000_000_000L);
+            && (hung || group.cluster.settings.snapshotLatency >= 1_000_000_000L);
     if (!replica.released() && !slowWriter) {
       violation("terminated without closing the store or a snapshot writer");
     }

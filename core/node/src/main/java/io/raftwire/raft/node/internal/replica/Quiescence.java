@@ -271,6 +271,7 @@ final class Quiescence {
       if (!state.isLeader() && monitor.generation(state.leader) == 0) {
         expireLeader();
       }
+      idleTicks = 0;
       setAsleep(false);
       resumeWaiting();
     }

@@ -114,8 +114,11 @@ final class Readiness {
       readIndex = extension.getLeaderReport().getReadIndex();
       divergence.reported(readIndex);
       readIndexAt = now;
-    } else if (readIndex != 0 && message.getCommit() > readIndex) {
-      // A leader that omits heartbeats has just committed, so its last report still holds.
+    } else if (RawNode.isCommitNotice(message)
+        || (readIndex != 0 && message.getCommit() > readIndex)) {
+      // A leader that omits heartbeats has just committed. A notice also shows that it has received
+      // this member's response, and an append that its last report still holds.
+      leaderHasQuorum = true;
       readIndex = message.getCommit();
       readIndexAt = now;
     }

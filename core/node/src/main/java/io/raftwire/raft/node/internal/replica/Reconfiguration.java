@@ -265,7 +265,7 @@ final class Reconfiguration {
                 .filter(one -> collide(one, joiner))
                 .findFirst()
                 .orElse(null);
-        return former == null ? addLearner(joiner) : retire(former);
+        return former == null ? addLearner(joiner) : retire(former, joiner);
       }
       return update(
               member,
@@ -300,7 +300,7 @@ final class Reconfiguration {
      * Removes the member whose place a joiner has taken, once it has been silent for an election
      * timeout. It goes first, so that the quorum never grows around a member that is lost.
      */
-    private ControlResponse.Builder retire(Member former) {
+    private ControlResponse.Builder retire(Member former, Member joiner) {
       List<MemberId> rest =
           members.voters().stream().filter(id -> !id.equals(former.id())).toList();
       if (peers.isActive(former.id())) {
@@ -310,6 +310,18 @@ final class Reconfiguration {
       }
       if (node.now() - since < node.electionNanos() || !hasQuorum(rest, List.of())) {
         return waiting("this member replaces member " + former.id() + ", unless that responds");
+      }
+      // Between the removal and the join, the others would conclude that all are upgraded.
+      int upgraded =
+          members.all().values().stream()
+              .filter(member -> !member.equals(former))
+              .mapToInt(Member::applicationVersion)
+              .min()
+              .orElse(0);
+      if (Math.max(former.applicationVersion(), joiner.applicationVersion()) < upgraded) {
+        return waiting(
+            "applicationVersion: %d (expected: at least %d, which all other members have, to replace member %s)"
+                .formatted(joiner.applicationVersion(), upgraded, former.id()));
       }
       return remove(List.of(former.id()));
     }
