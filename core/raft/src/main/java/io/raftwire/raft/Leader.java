@@ -31,9 +31,11 @@ final class Leader implements Role {
   private final ProposalAdmission proposals;
   private final LeaderReads reads;
   private int heartbeatElapsed;
-  // The heartbeat intervals of this term, and the last index at the end of the previous one.
+  // The heartbeat intervals of this term, and the last and the committed index at the end of the
+  // previous one.
   private long intervals;
   private long indexAtHeartbeat;
+  private long commitAtHeartbeat;
 
   // The target of the leadership transfer in progress, or 0 (thesis, section 3.10).
   private long transferee;
@@ -97,30 +99,39 @@ final class Leader implements Role {
       }
       intervals++;
       indexAtHeartbeat = log.lastIndex();
+      commitAtHeartbeat = log.committed();
     }
   }
 
-  // Heartbeats are omitted only if an entry of this interval is committed, which shows that a
-  // quorum is in contact, and no read waits for their responses. Applications attach their own data
-  // to heartbeats, so none is omitted in the first election timeout of a term, and after that at
-  // least one is sent per election timeout.
+  // Heartbeats are omitted only while replication makes progress, and no read waits for their
+  // responses. Applications attach their own data to heartbeats, so none is omitted in the first
+  // election timeout of a term.
   private boolean appendsCanReplaceHeartbeats() {
-    int perTimeout = core.config().electionTicks() / core.config().heartbeatTicks();
+    boolean committed = commitAtHeartbeat != log.committed();
+    boolean resumed = commitAtHeartbeat == indexAtHeartbeat && indexAtHeartbeat != log.lastIndex();
     return core.config().piggyback()
-        && perTimeout >= MIN_INTERVALS_TO_SKIP
-        && intervals > perTimeout
-        && intervals % perTimeout != 0
-        && Unsigned.less(indexAtHeartbeat, log.committed())
+        && intervalsPerTimeout() >= MIN_INTERVALS_TO_SKIP
+        && intervals > intervalsPerTimeout()
+        && (committed || resumed)
         && reads.heartbeatContext().isEmpty();
   }
 
-  // An entry that the member has acknowledged in this interval has restarted its election timer.
+  private int intervalsPerTimeout() {
+    return core.config().electionTicks() / core.config().heartbeatTicks();
+  }
+
+  // An entry that the member has acknowledged in this interval has restarted its election timer, so
+  // it needs only one heartbeat per election timeout, for the application's data. Appends that are
+  // still in flight may be lost, so the heartbeat must then arrive well before the timeout.
   private void sendHeartbeatUnlessCurrent(long to, Progress peer) {
-    if (peer.state() == PeerProgress.State.REPLICATE
-        && Unsigned.less(indexAtHeartbeat, peer.match())) {
-      replicator.sendCommitNotice(to, peer);
-    } else {
+    boolean acknowledged = Unsigned.less(indexAtHeartbeat, peer.match());
+    int maxIntervals = acknowledged ? intervalsPerTimeout() : intervalsPerTimeout() * 3 / 5;
+    if (peer.state() != PeerProgress.State.REPLICATE
+        || Unsigned.less(peer.match(), commitAtHeartbeat)
+        || peer.omitHeartbeat() >= maxIntervals) {
       replicator.sendHeartbeat(to, peer, ByteString.EMPTY);
+    } else {
+      replicator.sendCommitNotice(to, peer);
     }
   }
 
@@ -173,9 +184,12 @@ final class Leader implements Role {
         peer.setRecentActive(true);
         peer.resume();
         // Resume replication if all in-flight appends were lost or the member is being probed.
-        if (Unsigned.less(peer.match(), log.lastIndex())
-            || peer.state() == PeerProgress.State.PROBE) {
+        // With piggyback, appends are not suspected of being lost while others are acknowledged.
+        boolean flowing = peer.takeAdvanced() && core.config().piggyback();
+        if (peer.state() == PeerProgress.State.PROBE) {
           replicator.send(from, peer);
+        } else if (Unsigned.less(peer.match(), log.lastIndex())) {
+          replicator.send(from, peer, !flowing);
         }
         reads.acknowledge(from, message.getContext());
       }

@@ -21,6 +21,9 @@ final class Progress {
   // With piggyback, the member waits for the commit of this index. Until sentCommit reaches it,
   // each commit is sent at once. After that, the next append or heartbeat interval carries it.
   private long awaitedCommit;
+  // With piggyback: the intervals since the last heartbeat, and the match index at its response.
+  private int omittedHeartbeats;
+  private long matchAtHeartbeat;
   private long pendingSnapshot;
   private boolean recentActive;
 
@@ -144,6 +147,22 @@ final class Progress {
 
   long appendBytes() {
     return appendBytes;
+  }
+
+  /** Counts an interval without a heartbeat, and returns their number since the last one. */
+  int omitHeartbeat() {
+    return ++omittedHeartbeats;
+  }
+
+  void sentHeartbeat() {
+    omittedHeartbeats = 0;
+  }
+
+  /** Returns whether the match index has advanced since the previous call. */
+  boolean takeAdvanced() {
+    boolean advanced = match != matchAtHeartbeat;
+    matchAtHeartbeat = match;
+    return advanced;
   }
 
   void sentCommit(long commit) {

@@ -42,7 +42,8 @@ import java.util.function.IntUnaryOperator;
  * @param piggyback whether appends stand in for heartbeats and carry the commit index, which halves
  *     the messages of a write. A member that has forwarded a proposal or a read gets the commit
  *     index at once, as do all after an election or a configuration change. Any other gets it by
- *     the next heartbeat interval. It uses a message field that etcd leaves empty
+ *     the next heartbeat interval after it has acknowledged the entry. It uses a message field that
+ *     etcd leaves empty
  * @param mayLead whether this member campaigns, on its own or for a leadership transfer; it votes
  *     either way
  * @param listener receives the node's events synchronously, on the thread that drives the node; it

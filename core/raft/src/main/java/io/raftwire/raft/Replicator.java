@@ -157,13 +157,17 @@ final class Replicator {
     Message.Builder heartbeat =
         Message.newBuilder().setType(MessageType.MsgHeartbeat).setTo(to).setCommit(commit);
     core.send(context.isEmpty() ? heartbeat : heartbeat.setContext(context));
+    peer.sentHeartbeat();
     peer.sentCommit(commit);
   }
 
-  /** Sends a new commit index in a heartbeat whose reject flag means that it gets no response. */
+  /**
+   * Sends a new commit index to a member that has its entry, in a heartbeat whose reject flag means
+   * that it gets no response.
+   */
   void sendCommitNotice(long to, Progress peer) {
-    long commit = Unsigned.min(peer.match(), log.committed());
-    if (peer.canBumpCommit(commit)) {
+    long commit = log.committed();
+    if (!Unsigned.less(peer.match(), commit) && peer.canBumpCommit(commit)) {
       core.send(
           Message.newBuilder()
               .setType(MessageType.MsgHeartbeat)

@@ -123,9 +123,46 @@ class PiggybackTest {
     cutOff.add(3L);
     write();
     cutOff.clear();
+
+    // At the first tick, the append could still be in flight.
+    tick();
     tick();
 
     assertThat(commits()).containsExactly(2L, 2L, 2L);
+  }
+
+  @Test
+  void appendsInFlightReplaceMostHeartbeatsAndAreNotRepeated() {
+    start(true);
+    List<MessageType> types = new ArrayList<>();
+    List<Message> inFlight = List.of();
+    int intervals = 6 * TestMember.ELECTION_TICKS * 3 / 5;
+
+    // Each append takes a whole interval, as on an overloaded host.
+    for (int i = 0; i < intervals; i++) {
+      inFlight.forEach(append -> members.get((int) append.getTo() - 1).node.step(append));
+      types.addAll(deliver());
+      leader.node.propose(DATA);
+      inFlight = leader.work();
+      types.addAll(tick());
+    }
+
+    assertThat(types).doesNotContain(MsgApp);
+    assertThat(types).filteredOn(MsgHeartbeatResp::equals).hasSize(2 * 6);
+    assertThat(members).extracting(TestMember::term).containsOnly(1L);
+  }
+
+  @Test
+  void aLeaderThatCannotCommitOmitsOneHeartbeatAtMost() {
+    start(true);
+    cutOff.addAll(Set.of(2L, 3L));
+    write();
+    assertThat(tick()).isEmpty();
+
+    for (int i = 0; i < 3; i++) {
+      write();
+      assertThat(tick()).containsExactly(MsgHeartbeat, MsgHeartbeat);
+    }
   }
 
   @Test

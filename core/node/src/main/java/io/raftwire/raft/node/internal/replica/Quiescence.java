@@ -61,7 +61,6 @@ import java.util.TreeMap;
  */
 final class Quiescence {
 
-  private static final int CALL_TICKS = 2;
   // Falling asleep and waking cost more than this many heartbeats, so a pause must be longer.
   private static final int IDLE_TICKS = 2;
 
@@ -82,6 +81,7 @@ final class Quiescence {
   private final Peers peers;
   private final HostMonitor monitor;
   private final boolean enabled;
+  private final int callTicks;
   private final Replica replica;
   // The members that this one relies on while asleep, with their hosts' generations.
   private final Map<Long, Long> agreed = new TreeMap<>();
@@ -91,7 +91,7 @@ final class Quiescence {
   private long offeredAt;
   private long commitAtTick;
   private int idleTicks;
-  private int ticksToCall = CALL_TICKS;
+  private int ticksToCall;
 
   /** Creates the protocol; if disabled, it only discards the calls and farewells of others. */
   Quiescence(NodeContext node, HostMonitor monitor, RaftState state, Peers peers, Replica replica) {
@@ -101,6 +101,9 @@ final class Quiescence {
     this.monitor = monitor;
     this.enabled = node.settings().quiescence();
     this.replica = replica;
+    // A busy leader omits heartbeats, which is no reason to call it.
+    this.callTicks = node.electionTicks() < 5 ? 2 : 3;
+    this.ticksToCall = callTicks;
   }
 
   // ---- falling asleep
@@ -113,7 +116,7 @@ final class Quiescence {
     if (!state.isLeader()) {
       offering = false;
       if (--ticksToCall == 0) {
-        ticksToCall = CALL_TICKS;
+        ticksToCall = callTicks;
         broadcast(QuiescenceSignal.CALL);
       }
       return true;
@@ -196,7 +199,7 @@ final class Quiescence {
     } else {
       wake();
       if (type == MessageType.MsgHeartbeat || type == MessageType.MsgApp) {
-        ticksToCall = CALL_TICKS;
+        ticksToCall = callTicks;
       }
     }
     return true;
