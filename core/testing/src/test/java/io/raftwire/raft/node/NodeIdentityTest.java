@@ -127,7 +127,7 @@ class NodeIdentityTest {
     stop("c");
     wipe("c");
 
-    start("c");
+    create("c", "c").start().onErrorComplete().subscribe();
     for (int i = 0; i < 5; i++) {
       awaitRounds("c");
     }

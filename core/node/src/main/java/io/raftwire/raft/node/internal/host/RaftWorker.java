@@ -9,7 +9,9 @@ import io.raftwire.raft.node.spi.Environment;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * One Raft thread and the loop that it runs for all of its groups. The messages, requests, ticks
@@ -22,16 +24,28 @@ public final class RaftWorker {
   // Under a backlog, a burst must contain several proposals of each group to batch them.
   private static final int MAX_BURST = 16_384;
 
+  // A worker is overloaded if the first task of a burst waits this long for the end of the burst.
+  private static final long OVERLOAD_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
   /** Accessed on this worker. */
   public final Ticker ticker;
 
+  private final Environment environment;
   private final SerialExecutor executor;
   private final Queue<GroupExecutor> touched = new ArrayDeque<>();
 
+  private volatile long scheduledAt;
+  private boolean overloaded;
+
   RaftWorker(HostConfig config, int number) {
+    environment = config.environment();
+    Scheduler thread = environment.scheduler(Environment.Pool.RAFT, number);
     executor =
         new SerialExecutor(
-            config.environment().scheduler(Environment.Pool.RAFT, number)::schedule,
+            burst -> {
+              scheduledAt = environment.nanoTime();
+              thread.schedule(burst);
+            },
             MAX_BURST,
             this::afterBurst,
             config.environment()::escalate);
@@ -39,7 +53,13 @@ public final class RaftWorker {
     ticker = new Ticker(config, number, executor);
   }
 
+  /** Returns whether the tasks of the current burst had to wait. Only after a burst. */
+  public boolean isOverloaded() {
+    return overloaded;
+  }
+
   private void afterBurst() {
+    overloaded = environment.nanoTime() - scheduledAt > OVERLOAD_NANOS;
     for (GroupExecutor group; (group = touched.poll()) != null; ) {
       group.isTouched = false;
       group.attempt(group.afterBurst);

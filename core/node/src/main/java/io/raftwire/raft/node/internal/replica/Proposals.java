@@ -53,6 +53,10 @@ final class Proposals {
   // Beyond this number, the outcome of the oldest dormant proposal is given up.
   private static final int MAX_DORMANT = WINDOW / 2;
 
+  // In a batch of either size, the cost of a round no longer matters.
+  private static final int MAX_COLLECTED = 64;
+  private static final int MAX_COLLECTED_BYTES = 64 << 10;
+
   private static final class Proposal {
     final Submission submission;
     final long sequence;
@@ -221,6 +225,20 @@ final class Proposals {
 
   int size() {
     return pending.size();
+  }
+
+  /**
+   * Returns whether earlier proposals await their commit, and the queued ones are a small batch.
+   */
+  boolean canWaitForCommit() {
+    if (queue.isEmpty() || queue.size() >= Math.min(pending.size(), MAX_COLLECTED)) {
+      return false;
+    }
+    long bytes = 0;
+    for (Proposal proposal : queue) {
+      bytes += proposal.data.size();
+    }
+    return bytes < MAX_COLLECTED_BYTES;
   }
 
   /** Passes the queued proposals to Raft, in batches, as long as it accepts them. */

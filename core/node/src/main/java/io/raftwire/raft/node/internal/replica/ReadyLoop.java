@@ -21,6 +21,7 @@ import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.apply.SessionCommand;
 import io.raftwire.raft.node.internal.host.HostResources;
+import io.raftwire.raft.node.internal.host.RaftWorker;
 import io.raftwire.raft.node.internal.host.Ticker;
 import io.raftwire.raft.node.internal.proto.ClusterView;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
@@ -83,6 +84,7 @@ final class ReadyLoop {
 
   private final NodeContext node;
   private final HostResources host;
+  private final RaftWorker worker;
   private final ClusterMode clusterMode;
   private final Applier<?, ?> applier;
 
@@ -115,6 +117,7 @@ final class ReadyLoop {
       Ticker.Target ticks) {
     this.node = node;
     this.host = host;
+    this.worker = host.worker(node.group());
     this.clusterMode = parts.clusterMode();
     this.applier = parts.applier();
     this.peers = new Peers(node, host.monitor, parts.transport(), parts.known());
@@ -344,13 +347,22 @@ final class ReadyLoop {
   void afterBurst() {
     process();
     do {
-      if (mayAppend()) {
+      if (mayAppend() && !collectsProposals()) {
         proposals.send();
       }
       reads.send();
     } while (process());
     logReads.serve(state.dispatchedIndex);
     node.recorder().pending(proposals.size());
+  }
+
+  // On an overloaded host, one round per proposal would cost more than waiting for the round that
+  // is in progress. With many groups, each has too few proposals to find others in its burst.
+  private boolean collectsProposals() {
+    return worker.isOverloaded()
+        && state.isLeader()
+        && node.hostMode().uses(HostMode.Mechanism.GROUP_COMMIT)
+        && proposals.canWaitForCommit();
   }
 
   // A single leader's unwritten entries are bounded by its uncommitted ones.

@@ -94,6 +94,8 @@ public enum HostMode {
     FIRST_LEADER_BY_GROUP,
     /** A leader paces its backlogs, and its proposals wait for the budget of unwritten entries. */
     LEADER_PACING,
+    /** An overloaded leader collects its proposals until the previous ones are committed. */
+    GROUP_COMMIT,
     /** Groups take turns on the apply threads, and a slow one loses its snapshot permit. */
     APPLY_TURNS,
     /** Appends stand in for heartbeats, and carry the commit index to members that do not wait. */
