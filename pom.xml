@@ -98,7 +98,7 @@
     <surefire.version>3.6.1</surefire.version>
 
     <skipTests>false</skipTests>
-    <!-- CI tests the libraries and the examples in two builds. -->
+    <!-- CI has two builds. One tests the libraries, and the examples that need nothing else. -->
     <skipLibraryTests>false</skipLibraryTests>
     <!-- Tags left out of a run; the profiles of the same names bring them back. -->
     <test.excluded.long>long</test.excluded.long>
