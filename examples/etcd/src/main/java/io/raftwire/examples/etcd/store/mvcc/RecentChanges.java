@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A ring buffer of the most recent transactions' events. Synced watches share it, so none needs its
- * own queue, and reads of recently changed keys bypass the backend. Supports one writer and any
- * number of readers.
+ * own queue. Reads of recently changed or recently read keys bypass the backend. Supports one
+ * writer and any number of readers.
  */
 final class RecentChanges {
 
@@ -21,10 +21,15 @@ final class RecentChanges {
   private final AtomicReferenceArray<@Nullable Transaction> transactions =
       new AtomicReferenceArray<>(TRANSACTIONS);
 
+  private final AtomicReferenceArray<@Nullable Read> reads =
+      new AtomicReferenceArray<>(TRANSACTIONS);
+
   /** The first revision that has not been evicted; 0 before the first transaction. */
   private long oldest;
 
   private long bytes;
+
+  private record Read(Revision change, KeyValue record) {}
 
   private record Transaction(long revision, List<Event> changes, long bytes) {}
 
@@ -66,10 +71,22 @@ final class RecentChanges {
     return transaction == null || transaction.revision() != revision ? null : transaction.changes();
   }
 
-  /** Returns the record of a change, or null if its transaction is not here. */
+  /** Returns the record of a change, or null if it is not here. */
   @Nullable KeyValue get(Revision change) {
     List<Event> events = get(change.main());
-    return events == null ? null : events.get((int) change.sub()).getKv();
+    if (events != null) {
+      return events.get((int) change.sub()).getKv();
+    }
+    Read read = reads.get(slot(change.main() + change.sub()));
+    return read != null && read.change().equals(change) ? read.record() : null;
+  }
+
+  /** Keeps a small record that was read from the backend, and returns it. From any thread. */
+  KeyValue remember(Revision change, KeyValue record) {
+    if (record.getSerializedSize() <= BYTES / 4 / TRANSACTIONS) {
+      reads.set(slot(change.main() + change.sub()), new Read(change, record));
+    }
+    return record;
   }
 
   private static int slot(long revision) {

@@ -90,7 +90,7 @@ final class Records {
       checkKept(at);
       throw new IllegalStateException("no record of " + change);
     }
-    return parse(value);
+    return recent.remember(change, parse(value));
   }
 
   /** Visits the records of changes that are visible at a revision, while the visitor accepts. */

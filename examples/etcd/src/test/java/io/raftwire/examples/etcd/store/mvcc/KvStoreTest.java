@@ -126,6 +126,10 @@ class KvStoreTest {
       put("other", "", 0);
     }
     assertThat(store.isCached(FOO, 100)).isFalse();
+
+    KeyValue read = store.records().get(FOO, store.revision());
+    assertThat(store.isCached(FOO, 100)).isTrue();
+    assertThat(store.records().get(FOO, store.revision())).isSameAs(read);
   }
 
   /** The expected hashes come from etcd 3.7.1 after the same commands. */
