@@ -25,11 +25,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Scripts on three simulated hosts with the default timeouts, some named after the bugs of other
@@ -71,6 +74,29 @@ class QuiescenceTest {
           }
           s.within(700, "sleep", s::allAsleep);
           assertThat(changes).containsExactly(true, true);
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 10, 10", "2, 2, 3"})
+  void aWokenLeaderCollectsProposalsOnlyWhileOverloaded(long taskMillis, int min, int max) {
+    simulate(
+        settings -> settings.threads = 1,
+        1,
+        s -> {
+          NodeInstance leader = s.leader(0);
+          long follower = s.follower(0).id.value();
+          leader.process.scheduler(Pool.RAFT).slowDown(taskMillis * MILLISECOND);
+          s.others(leader).forEach(node -> node.process.pause(200 * MILLISECOND));
+          AtomicInteger done = new AtomicInteger();
+          for (int i = 0; i < 10; i++) {
+            s.hosts.placement(0).workload.propose(leader, done::incrementAndGet);
+            s.run(10);
+          }
+          s.within(500, "the writes", () -> done.get() == 10);
+          assertThat(s.sent)
+              .filteredOn(message -> message.getTo() == follower && message.getEntriesCount() > 0)
+              .hasSizeBetween(min, max);
         });
   }
 
