@@ -20,22 +20,21 @@ import org.slf4j.LoggerFactory;
  * Tracks whether a peer is active, and since when. A peer is active while any of its four streams
  * is up, or otherwise as long as the last POST to it succeeded. A read timeout on the last inbound
  * stream overrides the outbound streams, which appear to be up for as long as the kernel's buffers
- * accept writes. Each transition produces one log line, one event and one recorder call. A new peer
- * that is not up yet is no cause for a warning, unless it stays so.
+ * accept writes. Each transition produces one log line, one event and one recorder call. A peer
+ * that is new, or that has shut down in an orderly way, causes a warning only if it stays inactive.
  */
 public final class MemberStatus {
 
   private static final Logger log = LoggerFactory.getLogger(MemberStatus.class);
 
-  // Members start, and learn of a new member, at different times.
-  private static final Duration START_TIME = Duration.ofSeconds(30);
+  // Members start, restart and learn of a new member at different times.
+  private static final Duration GRACE = Duration.ofSeconds(30);
 
   private final MemberId local;
   private final MemberId peer;
   private final PeerRecorder recorder;
   private final EventBus events;
   private final LongSupplier nanoTime;
-  private final long startDeadline;
 
   // Guarded by this; updates are rare and short.
   private int streamsFromPeer;
@@ -45,7 +44,8 @@ public final class MemberStatus {
   private boolean everInactive;
   private boolean warningDeferred;
 
-  private volatile boolean everActive;
+  private volatile boolean inGrace = true;
+  private volatile long graceDeadline;
   private volatile @Nullable Instant activeSince;
   private volatile Runnable whenActive = () -> {};
 
@@ -61,7 +61,7 @@ public final class MemberStatus {
       EventBus events,
       LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
-    this.startDeadline = nanoTime.getAsLong() + START_TIME.toNanos();
+    this.graceDeadline = nanoTime.getAsLong() + GRACE.toNanos();
     this.local = local;
     this.peer = peer;
     this.recorder = recorder;
@@ -78,9 +78,9 @@ public final class MemberStatus {
     return activeSince != null;
   }
 
-  /** Returns whether the peer was added recently and has not been active yet. */
-  boolean starting() {
-    return !everActive && nanoTime.getAsLong() - startDeadline < 0;
+  /** Returns whether the peer was added or has shut down recently, and has not connected since. */
+  boolean mayBeAbsent() {
+    return inGrace && nanoTime.getAsLong() - graceDeadline < 0;
   }
 
   /** Sets the listener that runs, on the detecting thread, each time the peer becomes active. */
@@ -93,6 +93,7 @@ public final class MemberStatus {
     boolean became;
     synchronized (this) {
       count(direction, 1);
+      inGrace = false;
       silent = false;
       became = activate(channel);
     }
@@ -104,6 +105,13 @@ public final class MemberStatus {
   /** Records that an established stream went down. */
   public synchronized void streamDown(Direction direction, LinkFailure cause) {
     count(direction, -1);
+    // Only the end of a received stream shows that the peer has not crashed.
+    if (cause.reason() == LinkFailure.Reason.LOCAL
+        || (cause.reason() == LinkFailure.Reason.CLOSED_BY_PEER
+            && direction == Direction.RECEIVE)) {
+      graceDeadline = nanoTime.getAsLong() + GRACE.toNanos();
+      inGrace = true;
+    }
     if (streamsFromPeer == 0 && cause.reason() == LinkFailure.Reason.READ_IDLE) {
       silent = true;
     }
@@ -149,7 +157,7 @@ public final class MemberStatus {
       return false;
     }
     activeSince = Instant.now();
-    everActive = true;
+    inGrace = false;
     warningDeferred = false;
     events.logLimiter().info(log, "{}: peer {} became active ({})", local, peer, channel.label());
     recorder.active();
@@ -162,11 +170,10 @@ public final class MemberStatus {
       everInactive = true;
       boolean was = activeSince != null;
       activeSince = null;
-      warningDeferred = mayBeStarting(cause);
+      warningDeferred = isExpected(cause);
       if (warningDeferred) {
-        events.logLimiter().info(log, "{}: peer {} is not active yet ({})", local, peer, cause);
-      } else if (was && cause.reason() == LinkFailure.Reason.LOCAL) {
-        events.logLimiter().info(log, "{}: peer {} became inactive ({})", local, peer, cause);
+        String state = was ? "became inactive" : "is not active yet";
+        events.logLimiter().info(log, "{}: peer {} {} ({})", local, peer, state, cause);
       } else {
         events
             .logLimiter()
@@ -176,16 +183,19 @@ public final class MemberStatus {
         recorder.inactive(cause);
       }
       events.publish(new TransportEvent.PeerInactive(peer, cause));
-    } else if (warningDeferred && !mayBeStarting(cause)) {
+    } else if (warningDeferred && !isExpected(cause)) {
       warningDeferred = false;
       events.logLimiter().warn(log, "{}: peer {} is inactive ({})", local, peer, cause);
     }
   }
 
-  // A peer that does not know this member yet refuses its streams.
-  private boolean mayBeStarting(LinkFailure cause) {
-    return starting()
-        && (cause.reason() == LinkFailure.Reason.CONNECT
-            || cause.reason() == LinkFailure.Reason.REFUSED);
+  private boolean isExpected(LinkFailure cause) {
+    return mayBeAbsent()
+        && switch (cause.reason()) {
+          // A peer that does not know this member yet refuses its streams, and one that joins
+          // restarts its listener.
+          case CONNECT, REFUSED, CLOSED_BY_PEER, BROKEN, LOCAL -> true;
+          default -> false;
+        };
   }
 }

@@ -171,7 +171,7 @@ public final class RemoteMember {
   /** Logs and publishes drops that are already recorded. Does nothing if there are none. */
   public void reportDrops(PeerChannel channel, DropReason reason, long messages, long bytes) {
     if (messages > 0) {
-      if (!status.starting()) {
+      if (!status.mayBeAbsent()) {
         logDrops(channel, reason, messages);
       }
       events.publish(new TransportEvent.MessagesDropped(id, channel, reason, messages, bytes));

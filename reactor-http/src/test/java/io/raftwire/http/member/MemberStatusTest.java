@@ -40,7 +40,7 @@ class MemberStatusTest {
   private final MemberStatus status = new MemberStatus(ME, PEER, recording.peer(ME, PEER), bus);
 
   @Test
-  void aNewPeerThatIsNotUpCausesOneWarningAfterAWhile() {
+  void aNewOrStoppedPeerCausesOneWarningAfterAWhileAndACrashedOneAtOnce() {
     AtomicLong now = new AtomicLong();
     MemberId late = MemberId.of(0xabcde);
     MemberStatus added = new MemberStatus(ME, late, recording.peer(ME, late), bus, now::get);
@@ -68,6 +68,24 @@ class MemberStatusTest {
       added.failed(refused);
       added.failed(refused);
       assertThat(logged.list).hasSize(1);
+
+      LinkFailure closed =
+          LinkFailure.of(PeerChannel.MESSAGE, "test", Reason.CLOSED_BY_PEER, "closed");
+      added.streamUp(PeerChannel.MESSAGE, Direction.RECEIVE);
+      added.streamUp(PeerChannel.MESSAGE, Direction.SEND);
+      added.streamDown(Direction.RECEIVE, closed);
+      added.streamDown(Direction.SEND, failure(PeerChannel.MESSAGE));
+      added.failed(refused);
+      assertThat(logged.list).hasSize(1);
+      now.set(Duration.ofMinutes(2).toNanos());
+      added.failed(refused);
+      assertThat(logged.list).hasSize(2);
+
+      added.streamUp(PeerChannel.MESSAGE, Direction.RECEIVE);
+      added.streamUp(PeerChannel.MESSAGE, Direction.SEND);
+      added.streamDown(Direction.RECEIVE, failure(PeerChannel.MESSAGE));
+      added.streamDown(Direction.SEND, closed);
+      assertThat(logged.list).hasSize(3);
     } finally {
       logger.detachAppender(logged);
     }
