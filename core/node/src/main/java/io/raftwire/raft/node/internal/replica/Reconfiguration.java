@@ -129,7 +129,7 @@ final class Reconfiguration {
   /** Returns the response of a member that does not lead. */
   ControlResponse redirect() {
     PeerUrls urls = state.leader == 0 ? null : peers.urls(MemberId.of(state.leader));
-    return waiting("no leader is available")
+    return waiting(urls == null ? "no leader is available" : "the leader is at " + urls)
         .setLeaderUrls(urls == null ? "" : urls.toString())
         .build();
   }
@@ -444,7 +444,7 @@ final class Reconfiguration {
     }
 
     private ControlResponse.Builder act(ConfChangeType type, MemberRecord.Builder member) {
-      return mayAct ? propose(type, member) : waiting("the configuration keeps changing");
+      return mayAct ? propose(type, member) : waiting("the leader has yet to take the next step");
     }
 
     private ControlResponse.Builder done() {

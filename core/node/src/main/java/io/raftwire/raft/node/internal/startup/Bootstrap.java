@@ -178,7 +178,7 @@ public final class Bootstrap {
 
   private Mono<Origin.Known> pause(Consumer<String> onWaiting) {
     waiting.report(awaited);
-    onWaiting.accept(awaited + "; last errors: " + waiting.problems());
+    onWaiting.accept(awaited + "; last responses: " + waiting.problems());
     Duration delay = Duration.ofNanos(node.settings().backOffNanos(failures++));
     return Mono.firstWithSignal(wakeUp.asMono(), Mono.delay(delay, worker).then())
         .then(Mono.empty());

@@ -6,6 +6,7 @@ import io.raftwire.LogLimiter;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +18,7 @@ public final class WaitLog {
 
   private static final Logger log = LoggerFactory.getLogger(WaitLog.class);
   private static final long INTERVAL_NANOS = LogLimiter.INTERVAL.toNanos();
-  private static final String FORMAT = "{}: waiting {}; last errors: {}";
+  private static final String FORMAT = "{}: waiting {}; last responses: {}";
 
   private final NodeContext node;
   private final LogLimiter warnings;
@@ -38,7 +39,9 @@ public final class WaitLog {
 
   /** Replaces a peer's last problem; an empty text means that it has none. */
   public synchronized void note(Object peer, String problem) {
-    problems.compute(peer.toString(), (key, last) -> problem.isEmpty() ? null : problem);
+    // The line names the peer already.
+    String text = problem.replaceFirst("^" + Pattern.quote(peer.toString()) + ":? ", "");
+    problems.compute(peer.toString(), (key, last) -> text.isEmpty() ? null : text);
   }
 
   /** Returns the last problems by peer. */
