@@ -11,7 +11,7 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %msg%n</pattern>
     </encoder>
   </appender>
-  <root level="ERROR">
+  <root level="WARN">
     <appender-ref ref="out" />
   </root>
 </configuration>

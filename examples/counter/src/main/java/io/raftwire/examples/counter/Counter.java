@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Scanner;
+import reactor.util.context.Context;
 
 /**
  * A replicated sum. Start it with 1, 2 and 3 in three terminals, and type numbers. The arguments
@@ -51,10 +52,10 @@ public class Counter implements StateMachine<Long, Long> {
             .transport(RaftHttpTransport.factory())
             .recorder(RaftwireMetrics.of(registry))
             .build();
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> node.stop().block()));
     node.start().then(node.statuses().any(NodeStatus::ready)).block();
     System.out.println("The sum is " + node.read(counter -> counter.sum).block());
     Scanner in = new Scanner(System.in, "UTF-8");
     in.forEachRemaining(number -> System.out.println(node.propose(Long.valueOf(number)).block()));
-    node.stop().block();
   }
 }

@@ -114,9 +114,11 @@ final class OperationMeters implements StoreRecorder {
   public void applied(InternalRaftRequest request, boolean success, long nanos) {
     Series series = new Series(operation(request), success);
     Duration took = Duration.ofNanos(nanos);
+    boolean warm = applies.containsKey(series); // The first one also loads classes.
     applies.computeIfAbsent(series, this::applyTimer).record(took);
-    if (took.compareTo(slowApplyThreshold) > 0) {
-      slowApplyTotal.increment();
+    boolean slow = took.compareTo(slowApplyThreshold) > 0;
+    slowApplyTotal.increment(slow ? 1 : 0);
+    if (slow && warm) {
       logLimiter.warn(
           log, "apply request took too long: {}, {} ms", series.operation(), took.toMillis());
     }

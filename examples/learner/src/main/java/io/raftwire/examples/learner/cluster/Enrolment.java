@@ -52,11 +52,8 @@ public final class Enrolment {
     Optional<Identity> known = Identity.read(dataDir);
     if (known.isPresent() && known.get().state() == Identity.State.LEFT) {
       throw new ClusterException(
-          "data directory: "
-              + dataDir
-              + " (expected: another one; its member "
-              + known.get().memberId()
-              + " was removed from the cluster, and ids are not used twice)");
+          "data directory: %s belongs to member %s, which has left its cluster (expected: another one, or an empty one)"
+              .formatted(dataDir, known.get().memberId()));
     }
     if (known.isPresent() && known.get().state() == Identity.State.MEMBER) {
       return known.get();
