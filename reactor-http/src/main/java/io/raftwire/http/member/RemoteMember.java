@@ -171,7 +171,8 @@ public final class RemoteMember {
   /** Logs and publishes drops that are already recorded. Does nothing if there are none. */
   public void reportDrops(PeerChannel channel, DropReason reason, long messages, long bytes) {
     if (messages > 0) {
-      if (!status.mayBeAbsent()) {
+      // A stream that closes is logged by itself, and may have been closed by an orderly shutdown.
+      if (reason != DropReason.STREAM_LOST && !status.mayBeAbsent()) {
         logDrops(channel, reason, messages);
       }
       events.publish(new TransportEvent.MessagesDropped(id, channel, reason, messages, bytes));
