@@ -87,7 +87,11 @@ final class RaftwireHost extends GroupHost {
   String respond(String... request) throws IOException, InterruptedException {
     return switch (request[0]) {
       case "read" ->
-          "" + Flux.fromIterable(nodes).flatMap(node -> node.read(Counter::count)).count().block();
+          ""
+              + Flux.fromIterable(nodes)
+                  .flatMap(node -> node.read(Counter::count).retry(10))
+                  .count()
+                  .block();
       case "lost" -> deposed.sumThenReset() + " " + transferred.sumThenReset();
       default -> super.respond(request);
     };
