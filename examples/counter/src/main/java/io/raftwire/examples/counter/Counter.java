@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Scanner;
-import reactor.util.context.Context;
 
 /**
  * A replicated sum. Start it with 1, 2 and 3 in three terminals, and type numbers. The arguments

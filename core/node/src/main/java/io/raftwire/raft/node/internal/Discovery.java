@@ -42,7 +42,7 @@ import reactor.util.retry.Retry;
  * cluster. Once there is a leader, the member has its URLs, priority and application version
  * written to the log.
  *
- * <p>A member that has moved also greets its silent peers, which may have missed the news.
+ * <p>A member that has moved also sends hellos to silent peers, which may lack its new URLs.
  * Otherwise a healthy member sends nothing. Accessed on the Raft thread, unless noted.
  */
 final class Discovery {

@@ -6,7 +6,6 @@ import io.raftwire.LogLimiter;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,9 +38,18 @@ public final class WaitLog {
 
   /** Replaces a peer's last problem; an empty text means that it has none. */
   public synchronized void note(Object peer, String problem) {
-    // The line names the peer already.
-    String text = problem.replaceFirst("^" + Pattern.quote(peer.toString()) + ":? ", "");
-    problems.compute(peer.toString(), (key, last) -> text.isEmpty() ? null : text);
+    // The log line names the peer already, so its URL is removed from the start of the problem.
+    String name = peer.toString();
+    String text = withoutPrefix(withoutPrefix(problem, name + ": "), name + " ");
+    if (text.isEmpty()) {
+      problems.remove(name);
+    } else {
+      problems.put(name, text);
+    }
+  }
+
+  private static String withoutPrefix(String text, String prefix) {
+    return text.startsWith(prefix) ? text.substring(prefix.length()) : text;
   }
 
   /** Returns the last problems by peer. */
