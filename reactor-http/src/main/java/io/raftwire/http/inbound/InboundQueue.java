@@ -260,9 +260,16 @@ public final class InboundQueue {
   }
 
   private boolean trySetSubscription(InboundSubscription candidate) {
-    InboundSubscription current = subscription.get();
-    // A running drain loop may not have removed a cancelled subscription yet.
-    return (current == null || current.cancelled) && subscription.compareAndSet(current, candidate);
+    // A running drain loop may remove a cancelled subscription at any moment, so this may repeat.
+    while (true) {
+      InboundSubscription current = subscription.get();
+      if (current != null && !current.cancelled) {
+        return false;
+      }
+      if (subscription.compareAndSet(current, candidate)) {
+        return true;
+      }
+    }
   }
 
   /** Emits a message to a subscriber. */
