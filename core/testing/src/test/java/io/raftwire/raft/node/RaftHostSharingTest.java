@@ -13,6 +13,7 @@ import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import java.io.File;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,35 @@ import reactor.core.publisher.Mono;
 
 /** How the groups of a host share its threads, memory, log and snapshot permits. */
 class RaftHostSharingTest extends HostFixture {
+
+  @Test
+  void aStoppedGroupLeavesADurableLogToItsNextNode() {
+    settings = LONG_TIMEOUTS;
+    start(1);
+    create(1, 1);
+    add(1, 0, 1);
+    syncs.set(0);
+
+    // The last commit index was written without an fsync.
+    get(host(1).stopGroup(0));
+
+    assertThat(syncs).hasPositiveValue();
+  }
+
+  @Test
+  void replayingConfigurationChangesNeedsNoFsync() {
+    start(1, 2, 3);
+    create(8, 1, 2, 3);
+    // Without a quorum, the restarted host has no vote or entry to write.
+    List.of(1, 2, 3).forEach(id -> get(host(id).kill()));
+    syncs.set(0);
+
+    start(1);
+    await(() -> host(1).groups().values().stream().allMatch(n -> n.status().appliedIndex() >= 3));
+    get(host(1).kill());
+
+    assertThat(syncs).hasValue(0);
+  }
 
   @Test
   @Tag("long")

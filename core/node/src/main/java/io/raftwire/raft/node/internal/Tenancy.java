@@ -30,7 +30,7 @@ interface Tenancy {
     return Mono.empty();
   }
 
-  /** Completes when the group's next node would find all of this one's writes in the log. */
+  /** Completes when the group's next node would find all of this one's writes, and durable. */
   default Mono<Void> awaitWrites() {
     return Mono.empty();
   }
@@ -80,7 +80,8 @@ interface Tenancy {
       implements Tenancy {
     @Override
     public Mono<Void> awaitWrites() {
-      return host.log().awaitWrites();
+      // A host that stops starts no further node, and opening the log again makes it durable.
+      return host.log().awaitWrites(!host.isStopping());
     }
 
     @Override

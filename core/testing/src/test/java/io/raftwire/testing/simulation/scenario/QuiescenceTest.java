@@ -14,6 +14,7 @@ import io.raftwire.raftpb.MessageType;
 import io.raftwire.testing.Simulation;
 import io.raftwire.testing.simulation.kernel.HostStatistic;
 import io.raftwire.testing.simulation.kernel.RunSettings;
+import io.raftwire.testing.simulation.kernel.SimulatedProcess;
 import io.raftwire.testing.simulation.kernel.Statistic;
 import io.raftwire.testing.simulation.model.HostIncarnation;
 import io.raftwire.testing.simulation.model.Machine;
@@ -25,7 +26,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -88,12 +88,14 @@ class QuiescenceTest {
           long follower = s.follower(0).id.value();
           leader.process.scheduler(Pool.RAFT).slowDown(taskMillis * MILLISECOND);
           s.others(leader).forEach(node -> node.process.pause(200 * MILLISECOND));
-          AtomicInteger done = new AtomicInteger();
+          long last = leader.raft().status().appliedIndex() + 10;
           for (int i = 0; i < 10; i++) {
-            s.hosts.placement(0).workload.propose(leader, done::incrementAndGet);
+            // The cancellation comes after the test; the workload's other proposals get random
+            // ones.
+            s.hosts.placement(0).workload.proposeAndCancel(leader, 5000 * MILLISECOND);
             s.run(10);
           }
-          s.within(500, "the writes", () -> done.get() == 10);
+          s.within(500, "the writes", () -> leader.raft().status().appliedIndex() == last);
           assertThat(s.sent)
               .filteredOn(message -> message.getTo() == follower && message.getEntriesCount() > 0)
               .hasSizeBetween(min, max);
@@ -270,6 +272,31 @@ class QuiescenceTest {
             assertThat(leaders).allMatch(node -> node.leads() && node.asleep());
           }
           assertThat(s.converged() && s.allAsleep()).isTrue();
+        });
+  }
+
+  @Test
+  void aRestartedHostReplaysItsGroupsTogetherAlthoughItsRaftThreadIsBusy() {
+    simulate(
+        settings -> settings.threads = 1,
+        60,
+        s -> {
+          Machine restarted = s.hosts.host(1);
+          Predicate<NodeInstance> there = node -> node.host.equals(restarted);
+          s.kill(restarted);
+          s.run(100);
+          restarted.downUntil = 0;
+          restarted.supervise();
+          SimulatedProcess process = Objects.requireNonNull(restarted.current).process;
+          for (int i = 0; i < 100_000 && s.nodes(there).size() < 60; i++) {
+            s.hosts.loop.run(MILLISECOND / 100);
+          }
+          process.scheduler(Pool.RAFT).slowDown(20 * MILLISECOND);
+          Predicate<NodeInstance> empty = node -> node.raft().status().appliedIndex() == 0;
+          assertThat(s.nodes(there.and(empty))).hasSizeGreaterThan(20);
+          // If each read waited for the Raft thread to take an earlier one, this would take a
+          // second.
+          s.within(200, "the replay", () -> s.nodes(there.and(empty)).isEmpty());
         });
   }
 

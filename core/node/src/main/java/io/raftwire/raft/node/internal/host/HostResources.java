@@ -58,7 +58,7 @@ public final class HostResources implements HostMonitor.Self {
   public final MemoryBudget applying;
   public final Permits snapshotsTaken;
   public final Permits snapshotsSent;
-  public final Permits backlogReads;
+  public final LogReader logReader;
 
   /** Limits the log lines that peers can cause, for all groups together. */
   public final LogLimiter remoteLines;
@@ -106,7 +106,7 @@ public final class HostResources implements HostMonitor.Self {
             Math.max(snapshots, limits.applyWorkers()));
     snapshotsTaken = new Permits(snapshots);
     snapshotsSent = new Permits(limits.snapshotsSent());
-    backlogReads = new Permits(2 * config.threads());
+    logReader = new LogReader(config);
     remoteLines = new LogLimiter(5, LogLimiter.INTERVAL, config.environment()::nanoTime);
     waitingLines = new LogLimiter(5, LogLimiter.INTERVAL, config.environment()::nanoTime);
     droppedAppends = new LogLimiter(1, LogLimiter.INTERVAL, config.environment()::nanoTime);

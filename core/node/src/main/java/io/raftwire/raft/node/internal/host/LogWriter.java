@@ -148,9 +148,9 @@ public final class LogWriter {
         .then();
   }
 
-  /** Completes once the queued writes are done or have failed. */
-  public Mono<Void> awaitWrites() {
-    return call(() -> true).onErrorComplete().then();
+  /** Completes once the queued writes are done, and durable if requested, or have failed. */
+  public Mono<Void> awaitWrites(boolean durable) {
+    return call(() -> mustSync |= durable).onErrorComplete().then();
   }
 
   private void enqueued() {

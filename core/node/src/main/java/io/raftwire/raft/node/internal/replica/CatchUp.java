@@ -5,19 +5,19 @@ package io.raftwire.raft.node.internal.replica;
 import io.raftwire.MemberId;
 import io.raftwire.raft.BacklogPacer;
 import io.raftwire.raft.CompactedException;
-import io.raftwire.raft.node.internal.host.HostResources;
+import io.raftwire.raft.node.internal.host.LogReader;
 import io.raftwire.raft.node.internal.support.HostMode;
 import io.raftwire.raft.node.internal.support.NodeContext;
-import io.raftwire.raft.node.internal.support.Permits;
-import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.storage.wal.GroupLog;
 import io.raftwire.raftpb.Entry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /**
  * Paces a leader's backlogs. When a host returns, thousands of leaders have one for it. They read
@@ -33,24 +33,24 @@ final class CatchUp implements BacklogPacer {
   private static final int MIN_APPEND_BYTES = 32 << 10;
 
   private final NodeContext node;
-  private final Permits permits;
+  private final LogReader reader;
   private final RaftState state;
   private final Peers peers;
   private final GroupLog log;
   private final Consumer<Throwable> onFailure;
   private final Executor raftThread;
   private final Map<Long, Integer> unsent = new HashMap<>();
-  private final Map<Long, DiskRead> reads = new TreeMap<>();
+  private final Map<Long, LogReader.Read> reads = new TreeMap<>();
 
   CatchUp(
       NodeContext node,
-      Permits permits,
+      LogReader reader,
       RaftState state,
       Peers peers,
       GroupLog log,
       Executor raftThread,
       Consumer<Throwable> onFailure) {
-    this.permits = permits;
+    this.reader = reader;
     this.node = node;
     this.peers = peers;
     this.log = log;
@@ -61,13 +61,19 @@ final class CatchUp implements BacklogPacer {
 
   @Override
   public long acquire(long to, long next, long bytes) {
-    if (reads.containsKey(to) || !peers.hasCapacity(MemberId.of(to), bytes)) {
+    LongPredicate capacity = peers.capacity(MemberId.of(to));
+    if (reads.containsKey(to) || !capacity.test(bytes)) {
       return 0;
     }
     if (log.isEvicted(next)) {
-      DiskRead read = new DiskRead(to, next, bytes);
-      reads.put(to, read);
-      read.start();
+      reads.put(
+          to,
+          reader.submit(
+              node.group(),
+              // The transport may have filled while the read waited for its turn.
+              () -> capacity.test(bytes) ? read(next, bytes) : List.of(),
+              entries -> raftThread.execute(() -> send(to, entries)),
+              onFailure));
       return 0;
     }
     if (!node.hostMode().uses(HostMode.Mechanism.LEADER_PACING)) {
@@ -86,58 +92,25 @@ final class CatchUp implements BacklogPacer {
     unsent.clear();
   }
 
-  /** Returns the permits to the host. */
+  /** Ends the reads. */
   void release() {
-    reads.values().forEach(read -> read.permit.release());
+    reads.values().forEach(LogReader.Read::release);
   }
 
-  /**
-   * The entries of one append. The permit is held until they are sent, which bounds their memory.
-   * If nothing is sent, the member's next heartbeat response leads to another read.
-   */
-  private final class DiskRead {
-
-    private final long to;
-    private final long next;
-    private final long previousBytes;
-    private final Permits.Permit permit;
-    private boolean started;
-
-    DiskRead(long to, long next, long previousBytes) {
-      this.to = to;
-      this.next = next;
-      this.previousBytes = previousBytes;
-      this.permit = permits.request(() -> raftThread.execute(this::start));
+  private List<Entry> read(long next, long previousBytes) {
+    try {
+      return log.entries(next, log.lastIndex() + 1, limitAfter(previousBytes));
+    } catch (CompactedException | IllegalArgumentException e) {
+      // The log was compacted or truncated meanwhile.
+      return List.of();
     }
+  }
 
-    void start() {
-      if (started || !permit.isGranted()) {
-        return;
-      }
-      started = true;
-      if (!peers.hasCapacity(MemberId.of(to), previousBytes)) {
-        finish(List.of());
-        return;
-      }
-      HostResources.call(node.scheduler(Environment.Pool.IO)::schedule, this::read)
-          .subscribe(entries -> raftThread.execute(() -> finish(entries)), onFailure);
-    }
-
-    private List<Entry> read() {
-      try {
-        return log.entries(next, log.lastIndex() + 1, limitAfter(previousBytes));
-      } catch (CompactedException | IllegalArgumentException e) {
-        // The log was compacted or truncated meanwhile.
-        return List.of();
-      }
-    }
-
-    private void finish(List<Entry> entries) {
-      reads.remove(to);
-      permit.release();
-      if (!entries.isEmpty()) {
-        state.raft.sendBacklog(to, entries);
-      }
+  // If nothing is sent, the member's next heartbeat response leads to another read.
+  private void send(long to, List<Entry> entries) {
+    Objects.requireNonNull(reads.remove(to)).release();
+    if (!entries.isEmpty()) {
+      state.raft.sendBacklog(to, entries);
     }
   }
 }

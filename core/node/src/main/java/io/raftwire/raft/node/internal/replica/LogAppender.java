@@ -42,6 +42,8 @@ final class LogAppender {
   private final MemoryBudget.Share pendingBytes;
   private HardState hardState;
   private boolean commitChanged;
+  // The commit index that is durable once the pending writes are. A node starts with a durable log.
+  private long syncedCommit;
   private boolean wroteEntries;
   private long lastProgress;
 
@@ -57,6 +59,7 @@ final class LogAppender {
     this.pendingBytes = unwritten.share();
     this.raftThread = raftThread;
     this.hardState = log.hardState();
+    this.syncedCommit = hardState.getCommit();
   }
 
   void append(Message message, Runnable onDurable) {
@@ -75,6 +78,7 @@ final class LogAppender {
     if (mustSync) {
       wroteEntries = true;
       HardState state = takeHardState();
+      syncedCommit = hardState.getCommit();
       submit(() -> write(message, state), message.getEntriesCount(), true);
     } else if (pending.isEmpty()) {
       onDurable.run();
@@ -107,11 +111,18 @@ final class LogAppender {
     }
   }
 
-  /** Makes the commit index durable. */
-  void sync(Runnable onDurable) {
-    HardState state = takeHardState();
-    submit(() -> log.append(List.of(), state), 0, true);
-    pending.getLast().actions.add(onDurable);
+  /** Makes it durable that an index is committed. A replayed entry needs no write for that. */
+  void syncCommit(long index, Runnable onDurable) {
+    if (index > syncedCommit) {
+      HardState state = takeHardState();
+      syncedCommit = hardState.getCommit();
+      submit(() -> log.append(List.of(), state), 0, true);
+    }
+    if (pending.isEmpty()) {
+      onDurable.run();
+    } else {
+      pending.getLast().actions.add(onDurable);
+    }
   }
 
   /** Writes the commit index, unless the next entries are likely to carry it. */

@@ -4,10 +4,8 @@ package io.raftwire.raft.node.internal.replica;
 
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.LogStorage;
-import io.raftwire.raft.node.internal.host.HostResources;
+import io.raftwire.raft.node.internal.host.LogReader;
 import io.raftwire.raft.node.internal.support.NodeContext;
-import io.raftwire.raft.node.internal.support.Permits;
-import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.storage.wal.GroupLog;
 import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Entry;
@@ -27,11 +25,11 @@ import org.jspecify.annotations.Nullable;
 final class NonBlockingLog implements LogStorage {
 
   private final NodeContext node;
-  private final Permits permits;
+  private final LogReader reader;
   private final GroupLog log;
   private final Executor raftThread;
   private final Consumer<Throwable> onFailure;
-  private @Nullable Load load;
+  private LogReader.@Nullable Read load;
 
   // The entries are kept only until the end of the burst, so a group whose applier is stuck holds
   // no memory here.
@@ -39,12 +37,12 @@ final class NonBlockingLog implements LogStorage {
 
   NonBlockingLog(
       NodeContext node,
-      Permits permits,
+      LogReader reader,
       GroupLog log,
       Executor raftThread,
       Consumer<Throwable> onFailure) {
     this.node = node;
-    this.permits = permits;
+    this.reader = reader;
     this.log = log;
     this.raftThread = raftThread;
     this.onFailure = onFailure;
@@ -56,10 +54,28 @@ final class NonBlockingLog implements LogStorage {
       return true;
     }
     if (load == null) {
-      load = new Load(from, to, maxBytes);
-      load.start();
+      load =
+          reader.submit(
+              node.group(),
+              () -> read(from, to, maxBytes),
+              entries -> raftThread.execute(() -> finish(entries)),
+              onFailure);
     }
     return false;
+  }
+
+  private List<Entry> read(long from, long to, long maxBytes) {
+    try {
+      return log.entries(from, to, maxBytes);
+    } catch (CompactedException e) {
+      // The leader's snapshot has replaced the entries meanwhile.
+      return List.of();
+    }
+  }
+
+  private void finish(List<Entry> entries) {
+    release();
+    loaded = entries;
   }
 
   private boolean isLoaded(long from) {
@@ -95,13 +111,14 @@ final class NonBlockingLog implements LogStorage {
 
   /** Returns whether a read is under way, as opposed to waiting for its turn. */
   boolean isReading() {
-    return load != null && load.started;
+    return load != null && load.isStarted();
   }
 
-  /** Returns the permit to the host. */
+  /** Ends the read, if there is one. */
   void release() {
     if (load != null) {
-      load.permit.release();
+      load.release();
+      load = null;
     }
   }
 
@@ -138,45 +155,5 @@ final class NonBlockingLog implements LogStorage {
   @Override
   public Optional<Snapshot> snapshot() {
     return log.snapshot();
-  }
-
-  /** One read from the disk. Its permit bounds the memory of all groups' reads. */
-  private final class Load {
-
-    private final long from;
-    private final long to;
-    private final long maxBytes;
-    private final Permits.Permit permit;
-    private boolean started;
-
-    Load(long from, long to, long maxBytes) {
-      this.from = from;
-      this.to = to;
-      this.maxBytes = maxBytes;
-      this.permit = permits.request(() -> raftThread.execute(this::start));
-    }
-
-    void start() {
-      if (!started && permit.isGranted()) {
-        started = true;
-        HostResources.call(node.scheduler(Environment.Pool.IO)::schedule, this::read)
-            .subscribe(entries -> raftThread.execute(() -> finish(entries)), onFailure);
-      }
-    }
-
-    private List<Entry> read() {
-      try {
-        return log.entries(from, to, maxBytes);
-      } catch (CompactedException e) {
-        // The leader's snapshot has replaced the entries meanwhile.
-        return List.of();
-      }
-    }
-
-    private void finish(List<Entry> entries) {
-      load = null;
-      permit.release();
-      loaded = entries;
-    }
   }
 }

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -210,9 +211,9 @@ final class Peers {
         || (last != null && last - since >= 0 && node.now() - last <= node.electionNanos());
   }
 
-  /** Returns false if the transport would drop an append of this many bytes. */
-  boolean hasCapacity(MemberId id, long bytes) {
-    return !added.containsKey(id) || transport.peer(id).hasCapacity(bytes);
+  /** Returns whether the transport would take an append of so many bytes; for any thread. */
+  LongPredicate capacity(MemberId id) {
+    return added.containsKey(id) ? transport.peer(id)::hasCapacity : bytes -> true;
   }
 
   /** Returns whether the transport has a connection, which it loses as soon as the peer stops. */

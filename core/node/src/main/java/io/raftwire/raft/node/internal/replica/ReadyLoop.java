@@ -126,12 +126,12 @@ final class ReadyLoop {
     this.raftThread = raftThread;
     this.onStatus = onStatus;
     SnapshotMetadata snapshot = storage.snapshot().orElseThrow().getMetadata();
-    raftLog = new NonBlockingLog(node, host.backlogReads, storage, raftThread, onFailure);
+    raftLog = new NonBlockingLog(node, host.logReader, storage, raftThread, onFailure);
     state =
         new RaftState(new RawNode(raftConfig(snapshot.getIndex())), storage.hardState(), snapshot);
     appender = new LogAppender(node, host.log(), host.unwritten, storage, raftThread);
     applying = host.applying.share();
-    catchUp = new CatchUp(node, host.backlogReads, state, peers, storage, raftThread, onFailure);
+    catchUp = new CatchUp(node, host.logReader, state, peers, storage, raftThread, onFailure);
     state.raft.paceBacklogs(catchUp);
     lease = new Lease(node, clusterMode.promiseNanos(node.settings()), state, parts.restarted());
     elections = new ElectionPacer(node, state);
@@ -550,7 +550,7 @@ final class ReadyLoop {
     lease.reset();
     node.recorder().event(NodeRecorder.Event.MEMBERS_CHANGED);
     // If a crash lost the commit index, this member would wait for the vote of one it made stop.
-    appender.sync(() -> peers.ban(next.removed()));
+    appender.syncCommit(entry.getIndex(), () -> peers.ban(next.removed()));
     return new Applier.RaftEntry(
         entry, next, request == null ? () -> {} : () -> request.complete(entry.getIndex()));
   }
