@@ -82,8 +82,7 @@ final class ProposalAdmission {
       return false;
     }
     core.emit(
-        new ConfChangeRefused(
-            refusal, change, core.members().toConfState(), pendingConfIndex, log.applied()));
+        new ConfChangeRefused(refusal, change, core.confState(), pendingConfIndex, log.applied()));
     return true;
   }
 
@@ -133,7 +132,7 @@ final class ProposalAdmission {
 
   // A dropped proposal is retried when the next entry is applied.
   private void leaveJoint() {
-    ConfState members = core.members().toConfState();
+    ConfState members = core.confState();
     StepResult result = core.step(ConfChanges.leaveJoint());
     core.emit(new JointLeaveProposed(members, result));
   }

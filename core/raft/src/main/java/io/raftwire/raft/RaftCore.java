@@ -37,6 +37,7 @@ final class RaftCore {
   private final ArrayList<Message> postponedReads = new ArrayList<>();
 
   private Configuration members;
+  private ConfState confState;
   private Role role;
   private long term;
   private long vote;
@@ -51,7 +52,8 @@ final class RaftCore {
     timer = new ElectionTimer(config);
     elections = new Elections(this);
     members = Configuration.of(config.storage().confState());
-    emit(new MembersChanged(members.toConfState()));
+    confState = members.toConfState();
+    emit(new MembersChanged(confState));
     HardState saved = config.storage().hardState();
     if (saved.getTerm() != 0 || saved.getVote() != 0 || saved.getCommit() != 0) {
       log.loadCommitted(saved.getCommit());
@@ -63,7 +65,7 @@ final class RaftCore {
     }
     role = new Follower(this);
     becomeFollower(term, 0);
-    emit(new Started(hardState(), log.applied(), log.last(), members.toConfState()));
+    emit(new Started(hardState(), log.applied(), log.last(), confState));
   }
 
   long id() {
@@ -100,6 +102,10 @@ final class RaftCore {
 
   Configuration members() {
     return members;
+  }
+
+  ConfState confState() {
+    return confState;
   }
 
   Role role() {
@@ -308,16 +314,17 @@ final class RaftCore {
   ConfState change(ConfChangeV2 requested) {
     Change change = Changer.apply(members, requested);
     members = change.next();
-    ConfState state = members.toConfState();
-    emit(new MembersChanged(state));
+    confState = members.toConfState();
+    emit(new MembersChanged(confState));
     role.membersChanged(change);
-    return state;
+    return confState;
   }
 
   /** Restores the log and configuration from a snapshot (section 7). */
   void restore(Snapshot snapshot, Configuration newMembers) {
     log.restore(snapshot);
     members = newMembers;
-    emit(new MembersChanged(members.toConfState()));
+    confState = members.toConfState();
+    emit(new MembersChanged(confState));
   }
 }

@@ -340,7 +340,7 @@ public final class RawNode {
         core.log().committed(),
         core.log().applied(),
         leading == null ? 0 : leading.transferee(),
-        core.members().toConfState(),
+        core.confState(),
         leading == null ? Collections.emptySortedMap() : leading.progress());
   }
 
