@@ -9,13 +9,14 @@ import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SessionRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
+import io.raftwire.raft.node.internal.support.SequenceMap;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +84,7 @@ public final class Sessions {
   }
 
   private static final class Session {
-    final TreeMap<Long, Outcome> outcomes = new TreeMap<>();
+    final SequenceMap<Outcome> outcomes = new SequenceMap<>();
     long floor;
     long lastUsed;
   }
@@ -104,10 +105,12 @@ public final class Sessions {
       session.lastUsed = stored.getLastUsed();
       stored
           .getOutcomesList()
-          .forEach(one -> put(session.outcomes, one.getSequence(), Outcome.of(one)));
+          .forEach(one -> session.outcomes.put(one.getSequence(), retain(Outcome.of(one))));
       sessions.put(stored.getId(), session);
     }
-    header.getRequestsList().forEach(one -> put(requests, one.getRequestId(), Outcome.of(one)));
+    header
+        .getRequestsList()
+        .forEach(one -> requests.put(one.getRequestId(), retain(Outcome.of(one))));
   }
 
   /** Returns null if a command is new; it must then be applied and passed to {@link #record}. */
@@ -160,15 +163,16 @@ public final class Sessions {
 
   void record(SessionCommand command, long index, Outcome outcome) {
     if (resultBytes > maxResultBytes.getAsLong()) {
-      sessions.values().forEach(session -> dropResults(session.outcomes));
-      dropResults(requests);
+      for (Session session : sessions.values()) {
+        session.outcomes.forEach((one, sequence) -> session.outcomes.put(sequence, shrink(one)));
+      }
+      requests.replaceAll((id, one) -> shrink(one));
     }
     recordInSession(command, index, outcome);
     if (!command.requestId().isEmpty()) {
-      put(
-          requests,
+      requests.put(
           command.requestId(),
-          new Outcome(outcome.kind(), outcome.data(), command.commandCrc()));
+          retain(new Outcome(outcome.kind(), outcome.data(), command.commandCrc())));
       while (requests.size() > command.retained()) {
         release(removeFirst(requests));
       }
@@ -180,9 +184,9 @@ public final class Sessions {
     session.lastUsed = index;
     session.floor = Math.max(session.floor, command.floor());
     while (!session.outcomes.isEmpty() && session.outcomes.firstKey() < session.floor) {
-      release(session.outcomes.pollFirstEntry().getValue());
+      release(Objects.requireNonNull(session.outcomes.remove(session.outcomes.firstKey())));
     }
-    put(session.outcomes, command.sequence(), outcome);
+    session.outcomes.put(command.sequence(), retain(outcome));
     while (sessions.size() > Math.max(MIN_SESSIONS, Math.min(MAX_SESSIONS, command.retained()))) {
       Session evicted = removeFirst(sessions);
       evicted.outcomes.values().forEach(this::release);
@@ -212,28 +216,22 @@ public final class Sessions {
     return issuedAt < evictedThrough ? Outcome.UNAVAILABLE : null;
   }
 
-  private <K> void put(Map<K, Outcome> outcomes, K key, Outcome outcome) {
-    outcomes.put(key, outcome);
+  private Outcome retain(Outcome outcome) {
     resultBytes += outcome.data().size();
+    return outcome;
   }
 
   private void release(Outcome outcome) {
     resultBytes -= outcome.data().size();
   }
 
-  // Frees more than necessary, so that the scan is rare.
-  private <K> void dropResults(Map<K, Outcome> outcomes) {
-    for (Map.Entry<K, Outcome> entry : outcomes.entrySet()) {
-      if (resultBytes <= maxResultBytes.getAsLong() / 4 * 3) {
-        return;
-      }
-      Outcome outcome = entry.getValue();
-      if (!outcome.data().isEmpty()) {
-        release(outcome);
-        entry.setValue(
-            new Outcome(OutcomeRecord.Kind.UNAVAILABLE, ByteString.EMPTY, outcome.commandCrc()));
-      }
+  // Drops a result while a quarter of the memory is not free, so that the scan is rare.
+  private Outcome shrink(Outcome outcome) {
+    if (outcome.data().isEmpty() || resultBytes <= maxResultBytes.getAsLong() / 4 * 3) {
+      return outcome;
     }
+    release(outcome);
+    return new Outcome(OutcomeRecord.Kind.UNAVAILABLE, ByteString.EMPTY, outcome.commandCrc());
   }
 
   private static <V> V removeFirst(Map<?, V> map) {
@@ -257,7 +255,7 @@ public final class Sessions {
                   .setFloor(session.floor)
                   .setLastUsed(session.lastUsed);
           session.outcomes.forEach(
-              (sequence, one) -> stored.addOutcomes(one.toRecord().setSequence(sequence)));
+              (one, sequence) -> stored.addOutcomes(one.toRecord().setSequence(sequence)));
           header.addSessions(stored);
         });
     List<ByteString> ids = new ArrayList<>(requests.keySet());

@@ -12,6 +12,7 @@ import io.raftwire.raft.node.internal.startup.ClusterMode;
 import io.raftwire.raft.node.internal.startup.MemberChanges;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raft.node.internal.support.Request;
+import io.raftwire.raft.node.internal.support.SequenceMap;
 import io.raftwire.raft.node.internal.support.Submission;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raftpb.ConfChange;
@@ -22,12 +23,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
-import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -109,8 +108,8 @@ final class Proposals {
 
   // In a foreign cluster, the base of the proposal ids.
   private final long session;
-  private final TreeMap<Long, Proposal> pending = new TreeMap<>();
-  private final TreeMap<Long, Proposal> dormant = new TreeMap<>();
+  private final SequenceMap<Proposal> pending = new SequenceMap<>();
+  private final SequenceMap<Proposal> dormant = new SequenceMap<>();
   // The proposals of streams, until they are applied: a successor needs their stored outcomes.
   private final PriorityQueue<Proposal> ordered =
       new PriorityQueue<>(1, Comparator.comparingLong(Proposal::oldestNeeded));
@@ -198,7 +197,7 @@ final class Proposals {
     } else if (proposal.change == null && !proposal.submission.isResolved()) {
       dormant.put(proposal.sequence, proposal);
       if (dormant.size() > MAX_DORMANT) {
-        dormant.pollFirstEntry().getValue().submission.lose();
+        Objects.requireNonNull(dormant.remove(dormant.firstKey())).submission.lose();
       }
     }
   }
@@ -211,10 +210,9 @@ final class Proposals {
       floor = Math.min(floor, ordered.element().oldestNeeded());
     }
     // Until this member sees a later proposal committed, it may be lagging and get a snapshot.
-    Long unknown =
-        dormant.higherKey(
-            Math.max(searches > 0 ? 0 : committedSequence, lastSequence - MAX_DORMANT));
-    return unknown == null ? floor : Math.min(floor, unknown);
+    Proposal unknown =
+        dormant.higher(Math.max(searches > 0 ? 0 : committedSequence, lastSequence - MAX_DORMANT));
+    return unknown == null ? floor : Math.min(floor, unknown.sequence);
   }
 
   private void trimOrdered() {
@@ -380,10 +378,9 @@ final class Proposals {
     if (throttled) {
       shedLoad(now);
     }
-    for (Iterator<Proposal> each = pending.values().iterator(); each.hasNext(); ) {
-      Proposal proposal = each.next();
+    for (Proposal proposal : pending.values()) {
       if (!proposal.isAwaited()) {
-        each.remove();
+        pending.remove(proposal.sequence);
         retire(proposal);
       }
     }
@@ -463,13 +460,12 @@ final class Proposals {
     return proposal.submission;
   }
 
-  private void skipBelowFloor(NavigableMap<Long, Proposal> proposals) {
-    if (!proposals.isEmpty() && proposals.firstKey() < committedFloor) {
-      for (Proposal proposal : List.copyOf(proposals.headMap(committedFloor).values())) {
-        if (proposal.unsearched == 0) {
-          take(proposal.sequence);
-          proposal.submission.skip();
-        }
+  private void skipBelowFloor(SequenceMap<Proposal> proposals) {
+    Proposal next = proposals.higher(0);
+    for (; next != null && next.sequence < committedFloor; next = proposals.higher(next.sequence)) {
+      if (next.unsearched == 0) {
+        take(next.sequence);
+        next.submission.skip();
       }
     }
   }
@@ -499,7 +495,7 @@ final class Proposals {
    *     thread
    */
   Runnable skipEntries(BiConsumer<List<Applier.Sent>, Runnable> search) {
-    List<Proposal> sent = new ArrayList<>(dormant.values());
+    List<Proposal> sent = dormant.values();
     pending.values().stream().filter(proposal -> proposal.attempts > 0).forEach(sent::add);
     if (sent.isEmpty() || !clusterMode.hasExtensions()) {
       return () -> {};
