@@ -23,6 +23,7 @@ final class SegmentWriter implements Closeable {
   private static final int MIN_BUFFER_BYTES = 4 << 10;
   private static final int MAX_BUFFER_BYTES = 4 << 20;
   private static final int MIN_EXTENSION_BYTES = 64 << 10;
+  private static final int USUAL_EXTENSION_BYTES = 256 << 10;
   private static final int MAX_EXTENSION_BYTES = 2 << 20;
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(256 << 10).asReadOnlyBuffer();
 
@@ -170,11 +171,14 @@ final class SegmentWriter implements Closeable {
     synced = written;
   }
 
-  // The step grows with the log, so that a small one stays small.
+  // The step grows with the log, so that a small one stays small. Writing the zeros delays a batch,
+  // so a step is large only if the batches are, which would otherwise need a second fsync each.
   private void extend() throws IOException {
     long needed = (long) offset() + Segment.HEADER_BYTES;
     long history = (segment.number() - 1L) * segmentBytes + written;
-    long step = Math.max(MIN_EXTENSION_BYTES, Math.min(history, MAX_EXTENSION_BYTES));
+    long wanted =
+        Math.max(USUAL_EXTENSION_BYTES, Math.min(8L * buffer.position(), MAX_EXTENSION_BYTES));
+    long step = Math.max(MIN_EXTENSION_BYTES, Math.min(history, wanted));
     long target = Math.max(needed, Math.min(needed + step, segmentBytes));
     zero(size, target);
     size = target;
