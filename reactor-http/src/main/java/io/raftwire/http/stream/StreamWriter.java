@@ -83,9 +83,10 @@ public final class StreamWriter {
     if (!channel.isActive()) {
       return;
     }
+    MessageChunks chunks = new MessageChunks(type, member);
+    chunks.configure(channel);
     OutgoingStream<Message> next =
-        new OutgoingStream<>(
-            type.channel(), member, channel, new MessageChunks(type, member), this::onStreamClosed);
+        new OutgoingStream<>(type.channel(), member, channel, chunks, this::onStreamClosed);
     OutgoingStream<Message> previous;
     synchronized (this) {
       if (stopping) {
