@@ -3,12 +3,10 @@
 package io.raftwire.http.stream;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.raftwire.DropReason;
 import io.raftwire.LinkFailure;
 import io.raftwire.MessageClass;
-import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.http.codec.MessageSink;
 import io.raftwire.http.codec.StreamDecoder;
@@ -35,12 +33,6 @@ final class IncomingMessages extends IncomingStream implements MessageSink, Inbo
   // Reading is suspended while this many bytes of messages are queued for Raft.
   private static final long MAX_PENDING_BYTES = 1L << 20;
 
-  // Netty reads up to 64 KiB, 16 times per turn. Larger reads split fewer appends, and the start
-  // of a split one may have to be copied again.
-  private static final int MIN_READ_BYTES = 2048;
-  private static final int MAX_READ_BYTES = 128 * 1024;
-  private static final int READS_PER_TURN = 8;
-
   private final Inbox inbox;
   private final StreamDecoder decoder;
   private final AtomicLong pendingBytes = new AtomicLong();
@@ -53,13 +45,6 @@ final class IncomingMessages extends IncomingStream implements MessageSink, Inbo
     super(type.channel(), member, channel);
     this.inbox = inbox;
     this.decoder = type.decoder(member.local(), member.id(), member.config().maxMessageBytes());
-    if (type.channel() == PeerChannel.MSGAPP) {
-      channel
-          .config()
-          .setRecvByteBufAllocator(
-              new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES)
-                  .maxMessagesPerRead(READS_PER_TURN));
-    }
   }
 
   @Override

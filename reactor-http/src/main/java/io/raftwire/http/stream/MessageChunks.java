@@ -4,9 +4,6 @@ package io.raftwire.http.stream;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.Channel;
-import io.netty.channel.WriteBufferWaterMark;
-import io.raftwire.PeerChannel;
 import io.raftwire.http.codec.ChunkWriter;
 import io.raftwire.http.codec.FrameBatch;
 import io.raftwire.http.codec.StreamEncoder;
@@ -32,27 +29,14 @@ final class MessageChunks implements OutgoingStream.Protocol<Message> {
   // The maximum framing overhead of a message, excluding the length prefixes of its entries.
   private static final int FRAME_BYTES = 17;
   private static final int MAX_LINK_HEARTBEAT_BYTES = 64;
-
-  // What a stream writes before it yields to the other channels of its event loop.
-  private static final int BYTES_PER_TURN = 1 << 20;
-
-  // Large appends share a system call. The other stream keeps its backlog in the lane, where a
-  // newer heartbeat replaces an older one.
-  private static final int APPEND_FLUSH_BYTES = 512 * 1024;
+  private static final int FLUSHES_PER_TURN = 16;
 
   private final StreamEncoder encoder;
   private final RemoteMember member;
-  private final int flushBytes;
 
   MessageChunks(StreamType type, RemoteMember member) {
     this.encoder = type.encoder(member.local(), member.id());
     this.member = member;
-    this.flushBytes = type.channel() == PeerChannel.MSGAPP ? APPEND_FLUSH_BYTES : BATCH_BYTES;
-  }
-
-  /** Sets how many bytes the channel buffers before the stream flushes it and waits. */
-  void configure(Channel channel) {
-    channel.config().setWriteBufferWaterMark(new WriteBufferWaterMark(flushBytes / 2, flushBytes));
   }
 
   @Override
@@ -106,7 +90,7 @@ final class MessageChunks implements OutgoingStream.Protocol<Message> {
 
   @Override
   public int flushesPerTurn() {
-    return BYTES_PER_TURN / flushBytes;
+    return FLUSHES_PER_TURN;
   }
 
   // A peer that shows activity but does not read is only applying back-pressure.

@@ -69,6 +69,9 @@ public final class OutgoingStream<T> extends ChannelInboundHandlerAdapter
     static final Totals NONE = new Totals(0, 0, 0);
   }
 
+  // A larger flush counts as several in a turn.
+  private static final int FLUSH_BYTES = 64 * 1024;
+
   private final PeerChannel kind;
   private final RemoteMember member;
   private final Channel channel;
@@ -90,6 +93,7 @@ public final class OutgoingStream<T> extends ChannelInboundHandlerAdapter
   private boolean draining;
   private boolean flushScheduled;
   private int flushes;
+  private int unflushedBytes;
   private boolean completed;
   private boolean terminated;
   // Writes that the kernel has not accepted yet, and when it last accepted one.
@@ -234,7 +238,10 @@ public final class OutgoingStream<T> extends ChannelInboundHandlerAdapter
 
   private void flush(ChannelHandlerContext ctx) {
     ctx.flush();
-    if (++flushes == flushesPerTurn) {
+    boolean hadTurn = flushes < flushesPerTurn;
+    flushes += Math.max(1, unflushedBytes / FLUSH_BYTES);
+    unflushedBytes = 0;
+    if (hadTurn && flushes >= flushesPerTurn) {
       StreamLoops.runAfterIo(channel.eventLoop(), this::nextTurn);
     }
   }
@@ -273,6 +280,7 @@ public final class OutgoingStream<T> extends ChannelInboundHandlerAdapter
 
   private void write(ChannelHandlerContext ctx, ByteBuf piece, Totals completed) {
     unwritten++;
+    unflushedBytes += piece.readableBytes();
     ctx.write(piece).addListener((ChannelFutureListener) done -> written(completed, done.cause()));
   }
 

@@ -3,9 +3,11 @@
 package io.raftwire.http.stream;
 
 import io.netty.channel.Channel;
+import io.netty.channel.WriteBufferWaterMark;
 import io.raftwire.DropReason;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
+import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.http.lane.Lane;
 import io.raftwire.http.member.RemoteMember;
@@ -29,6 +31,12 @@ public final class StreamWriter {
 
   // Matches streamBufSize in rafthttp's peer.go.
   private static final int LANE_MESSAGES = 4096;
+
+  // Large appends share a system call. The other stream has Netty's 64 KiB, and so keeps its
+  // backlog
+  // in the lane, where a newer heartbeat replaces an older one.
+  private static final WriteBufferWaterMark APPEND_BUFFER =
+      new WriteBufferWaterMark(256 << 10, 512 << 10);
 
   private final StreamType type;
   private final RemoteMember member;
@@ -83,10 +91,12 @@ public final class StreamWriter {
     if (!channel.isActive()) {
       return;
     }
-    MessageChunks chunks = new MessageChunks(type, member);
-    chunks.configure(channel);
+    if (type.channel() == PeerChannel.MSGAPP) {
+      channel.config().setWriteBufferWaterMark(APPEND_BUFFER);
+    }
     OutgoingStream<Message> next =
-        new OutgoingStream<>(type.channel(), member, channel, chunks, this::onStreamClosed);
+        new OutgoingStream<>(
+            type.channel(), member, channel, new MessageChunks(type, member), this::onStreamClosed);
     OutgoingStream<Message> previous;
     synchronized (this) {
       if (stopping) {
