@@ -237,7 +237,11 @@ public final class GroupDispatcher implements HostLink.Receiver, GroupView.Regis
     if (view == null) {
       respondAbsent(host, address);
       GroupView other = views.get(address.group());
-      return other != null && other.isRunning() && other.clusterId().value() != 0
+      // The receiver may have started since the first lookup.
+      return other != null
+              && other.isRunning()
+              && other.clusterId().value() != 0
+              && other.id().value() != address.to()
           ? DropReason.WRONG_ADDRESS
           : DropReason.UNKNOWN_GROUP;
     }
