@@ -154,6 +154,11 @@ final class SegmentWriter implements Closeable {
             : buffer.clear();
   }
 
+  /** Returns whether all records are durable. */
+  boolean isSynced() {
+    return synced == offset();
+  }
+
   void sync() throws IOException {
     flush();
     if (synced < written) {

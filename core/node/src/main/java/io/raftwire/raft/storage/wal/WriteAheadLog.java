@@ -107,6 +107,11 @@ public final class WriteAheadLog {
     }
   }
 
+  /** Returns whether a record is not durable yet. */
+  public synchronized boolean needsSync() {
+    return writer != null && !writer.isSynced();
+  }
+
   /** Makes all records of all groups durable, and deletes the segments that none needs. */
   public synchronized void sync() throws IOException {
     if (writer != null || closed || failure != null) {

@@ -150,7 +150,8 @@ public final class LogWriter {
 
   /** Completes once the queued writes are done, and durable if requested, or have failed. */
   public Mono<Void> awaitWrites(boolean durable) {
-    return call(() -> mustSync |= durable).onErrorComplete().then();
+    // A sync without records would count as a very fast one, and end the allowance of a slow disk.
+    return call(() -> mustSync |= durable && directory.log().needsSync()).onErrorComplete().then();
   }
 
   private void enqueued() {

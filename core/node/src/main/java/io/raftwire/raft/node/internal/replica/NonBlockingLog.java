@@ -34,6 +34,7 @@ final class NonBlockingLog implements LogStorage {
   // The entries are kept only until the end of the burst, so a group whose applier is stuck holds
   // no memory here.
   private List<Entry> loaded = List.of();
+  private LogReader.@Nullable Read finished;
 
   NonBlockingLog(
       NodeContext node,
@@ -74,7 +75,9 @@ final class NonBlockingLog implements LogStorage {
   }
 
   private void finish(List<Entry> entries) {
-    release();
+    flushed();
+    finished = load;
+    load = null;
     loaded = entries;
   }
 
@@ -100,7 +103,9 @@ final class NonBlockingLog implements LogStorage {
 
   /** Discards the loaded entries, which the algorithm has had the chance to take. */
   void flushed() {
-    if (!loaded.isEmpty()) {
+    if (finished != null) {
+      finished.release();
+      finished = null;
       loaded = List.of();
     }
   }
@@ -116,6 +121,7 @@ final class NonBlockingLog implements LogStorage {
 
   /** Ends the read, if there is one. */
   void release() {
+    flushed();
     if (load != null) {
       load.release();
       load = null;

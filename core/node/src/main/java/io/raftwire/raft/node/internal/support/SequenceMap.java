@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A sorted map for sequence numbers, which are mostly added at the end and removed at the start.
  * Both take constant time, amortized. With a {@code TreeMap}, they were a sixth of the CPU time of
- * a batched write. Adding a key out of order moves the later entries. Not thread-safe.
+ * a batched write. Adding another key moves the entries on its shorter side. Not thread-safe.
  */
 public final class SequenceMap<V> {
 
@@ -79,22 +79,35 @@ public final class SequenceMap<V> {
   public void put(long key, V value) {
     int slot = search(key);
     if (slot < 0) {
-      if (end == keys.length) {
-        compact();
-        slot = search(key);
-      }
-      slot = -slot - 1;
-      if (slot < end) {
-        System.arraycopy(keys, slot, keys, slot + 1, end - slot);
-        System.arraycopy(values, slot, values, slot + 1, end - slot);
-      }
-      end++;
+      slot = makeRoom(key, -slot - 1);
       keys[slot] = key;
       size++;
     } else if (values[slot] == null) {
       size++;
     }
     values[slot] = value;
+  }
+
+  /** Frees a slot before the given one by moving the shorter side, and returns it. */
+  private int makeRoom(long key, int slot) {
+    boolean front = slot - start < end - slot;
+    if (front ? start == 0 : end == keys.length) {
+      compact();
+      return makeRoom(key, -search(key) - 1);
+    }
+    if (front) {
+      move(start--, slot, -1);
+      return slot - 1;
+    }
+    move(slot, end++, 1);
+    return slot;
+  }
+
+  private void move(int from, int to, int distance) {
+    if (from < to) {
+      System.arraycopy(keys, from, keys, from + distance, to - from);
+      System.arraycopy(values, from, values, from + distance, to - from);
+    }
   }
 
   /** Removes a key, and returns its value or null. */
@@ -119,22 +132,23 @@ public final class SequenceMap<V> {
     return value;
   }
 
-  /** Moves the entries to the start of arrays with as much room again. */
+  /** Moves the entries to arrays with as much room again, a quarter of it before them. */
   private void compact() {
     int capacity = Math.max(MIN_CAPACITY, 2 * size);
     long[] newKeys = new long[capacity];
     @Nullable Object[] newValues = new Object[capacity];
-    int count = 0;
+    int first = (capacity - size + 3) / 4;
+    int next = first;
     for (int slot = start; slot < end; slot++) {
       if (values[slot] != null) {
-        newKeys[count] = keys[slot];
-        newValues[count++] = values[slot];
+        newKeys[next] = keys[slot];
+        newValues[next++] = values[slot];
       }
     }
     keys = newKeys;
     values = newValues;
-    start = 0;
-    end = count;
+    start = first;
+    end = next;
   }
 
   // Has the result of Arrays.binarySearch.
