@@ -39,6 +39,30 @@ class RaftHostSharingTest extends HostFixture {
   }
 
   @Test
+  void groupsThatWaitLongForAnInitialMemberAreWokenWhenItStarts() {
+    // Each pause would outlast the test.
+    settings = builder -> builder.electionTimeout(Duration.ofHours(1));
+    start(1, 2);
+    for (int host : List.of(1, 2)) {
+      get(Flux.range(0, 200).flatMap(group -> host(host).createGroup(group, members(1, 2))).then());
+    }
+
+    await(() -> leaders(1) + leaders(2) == 200);
+  }
+
+  @Test
+  void startsThatWaitForTheirGroupsDoNotHoldUpOthers() {
+    settings = LONG_TIMEOUTS;
+    responses = response -> Mono.never();
+    start(1);
+    for (int group = 1; group <= 40; group++) {
+      host(1).joinGroup(group, url(2)).onErrorComplete().subscribe();
+    }
+
+    await(() -> controlRequests.get() >= 40);
+  }
+
+  @Test
   void replayingConfigurationChangesNeedsNoFsync() {
     start(1, 2, 3);
     create(8, 1, 2, 3);

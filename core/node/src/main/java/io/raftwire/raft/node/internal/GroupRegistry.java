@@ -22,6 +22,7 @@ import io.raftwire.raft.node.internal.startup.GroupStore;
 import io.raftwire.raft.node.internal.startup.Origin;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raft.node.internal.support.OwnId;
+import io.raftwire.raft.node.internal.support.Permits;
 import io.raftwire.raft.node.internal.support.Termination;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.HostRecorder;
@@ -34,6 +35,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -48,7 +50,15 @@ import reactor.core.scheduler.Scheduler;
  */
 final class GroupRegistry {
 
+  // A start passes the Raft thread's queue several times. With more starts at a time, that queue
+  // grows until hellos and heartbeats time out, which causes further work.
+  private static final int MAX_STARTS_PER_THREAD = 16;
+
+  // A start that takes longer is probably waiting for a peer or for its state machine.
+  private static final long START_TURN_MILLIS = 200;
+
   private final HostResources host;
+  private final Permits starts;
   private final GroupStore store;
   private final HostRecorder recorder;
   // The last type is the builder's, which includes all groups.
@@ -62,6 +72,7 @@ final class GroupRegistry {
   GroupRegistry(HostResources host, GroupStore store, List<GroupType<?, ?, ?>> types) {
     this.host = host;
     this.store = store;
+    this.starts = new Permits(MAX_STARTS_PER_THREAD * host.config.threads());
     this.recorder = host.config.recorder();
     this.types = types;
   }
@@ -145,10 +156,27 @@ final class GroupRegistry {
     if (running != null) {
       return Mono.just(running);
     }
-    return stop(group)
-        .then(Mono.defer(prepare))
-        .then(HostResources.call(host.applyPool, () -> create(group, typeOf(group))))
-        .flatMap(node -> node.lifecycle.start(mode).thenReturn(node));
+    Mono<RaftNode<?, ?, ?>> start =
+        Mono.defer(prepare)
+            .then(HostResources.call(host.applyPool, () -> create(group, typeOf(group))))
+            .flatMap(node -> node.lifecycle.start(mode).thenReturn(node));
+    return stop(group).then(Mono.defer(() -> inTurn(group, start)));
+  }
+
+  /** Runs a start when a permit is free, which it keeps until it is done or its turn is over. */
+  private <T> Mono<T> inTurn(long group, Mono<T> start) {
+    Scheduler worker = host.config.scheduler(Environment.Pool.RAFT, group);
+    Sinks.Empty<Void> granted = Sinks.empty();
+    Permits.Permit permit = starts.request(() -> worker.schedule(granted::tryEmitEmpty));
+    return (permit.isGranted() ? Mono.<Void>empty() : granted.asMono())
+        .then(
+            Mono.using(
+                () -> worker.schedule(permit::release, START_TURN_MILLIS, TimeUnit.MILLISECONDS),
+                timer -> closed ? Mono.error(host.notRunning()) : start,
+                timer -> {
+                  timer.dispose();
+                  permit.release();
+                }));
   }
 
   /** Starts a replica that joins, in place of one that its group has removed. */

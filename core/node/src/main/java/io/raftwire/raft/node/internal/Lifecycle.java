@@ -191,8 +191,7 @@ final class Lifecycle<C, R extends @Nullable Object> {
       own = new LocalIdentity(node, spec.origin(), spec.clusterMode().fixedCluster(), host.log());
       identity = own;
       restore.verify(own);
-      bootstrap =
-          new Bootstrap(node, spec.origin(), spec.transport(), own, restore, host.waitingLines);
+      bootstrap = new Bootstrap(node, spec.origin(), spec.transport(), own, restore, host);
       discovery = new Discovery(spec, raft, own, bootstrap, host.waitingLines);
       recovery = new Recovery(node, own, spec.clusterMode());
       control.open(own, discovery);

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -65,6 +66,9 @@ public final class HostResources implements HostMonitor.Self {
 
   /** Limits the warnings of groups that wait for their admission, for all groups together. */
   public final LogLimiter waitingLines;
+
+  /** The number of groups that pause until their other initial members start. */
+  public final AtomicInteger waitingFounders = new AtomicInteger();
 
   private final LogLimiter droppedAppends;
 

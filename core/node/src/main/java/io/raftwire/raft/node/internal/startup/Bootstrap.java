@@ -3,7 +3,6 @@
 package io.raftwire.raft.node.internal.startup;
 
 import io.raftwire.ClusterId;
-import io.raftwire.LogLimiter;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
@@ -11,6 +10,7 @@ import io.raftwire.TransportFactory;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.node.internal.host.HostResources;
 import io.raftwire.raft.node.internal.proto.ControlRequest;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
 import io.raftwire.raft.node.internal.proto.HelloResponse;
@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,11 @@ public final class Bootstrap {
   // A leader's proposal for an id can be outdated, but not again and again.
   private static final int MAX_ID_CHANGES = 4;
 
+  // The founders that wait on one host take about so many rounds per election timeout together, but
+  // none pauses for more than so many timeouts.
+  private static final int FOUNDER_ROUNDS = 64;
+  private static final int MAX_FOUNDER_PAUSE = 64;
+
   private final NodeContext node;
   private final Origin origin;
   private final TransportFactory transport;
@@ -71,9 +77,11 @@ public final class Bootstrap {
   private final WaitLog waiting;
   private final HelloCall hellos;
   private final Scheduler worker;
+  private final AtomicInteger waitingFounders;
   private Sinks.Empty<Void> wakeUp = Sinks.empty();
   private String awaited = "";
   private int failures;
+  private boolean missesFounders;
   private volatile boolean decidedFounding;
   // Computed at the first use, by any thread.
   private volatile long initialMembersHash;
@@ -84,13 +92,14 @@ public final class Bootstrap {
       TransportFactory transport,
       LocalIdentity identity,
       Restore restore,
-      LogLimiter warnings) {
+      HostResources host) {
     this.node = node;
     this.origin = origin;
     this.transport = transport;
     this.identity = identity;
     this.restore = restore;
-    this.waiting = new WaitLog(node, warnings);
+    this.waiting = new WaitLog(node, host.waitingLines);
+    this.waitingFounders = host.waitingFounders;
     this.hellos = new HelloCall(node, transport, identity, waiting);
     this.worker = node.scheduler(Environment.Pool.RAFT);
   }
@@ -179,8 +188,23 @@ public final class Bootstrap {
   private Mono<Origin.Known> pause(Consumer<String> onWaiting) {
     waiting.report(awaited);
     onWaiting.accept(awaited + "; last responses: " + waiting.problems());
-    Duration delay = Duration.ofNanos(node.settings().backOffNanos(failures++));
-    return Mono.firstWithSignal(wakeUp.asMono(), Mono.delay(delay, worker).then())
+    long backOff = node.settings().backOffNanos(failures++);
+    if (!missesFounders) {
+      return pause(backOff);
+    }
+    // The founder that starts last finds the others, and wakes them. Until then, the rounds of
+    // thousands of groups would only slow its host down.
+    return Mono.using(
+        waitingFounders::incrementAndGet,
+        count -> {
+          long spread = Math.min(count / FOUNDER_ROUNDS, MAX_FOUNDER_PAUSE) * node.electionNanos();
+          return pause(spread <= backOff ? backOff : node.random().nextLong(spread / 2, spread));
+        },
+        count -> waitingFounders.decrementAndGet());
+  }
+
+  private Mono<Origin.Known> pause(long nanos) {
+    return Mono.firstWithSignal(wakeUp.asMono(), Mono.delay(Duration.ofNanos(nanos), worker).then())
         .then(Mono.empty());
   }
 
@@ -219,6 +243,7 @@ public final class Bootstrap {
             replies -> {
               List<HelloCall.Reply> admitted =
                   replies.stream().filter(reply -> !isOwnCluster(reply)).toList();
+              missesFounders = false;
               if (!admitted.isEmpty() || !founding) {
                 return enter(admitted);
               }
@@ -228,6 +253,7 @@ public final class Bootstrap {
                       + " to found a cluster, or for one that has";
               List<Member> founders = founders(replies);
               if (founders.isEmpty()) {
+                missesFounders = true;
                 return Mono.empty();
               } else if (founders.equals(previous) || founders.size() == 1) {
                 decidedFounding = founders.size() > 1;
