@@ -22,6 +22,9 @@ public final class AllowedBlocking implements BlockHoundIntegration {
     // being scheduled failed the shutdown of a transport.
     builder.allowBlockingCallsInside(
         "java.util.concurrent.ScheduledThreadPoolExecutor$DelayedWorkQueue", "remove");
+    // The same lock, when a task is submitted to an executor that is shutting down.
+    builder.allowBlockingCallsInside(
+        "java.util.concurrent.ScheduledThreadPoolExecutor$DelayedWorkQueue", "size");
     // Netty draws the ids of DNS queries from a SecureRandom, which reads /dev/urandom and never
     // waits. Newer versions of Netty have these two rules themselves.
     builder.allowBlockingCallsInside("io.netty.resolver.dns.DnsQueryIdSpace", "nextId");

@@ -25,6 +25,9 @@ import io.raftwire.raftpb.MessageType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -350,22 +353,29 @@ class PipelineSendTest {
   @Test
   void aConnectionIsReusedAndAClosedOneLosesNoMessage() throws Exception {
     Recording recording = new Recording();
-    AtomicInteger posts = new AtomicInteger();
+    Set<Integer> ports = ConcurrentHashMap.newKeySet();
+    CompletableFuture<Integer> reusedPort = new CompletableFuture<>();
     CountDownLatch closed = new CountDownLatch(1);
     try (RawServer peer =
             RawServer.start(
                 RawServer.posts(
                     (request, reply) -> {
+                      boolean reused =
+                          !ports.add(request.port()) && reusedPort.complete(request.port());
                       reply.send(204, "", "");
-                      if (posts.incrementAndGet() == 3) {
+                      if (reused) {
                         reply.close();
                         closed.countDown();
                       }
                     }));
         Member member = Member.start(1, config -> config.recorder(recording))) {
       member.transport().addRemote(MemberId.of(2), PeerUrls.of(peer.url()));
-      for (int i = 1; i <= 4; i++) {
-        if (i == 4) {
+      // A message is counted before its connection is back in the pool, so the next may miss that.
+      boolean last = false;
+      for (int i = 1; !last; i++) {
+        assertThat(i).as("messages until a connection is reused").isLessThan(20);
+        last = reusedPort.isDone();
+        if (last) {
           assertThat(closed.await(10, TimeUnit.SECONDS)).isTrue();
           await().during(Duration.ofMillis(100)).until(() -> true);
         }
@@ -373,10 +383,8 @@ class PipelineSendTest {
         int sent = i;
         await().atMost(WAIT).until(() -> recording.sent(PeerChannel.PIPELINE) == sent);
       }
-      List<Integer> ports = peer.requests("/raft").stream().map(RawServer.Request::port).toList();
-      assertThat(ports).hasSize(4);
-      assertThat(ports.subList(0, 3)).containsOnly(ports.get(0));
-      assertThat(ports.get(3)).isNotEqualTo(ports.get(0));
+      List<RawServer.Request> posts = peer.requests("/raft");
+      assertThat(posts.get(posts.size() - 1).port()).isNotEqualTo(reusedPort.get());
       assertThat(member.events(TransportEvent.MessagesDropped.class)).isEmpty();
     }
   }

@@ -27,6 +27,7 @@ import io.raftwire.SnapshotStore;
 import io.raftwire.TransportEvent;
 import io.raftwire.http.server.testkit.Member;
 import io.raftwire.http.server.testkit.RawClient;
+import io.raftwire.http.server.testkit.Recording;
 import io.raftwire.http.server.testkit.Sample;
 import io.raftwire.http.server.testkit.ShortTimeout;
 import io.raftwire.raftpb.Message;
@@ -139,9 +140,24 @@ class TlsTest {
             .revocationLists(files.revocationLists())
             .checkInterval(Duration.ofMillis(20))
             .build();
-    try (Member one = tls(1, files(member).tls().build(), SnapshotStore.refusing());
-        Member two = tls(2, tls, SnapshotStore.refusing())) {
+    PeerTls unchanged = files(member).tls().build();
+    Recording recording = new Recording();
+    try (Member one =
+            Member.create(1, "https", config -> config.tls(unchanged).recorder(recording))
+                .takingAll()
+                .started();
+        Member two =
+            Member.create(2, "https", config -> config.tls(tls).recorder(recording))
+                .takingAll()
+                .started()) {
       connect(one, two);
+      // A peer is active from its first stream on.
+      await()
+          .atMost(WAIT)
+          .until(
+              () ->
+                  recording.outgoingStreams(one.id()) >= 2
+                      && recording.outgoingStreams(two.id()) >= 2);
       Optional<Instant> oneSince = one.transport().peer(two.id()).activeSince();
       Optional<Instant> twoSince = two.transport().peer(one.id()).activeSince();
       Object before = tls.current();
