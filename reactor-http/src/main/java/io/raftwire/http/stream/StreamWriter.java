@@ -33,8 +33,7 @@ public final class StreamWriter {
   private static final int LANE_MESSAGES = 4096;
 
   // Large appends share a system call. The other stream has Netty's 64 KiB, and so keeps its
-  // backlog
-  // in the lane, where a newer heartbeat replaces an older one.
+  // backlog in the lane, where a newer heartbeat replaces an older one.
   private static final WriteBufferWaterMark APPEND_BUFFER =
       new WriteBufferWaterMark(256 << 10, 512 << 10);
 

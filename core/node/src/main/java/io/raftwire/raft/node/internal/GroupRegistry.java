@@ -157,10 +157,10 @@ final class GroupRegistry {
       return Mono.just(running);
     }
     Mono<RaftNode<?, ?, ?>> start =
-        Mono.defer(prepare)
-            .then(HostResources.call(host.applyPool, () -> create(group, typeOf(group))))
+        HostResources.call(host.applyPool, () -> create(group, typeOf(group)))
             .flatMap(node -> node.lifecycle.start(mode).thenReturn(node));
-    return stop(group).then(Mono.defer(() -> inTurn(group, start)));
+    // Storing needs no turn, so that any number of groups share an fsync.
+    return stop(group).then(Mono.defer(prepare)).then(Mono.defer(() -> inTurn(group, start)));
   }
 
   /** Runs a start when a permit is free, which it keeps until it is done or its turn is over. */

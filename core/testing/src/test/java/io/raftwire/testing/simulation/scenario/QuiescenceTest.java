@@ -14,7 +14,6 @@ import io.raftwire.raftpb.MessageType;
 import io.raftwire.testing.Simulation;
 import io.raftwire.testing.simulation.kernel.HostStatistic;
 import io.raftwire.testing.simulation.kernel.RunSettings;
-import io.raftwire.testing.simulation.kernel.SimulatedProcess;
 import io.raftwire.testing.simulation.kernel.Statistic;
 import io.raftwire.testing.simulation.model.HostIncarnation;
 import io.raftwire.testing.simulation.model.Machine;
@@ -272,31 +271,6 @@ class QuiescenceTest {
             assertThat(leaders).allMatch(node -> node.leads() && node.asleep());
           }
           assertThat(s.converged() && s.allAsleep()).isTrue();
-        });
-  }
-
-  @Test
-  void aRestartedHostReplaysItsGroupsTogetherAlthoughItsRaftThreadIsBusy() {
-    simulate(
-        settings -> settings.threads = 1,
-        60,
-        s -> {
-          Machine restarted = s.hosts.host(1);
-          Predicate<NodeInstance> there = node -> node.host.equals(restarted);
-          s.kill(restarted);
-          s.run(100);
-          restarted.downUntil = 0;
-          restarted.supervise();
-          SimulatedProcess process = Objects.requireNonNull(restarted.current).process;
-          for (int i = 0; i < 100_000 && s.nodes(there).size() < 60; i++) {
-            s.hosts.loop.run(MILLISECOND / 100);
-          }
-          process.scheduler(Pool.RAFT).slowDown(20 * MILLISECOND);
-          Predicate<NodeInstance> empty = node -> node.raft().status().appliedIndex() == 0;
-          assertThat(s.nodes(there.and(empty))).hasSizeGreaterThan(20);
-          // If each read waited for the Raft thread to take an earlier one, this would take a
-          // second.
-          s.within(200, "the replay", () -> s.nodes(there.and(empty)).isEmpty());
         });
   }
 

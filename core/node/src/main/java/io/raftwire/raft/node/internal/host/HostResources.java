@@ -110,7 +110,11 @@ public final class HostResources implements HostMonitor.Self {
             Math.max(snapshots, limits.applyWorkers()));
     snapshotsTaken = new Permits(snapshots);
     snapshotsSent = new Permits(limits.snapshotsSent());
-    logReader = new LogReader(config);
+    logReader =
+        new LogReader(
+            group -> config.scheduler(Environment.Pool.IO, group),
+            2 * config.threads(),
+            (long) config.threads() * config.batchBytes());
     remoteLines = new LogLimiter(5, LogLimiter.INTERVAL, config.environment()::nanoTime);
     waitingLines = new LogLimiter(5, LogLimiter.INTERVAL, config.environment()::nanoTime);
     droppedAppends = new LogLimiter(1, LogLimiter.INTERVAL, config.environment()::nanoTime);

@@ -2,14 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.host;
 
-import io.raftwire.raft.node.internal.support.HostConfig;
-import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raftpb.Entry;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * Reads entries that are not cached, for all groups in turn, on the IO threads. Thread-safe.
@@ -23,7 +23,7 @@ public final class LogReader {
   // The heap of an entry or a result, besides the data.
   private static final int OVERHEAD_BYTES = 128;
 
-  private final HostConfig config;
+  private final LongFunction<Scheduler> threads;
   private final int maxRunning;
   private final long maxHeldBytes;
 
@@ -32,10 +32,11 @@ public final class LogReader {
   private int running;
   private long heldBytes;
 
-  LogReader(HostConfig config) {
-    this.config = config;
-    this.maxRunning = 2 * config.threads();
-    this.maxHeldBytes = (long) config.threads() * config.batchBytes();
+  /** Creates a reader, given each group's IO thread. Running reads may exceed the bytes. */
+  LogReader(LongFunction<Scheduler> threads, int maxRunning, long maxHeldBytes) {
+    this.threads = threads;
+    this.maxRunning = maxRunning;
+    this.maxHeldBytes = maxHeldBytes;
   }
 
   /**
@@ -60,7 +61,7 @@ public final class LogReader {
       waiting.remove(next);
       running++;
       next.started = true;
-      config.scheduler(Environment.Pool.IO, next.group).schedule(next::run);
+      threads.apply(next.group).schedule(next::run);
     }
   }
 
