@@ -72,7 +72,8 @@ class LogReaderTest {
 
   private LogReader.Read read(int group, int bytes) {
     Entry entry = Entry.newBuilder().setData(ByteString.copyFrom(new byte[bytes])).build();
-    return reader.submit(group, () -> List.of(entry), entries -> finished.add(group), failures::add);
+    return reader.submit(
+        group, () -> List.of(entry), entries -> finished.add(group), failures::add);
   }
 
   private void runIoThread() {
