@@ -30,7 +30,7 @@ interface Tenancy {
     return Mono.empty();
   }
 
-  /** Completes when the group's next node would find all of this one's writes, and durable. */
+  /** Completes when this node's writes are in the log, and durable for the group's next node. */
   default Mono<Void> awaitWrites() {
     return Mono.empty();
   }

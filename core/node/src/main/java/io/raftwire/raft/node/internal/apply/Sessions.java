@@ -225,7 +225,7 @@ public final class Sessions {
     resultBytes -= outcome.data().size();
   }
 
-  // Drops a result while a quarter of the memory is not free, so that the scan is rare.
+  // Results are dropped until a quarter of the budget is free, so that the scan is rare.
   private Outcome shrink(Outcome outcome) {
     if (outcome.data().isEmpty() || resultBytes <= maxResultBytes.getAsLong() / 4 * 3) {
       return outcome;

@@ -111,7 +111,7 @@ final class LogAppender {
     }
   }
 
-  /** Makes it durable that an index is committed. A replayed entry needs no write for that. */
+  /** Calls back once the durable commit index is at least the given one. Writes only if needed. */
   void syncCommit(long index, Runnable onDurable) {
     if (index > syncedCommit) {
       HardState state = takeHardState();

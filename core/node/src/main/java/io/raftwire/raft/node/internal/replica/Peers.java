@@ -211,7 +211,7 @@ final class Peers {
         || (last != null && last - since >= 0 && node.now() - last <= node.electionNanos());
   }
 
-  /** Returns whether the transport would take an append of so many bytes; for any thread. */
+  /** Returns a thread-safe test of whether the transport would accept an append of a size. */
   LongPredicate capacity(MemberId id) {
     return added.containsKey(id) ? transport.peer(id)::hasCapacity : bytes -> true;
   }

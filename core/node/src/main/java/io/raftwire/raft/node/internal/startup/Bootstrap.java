@@ -64,8 +64,8 @@ public final class Bootstrap {
   // A leader's proposal for an id can be outdated, but not again and again.
   private static final int MAX_ID_CHANGES = 4;
 
-  // The founders that wait on one host take about so many rounds per election timeout together, but
-  // none pauses for more than so many timeouts.
+  // A host with 640 waiting founders lets each pause for up to 10 election timeouts, so that they
+  // take about 64 rounds per timeout together. No pause is longer than 64 election timeouts.
   private static final int FOUNDER_ROUNDS = 64;
   private static final int MAX_FOUNDER_PAUSE = 64;
 
