@@ -129,8 +129,7 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
    *     once per subscription, on the results thread, and must not block.
    * @return an element per command, in order. A rejection is an element, and the stream continues.
    *     The results that an earlier subscription has missed are not emitted. Fails like {@link
-   *     #fenceStream} and {@link #proposeAll(Publisher)}, or with {@code REJECTED} at its first
-   *     command after a later fence.
+   *     #proposeAll(Publisher)}, or with {@code REJECTED} at its first command after a later fence.
    */
   Flux<StreamResult<R>> proposeAll(
       String streamId, LongFunction<? extends Publisher<? extends C>> commandsFrom);

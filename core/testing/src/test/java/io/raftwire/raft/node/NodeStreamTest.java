@@ -51,6 +51,26 @@ class NodeStreamTest extends ClusterFixture {
   }
 
   @Test
+  void aStreamWaitsWhileOtherRequestsUseAllMemory() {
+    cluster.configure((id, builder) -> builder.memoryBytes(64 << 10)).start(1);
+    cluster.stateMachine(1).beforeApply = gate::await;
+    long admitted = 0;
+    while (!node(1).propose(0L).toFuture().isCompletedExceptionally()) {
+      assertThat(++admitted).isLessThan(1000);
+    }
+    // Nothing is left for a request without a command either.
+    while (!node(1).fenceStream("other").toFuture().isCompletedExceptionally()) {
+      assertThat(++admitted).isLessThan(1000);
+    }
+
+    var stream = node(1).proposeAll("s", from -> numbers(3, from)).then().toFuture();
+    gate.countDown();
+
+    get(Mono.fromFuture(stream));
+    assertThat(read(1)).isEqualTo(6);
+  }
+
+  @Test
   void aFencedSubscriptionFailsDefinitely() {
     cluster.start(1);
     Sinks.Many<Long> producer = Sinks.many().unicast().onBackpressureBuffer();

@@ -8,6 +8,7 @@ import io.raftwire.raft.node.Codec;
 import io.raftwire.raft.node.InvalidRequestIdException;
 import io.raftwire.raft.node.Membership;
 import io.raftwire.raft.node.RaftNode;
+import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.StreamResult;
 import io.raftwire.raft.node.internal.admin.BackupTask;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.util.retry.Retry;
 
 /** A member of a cluster of Raftwire nodes. */
 public final class DefaultRaftNode<C, R extends @Nullable Object, S extends StateMachine<C, R>>
@@ -89,9 +91,22 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
             () -> {
               StreamTag tag = new StreamTag(id, node.random().nextLong(), false);
               return fence(id, tag.token())
+                  .retryWhen(whileOverloaded())
                   .flatMapMany(position -> stream(commandsFrom.apply(position), tag, position));
             });
     return publish(results).map(result -> (StreamResult<R>) result);
+  }
+
+  // A busy node slows a stream instead of failing it, also before its first command.
+  private Retry whileOverloaded() {
+    return Retry.from(
+        failures ->
+            failures.concatMap(
+                signal ->
+                    signal.failure() instanceof RequestException e
+                            && e.reason() == RequestException.Reason.OVERLOADED
+                        ? ProposalStream.pause(node, onTermination()).thenReturn(e)
+                        : Mono.error(signal.failure())));
   }
 
   @Override

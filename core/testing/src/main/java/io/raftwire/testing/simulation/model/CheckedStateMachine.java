@@ -128,6 +128,11 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
     if (node.host.wiped) {
       node.violation("a member whose directory was wiped applies commands");
     }
+    if (number(command) == group.poison) {
+      group.onPoison.accept(node, context.index());
+      throwAt(1);
+      injectFault(true);
+    }
     group.history.applying(node, position, context.index(), context.term(), number(command));
     group.history.timed(node, context.index(), context.time());
     injectFault(true);

@@ -8,13 +8,16 @@ import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raftpb.Message;
 import io.raftwire.testing.simulation.check.ConsensusChecker;
+import io.raftwire.testing.simulation.disk.Disk;
 import io.raftwire.testing.simulation.disk.Inode;
 import io.raftwire.testing.simulation.disk.RealFiles;
+import io.raftwire.testing.simulation.disk.SimulatedFileSystem;
 import io.raftwire.testing.simulation.kernel.RunSettings;
 import io.raftwire.testing.simulation.kernel.SimulatedProcess;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;
 import io.raftwire.testing.simulation.network.Network;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -240,6 +243,12 @@ public final class Cluster {
   /** Returns a line for each host, each after a line break. */
   public String describe() {
     return hosts.stream().map(host -> "\n  " + host.describe()).collect(Collectors.joining());
+  }
+
+  /** Returns the data directory on a disk, as the admin tool sees it. */
+  public Path directory(Disk disk) {
+    return new SimulatedFileSystem(disk, new SimulatedProcess(loop, "tool", settings))
+        .getPath("/", Incarnation.DIRECTORY);
   }
 
   /** Returns a number of election timeouts. */

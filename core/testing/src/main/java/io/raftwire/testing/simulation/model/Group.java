@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,12 @@ public final class Group {
 
   /** Called when a member publishes a status. */
   public BiConsumer<NodeInstance, NodeStatus> onStatus = (node, status) -> {};
+
+  /** The operation at which every state machine throws, or a negative number. */
+  public long poison = -1;
+
+  /** Called with the index at which a member's state machine throws because of the poison. */
+  public ObjLongConsumer<NodeInstance> onPoison = (node, index) -> {};
 
   /** The instance that this one has replaced, if it was forced or restored. */
   @Nullable Group ended;

@@ -151,7 +151,11 @@ final class SimulatedTransport extends InProcessTransport implements SimulatedEn
   @Override
   protected Optional<Instant> activeSince(MemberId peer, PeerUrls urls) {
     // Streams close when the peer stops, but a partition goes unnoticed for a while.
-    return Optional.of(Instant.EPOCH).filter(since -> network.listener(urls.urls().get(0)) != null);
+    // Another member may have taken the address, and would refuse them.
+    return network.listener(urls.urls().get(0)) instanceof SimulatedTransport other
+            && other.id().equals(peer)
+        ? Optional.of(Instant.EPOCH)
+        : Optional.empty();
   }
 
   @Override

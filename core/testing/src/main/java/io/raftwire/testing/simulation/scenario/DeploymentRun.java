@@ -180,6 +180,11 @@ final class DeploymentRun {
     }
     Group group = loop.pick(target.live());
     workload(group).probe(loop.pick(target.hosts), new HashSet<>());
+    if (!group.up().isEmpty() && loop.chance(0.2)) {
+      // Some deadlines are still pending in a backup, or in the directory that is forced.
+      long millis = 1 + loop.skewed(root.timeouts(30) / 1_000_000);
+      workload(group).write(loop.pick(group.up()), Application.timer(loop.random, millis));
+    }
     if (hosted && loop.chance(0.3)) {
       operator(target).move(group, false);
     } else if (hosted && loop.chance(0.2)) {
@@ -373,7 +378,8 @@ final class DeploymentRun {
     Tool restore = directory -> RaftFiles.restore(directory.resolveSibling(BACKUP), directory);
     interrupt(founder, restore);
     Set<Long> groups =
-        RaftFiles.restore(directory(founder.disk).resolveSibling(BACKUP), directory(founder.disk))
+        RaftFiles.restore(
+                root.directory(founder.disk).resolveSibling(BACKUP), root.directory(founder.disk))
             .indexes()
             .keySet();
     certain.keySet().retainAll(groups);
@@ -408,7 +414,8 @@ final class DeploymentRun {
     Cluster forced = deploy(source.name, beside ? newAddresses() : destroy(source));
     Machine founder = forced.hosts.get(0);
     founder.disk.copy(survivor.disk, Incarnation.DIRECTORY, Incarnation.DIRECTORY);
-    List<Inspection.StoredReplica> stored = RaftFiles.inspect(directory(founder.disk)).groups();
+    List<Inspection.StoredReplica> stored =
+        RaftFiles.inspect(root.directory(founder.disk)).groups();
     for (Inspection.StoredReplica replica : stored) {
       Group group = source.groups.get(replica.group());
       if (group != null && replica.members().all().containsKey(replica.member())) {
@@ -419,7 +426,7 @@ final class DeploymentRun {
     Tool force = directory -> RaftFiles.forceNewCluster(directory, ended, loop.random);
     interrupt(founder, force);
     if (clusterOf(founder).equals(ended)) {
-      force.run(directory(founder.disk));
+      force.run(root.directory(founder.disk));
     }
     inherit(forced, source, certain);
     // The catalog still has the groups of which the survivor had no data.
@@ -500,12 +507,7 @@ final class DeploymentRun {
   // ---- the admin tool
 
   private ClusterId clusterOf(Machine host) throws IOException {
-    return RaftFiles.inspect(directory(host.disk)).membership().orElseThrow().cluster();
-  }
-
-  private Path directory(Disk disk) {
-    return new SimulatedFileSystem(disk, new SimulatedProcess(loop, "tool", settings))
-        .getPath("/", Incarnation.DIRECTORY);
+    return RaftFiles.inspect(root.directory(host.disk)).membership().orElseThrow().cluster();
   }
 
   /** Sometimes runs a command during which the machine may lose power. */
@@ -531,7 +533,7 @@ final class DeploymentRun {
     Disk copy = new Disk(loop);
     host.disk.root.children.keySet().forEach(each -> copy.copy(host.disk, each, each));
     try {
-      tool.run(directory(copy));
+      tool.run(root.directory(copy));
       loop.violation(name + " has succeeded");
     } catch (IOException e) {
       if (!String.valueOf(e.getMessage()).contains("belongs to cluster")) {
@@ -612,6 +614,8 @@ final class DeploymentRun {
             }
             return !served.isEmpty();
           });
+      group.cluster.await(
+          () -> group + ": a deadline does not fire", () -> group.nextDeadline.isEmpty());
     }
     await("settling", settled);
   }

@@ -61,6 +61,10 @@ final class HostRun {
     } else if (loop.chance(0.07)) {
       HostDriver.Hosted filled = loop.pick(hosts.live());
       SmallVolumes.run(filled.group(), filled.workload());
+    } else if (loop.chance(0.07)) {
+      HostDriver.Hosted poisoned = loop.pick(hosts.live());
+      PoisonCommand.run(poisoned.group(), poisoned.workload());
+      hosts.awaitConvergence();
     } else if (loop.chance(0.25)) {
       hosts.stopCleanly(loop.pick(cluster.hosts));
     } else if (loop.chance(0.15)) {

@@ -79,6 +79,9 @@ final class NodeRun {
         converge();
       } else if (!loop.failed() && builtIn && loop.chance(0.07)) {
         SmallVolumes.run(group, workload);
+      } else if (!loop.failed() && builtIn && loop.chance(0.05)) {
+        PoisonCommand.run(group, workload);
+        converge();
       } else if (!loop.failed()) {
         new Drills(group, workload, operator).run();
       }

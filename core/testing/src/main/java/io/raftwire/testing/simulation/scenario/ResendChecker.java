@@ -27,17 +27,12 @@ final class ResendChecker {
   private final Set<Command> replicated = new HashSet<>();
   private final Map<Follower, Long> lastSent = new HashMap<>();
 
-  /** Checks that no command is forwarded again to a leader that has it in its log. */
-  void check(NodeInstance sender, Message message) {
-    check(sender, message, false);
-  }
-
-  /** Checks that nothing is sent twice, given that no message is lost and the leader stays. */
-  void checkLossless(NodeInstance sender, Message message) {
-    check(sender, message, true);
-  }
-
-  private void check(NodeInstance sender, Message message, boolean lossless) {
+  /**
+   * Checks that no command is forwarded again to a leader that has it in its log.
+   *
+   * @param lossless whether nothing may be sent twice, because it was not lost and the leader stays
+   */
+  void check(NodeInstance sender, Message message, boolean lossless) {
     for (Entry entry : message.getEntriesList()) {
       if (message.getType() == MessageType.MsgProp) {
         Command command =

@@ -108,7 +108,8 @@ final class ServiceChecker {
   /** Checks the service during the fault, and heals it. */
   void run() {
     group.onStatus = this::checkLag;
-    group.onSend = new ResendChecker()::check;
+    ResendChecker resends = new ResendChecker();
+    group.onSend = (sender, message) -> resends.check(sender, message, false);
     // Mostly the group is busy from the start. Otherwise it is idle, or asleep, for a while.
     loop.run(loop.chance(0.8) ? 0 : loop.skewed(cluster.timeouts(4)));
     long first = loop.now();

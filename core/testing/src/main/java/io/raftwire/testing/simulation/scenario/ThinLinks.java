@@ -106,7 +106,9 @@ final class ThinLinks {
           if (undisturbed
               && voterIds.contains(MemberId.of(message.getTo()))
               && voters.contains(sender)) {
-            resends.checkLossless(sender, message);
+            // The drill's commands may fill the leader's memory, so that it drops those of others.
+            resends.check(
+                sender, message, sender.equals(via) || message.getType() != MessageType.MsgProp);
             if (message.getType() == MessageType.MsgVote) {
               sender.violation("starts an election, although the links are only thin");
             }

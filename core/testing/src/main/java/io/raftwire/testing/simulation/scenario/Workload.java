@@ -159,6 +159,13 @@ final class Workload {
         });
   }
 
+  /** Returns a command at which every state machine of the group throws. */
+  ByteString poison() {
+    History.Operation operation = history.newOperation(false);
+    group.poison = operation.number;
+    return number(operation);
+  }
+
   private static ByteString number(History.Operation operation) {
     return ByteString.copyFrom(ByteBuffer.allocate(8).putLong(0, operation.number));
   }

@@ -371,15 +371,19 @@ public final class ProposalStream<C> extends BaseSubscriber<C> {
     inFlight--;
   }
 
-  // A node that terminates discards its timers.
   private void afterDelay(Runnable event) {
-    Mono.firstWithSignal(
+    pause(node, terminated).subscribe(null, null, () -> serially(event));
+  }
+
+  /** Completes when a refused command should be tried again, or the node has terminated. */
+  public static Mono<Void> pause(NodeContext node, Mono<Void> terminated) {
+    // A node that terminates discards its timers.
+    return Mono.firstWithSignal(
             terminated,
             Mono.delay(
                     node.settings().heartbeatInterval(), node.scheduler(Environment.Pool.RESULTS))
                 .then())
-        .onErrorComplete()
-        .subscribe(null, null, () -> serially(event));
+        .onErrorComplete();
   }
 
   private void fail(Throwable error) {

@@ -283,6 +283,9 @@ public final class Proposals {
     long bytes = 0;
     long capacity = throttle.capacity(state.commitIndex, pending.size() - queue.size());
     long capacityBytes = throttle.windowBytes() - bytesInFlight;
+    // The leader passes on a batch only once it has all of it. So one that filled the window would
+    // leave each link idle while it crosses the other.
+    long batchBytes = Math.min(node.settings().batchBytes(), throttle.windowBytes() / 4);
     for (Proposal next; (next = queue.peek()) != null; ) {
       if (!next.queued) {
         queue.remove();
@@ -303,7 +306,7 @@ public final class Proposals {
       }
       encode(next, floor);
       bytes += next.data.size() + ENTRY_OVERHEAD_BYTES;
-      if (!batch.isEmpty() && (next.change != null || bytes > node.settings().batchBytes())) {
+      if (!batch.isEmpty() && (next.change != null || bytes > batchBytes)) {
         break;
       }
       batch.add(queue.remove());
