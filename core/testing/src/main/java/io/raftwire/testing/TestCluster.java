@@ -246,7 +246,17 @@ public final class TestCluster<C, R extends @Nullable Object, S extends StateMac
     clock = InstantSource.offset(clock, duration);
     Instant now = time();
     if (!running.isEmpty()) {
-      node(leader()).watch(machine -> isDue(machine, now)).any(due -> !due).block(TIMEOUT);
+      node(leader())
+          .watch(machine -> isDue(machine, now))
+          .any(due -> !due)
+          .take(TIMEOUT)
+          .blockOptional()
+          .orElseThrow(
+              () ->
+                  new IllegalStateException(
+                      "a deadline is still due after "
+                          + TIMEOUT
+                          + " (expected: onDeadline removes it)"));
     }
   }
 

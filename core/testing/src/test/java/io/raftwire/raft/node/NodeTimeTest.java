@@ -6,6 +6,11 @@ import static io.raftwire.raft.node.ClusterFixture.get;
 import static io.raftwire.raft.node.ClusterFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.testing.MemoryNetwork;
 import io.raftwire.testing.TestCluster;
@@ -16,6 +21,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +31,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Mono;
 
 /** The replicated time, and deadlines. */
 @Timeout(180)
@@ -78,6 +86,44 @@ class NodeTimeTest {
       buffering.kill(1);
       buffering.restart(1);
       assertThat(get(buffering.node(1).read(Alarms::fired))).isEqualTo(fired);
+    }
+  }
+
+  @Test
+  void aDeadlineThatIsNeverRemovedIsLogged() {
+    Instant stuck = Instant.parse("2001-02-03T04:05:06Z");
+    CompletableFuture<String> warning = new CompletableFuture<>();
+    AppenderBase<ILoggingEvent> appender =
+        new AppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            if (event.getFormattedMessage().contains(stuck.toString())) {
+              warning.complete(event.getFormattedMessage());
+            }
+          }
+        };
+    class Forgetful extends Alarms {
+      @Override
+      public Optional<Instant> nextDeadline() {
+        return Optional.of(stuck);
+      }
+
+      @Override
+      public void onDeadline(Context context) {}
+    }
+    Logger logger = (Logger) LoggerFactory.getLogger(Applier.class);
+    Level level = logger.getLevel();
+    appender.start();
+    logger.setLevel(Level.WARN);
+    logger.addAppender(appender);
+    try (var forgetful =
+        new TestCluster<Long, Long, Alarms>(Forgetful::new, Codec.LONG, Codec.LONG)) {
+      forgetful.start(1);
+
+      assertThat(get(Mono.fromFuture(warning))).contains("onDeadline has been called 100 times");
+    } finally {
+      logger.detachAppender(appender);
+      logger.setLevel(level);
     }
   }
 

@@ -66,6 +66,7 @@ public final class Applier<C, R extends @Nullable Object> {
   // How long a node that stops waits for an interrupted snapshot writer.
   private static final Duration WRITER_GRACE = Duration.ofSeconds(1);
 
+  private static final int SUSPICIOUS_FIRINGS = 100;
   // A later deadline has no representation in milliseconds.
   private static final Instant NEVER = Instant.ofEpochMilli(Long.MAX_VALUE - 1);
 
@@ -144,6 +145,9 @@ public final class Applier<C, R extends @Nullable Object> {
   private @Nullable Entry skippable;
   private long storedIndex;
   private long lastCommandIndex;
+  // The deadline that has fired last, and how often in a row.
+  private long firedMillis;
+  private long firings;
   // The entry that the state machine is processing, or 0 between two entries.
   private long currentIndex;
   private Mono<Void> written = Mono.empty();
@@ -589,7 +593,19 @@ public final class Applier<C, R extends @Nullable Object> {
     // A store may buffer that command's change. Batches differ between members, so without this
     // some would see the change and others would not.
     machine.flush();
-    if (nextDeadlineMillis() <= timeMillis()) {
+    long due = nextDeadlineMillis();
+    if (due <= timeMillis()) {
+      firings = due == firedMillis ? firings + 1 : 1;
+      firedMillis = due;
+      // A deadline that is never removed would otherwise fill the log unnoticed.
+      if (firings == SUSPICIOUS_FIRINGS) {
+        log.warn(
+            "{}: onDeadline has been called {} times for the deadline {}, each with a log entry"
+                + " (expected: it removes all deadlines up to and including context.time())",
+            node,
+            firings,
+            Instant.ofEpochMilli(due));
+      }
       machine.onDeadline(new StateMachine.Context(entry.getIndex(), entry.getTerm(), time, false));
       lastCommandIndex = entry.getIndex();
     }
