@@ -14,7 +14,6 @@
   <properties>
     <release.skip>false</release.skip>
     <main.class>io.raftwire.examples.admin.AdminTool</main.class>
-    <skipTests>${skipLibraryTests}</skipTests>
     <forkCount>1</forkCount>
   </properties>
 

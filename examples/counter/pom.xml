@@ -13,7 +13,6 @@
 
   <properties>
     <main.class>io.raftwire.examples.counter.Counter</main.class>
-    <skipTests>${skipLibraryTests}</skipTests>
     <forkCount>1</forkCount>
   </properties>
 

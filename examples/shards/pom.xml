@@ -13,7 +13,6 @@
 
   <properties>
     <main.class>io.raftwire.examples.shards.Shards</main.class>
-    <skipTests>${skipLibraryTests}</skipTests>
     <forkCount>1</forkCount>
   </properties>
 

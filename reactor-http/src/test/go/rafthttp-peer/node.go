@@ -5,11 +5,11 @@ package main
 
 import (
 	"context"
-	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"hash"
+	"hash/crc32"
 	"io"
 	"log"
 	"math/rand/v2"
@@ -119,14 +119,14 @@ func (n *node) send(m *raftpb.Message) bool {
 // sendSnapshot sends a body of random bytes and reports their digest once the
 // peer has accepted it.
 func (n *node) sendSnapshot(m *raftpb.Message, size int64) {
-	body := &digested{source: rand.NewChaCha8([32]byte{}), digest: sha256.New()}
+	body := &digested{source: rand.NewChaCha8([32]byte{}), digest: crc32.NewIEEE()}
 	merged := snap.NewMessage(m, io.NopCloser(io.LimitReader(body, size)), size)
 	index := m.GetSnapshot().GetMetadata().GetIndex()
 	n.transport.SendSnapshot(merged)
 	go func() {
 		ok := <-merged.CloseNotify()
 		n.out.event(event{Event: "snapshot-sent", OK: ok, Index: index, Size: size,
-			SHA256: hex.EncodeToString(body.digest.Sum(nil))})
+			CRC32: hex.EncodeToString(body.digest.Sum(nil))})
 	}()
 }
 
@@ -180,7 +180,7 @@ func (n *node) digest(name string, index uint64) {
 		exit(1, err)
 	}
 	defer file.Close()
-	digest := sha256.New()
+	digest := crc32.NewIEEE()
 	size, err := io.Copy(digest, file)
 	if err != nil {
 		exit(1, err)
@@ -189,7 +189,7 @@ func (n *node) digest(name string, index uint64) {
 		exit(1, err)
 	}
 	n.out.event(event{Event: "snapshot-saved", OK: true, Index: index, Size: size,
-		SHA256: hex.EncodeToString(digest.Sum(nil))})
+		CRC32: hex.EncodeToString(digest.Sum(nil))})
 }
 
 // IsIDRemoved implements rafthttp.Raft.

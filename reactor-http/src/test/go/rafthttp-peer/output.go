@@ -24,9 +24,9 @@ type event struct {
 	URL string `json:"url,omitempty"`
 
 	// A snapshot that was sent or received.
-	Index  uint64 `json:"index,string,omitempty"`
-	Size   int64  `json:"size,omitempty"`
-	SHA256 string `json:"sha256,omitempty"`
+	Index uint64 `json:"index,string,omitempty"`
+	Size  int64  `json:"size,omitempty"`
+	CRC32 string `json:"crc32,omitempty"`
 
 	*status
 

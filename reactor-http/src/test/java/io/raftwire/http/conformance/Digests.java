@@ -10,47 +10,38 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
+import java.util.zip.CRC32;
 import reactor.core.publisher.Flux;
 
-/** Bodies of random bytes, and their SHA-256. */
+/** Bodies of random bytes, and their CRC-32. */
 final class Digests {
 
   private static final int PIECE = 64 * 1024;
 
   private Digests() {}
 
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError(e);
-    }
-  }
-
   /** The digest of a file, as hexadecimal digits. */
   static String of(Path file) throws IOException {
-    MessageDigest digest = sha256();
+    CRC32 digest = new CRC32();
     byte[] buffer = new byte[PIECE];
     try (InputStream in = Files.newInputStream(file)) {
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
         digest.update(buffer, 0, read);
       }
     }
-    return HexFormat.of().formatHex(digest.digest());
+    return HexFormat.of().toHexDigits((int) digest.getValue());
   }
 
   /** Emits the given number of random bytes and reports their digest. */
-  static Flux<ByteBuf> body(long bytes, MessageDigest digest) {
+  static Flux<ByteBuf> body(long bytes, CRC32 digest) {
     return pieces(bytes, digest)
         .map(piece -> PooledByteBufAllocator.DEFAULT.directBuffer(piece.length).writeBytes(piece));
   }
 
   /** Writes the given number of random bytes to a file. */
-  static void write(Path file, long bytes, MessageDigest digest) {
+  static void write(Path file, long bytes, CRC32 digest) {
     try (OutputStream out = Files.newOutputStream(file)) {
       for (byte[] piece : pieces(bytes, digest).toIterable(1)) {
         out.write(piece);
@@ -68,7 +59,7 @@ final class Digests {
     }
   }
 
-  private static Flux<byte[]> pieces(long bytes, MessageDigest digest) {
+  private static Flux<byte[]> pieces(long bytes, CRC32 digest) {
     Flux<byte[]> pieces =
         Flux.generate(
             () -> 0L,

@@ -256,11 +256,11 @@ final class GoPeer implements TestPeer {
           case "message" -> received.add(Message.parseFrom(event.payload()));
           case "snapshot-saved" ->
               saved.add(
-                  new Saved(event.number("index"), event.number("size"), event.text("sha256")));
+                  new Saved(event.number("index"), event.number("size"), event.text("crc32")));
           case "snapshot-sent" -> {
             CompletableFuture<String> transfer = transfers.remove(event.number("index"));
             if (event.is("ok")) {
-              transfer.complete(event.text("sha256"));
+              transfer.complete(event.text("crc32"));
             } else {
               transfer.completeExceptionally(new IOException("the snapshot was not accepted"));
             }

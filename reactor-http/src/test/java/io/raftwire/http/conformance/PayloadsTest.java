@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -103,7 +104,7 @@ class PayloadsTest {
       RaftwirePeer.join(a, b);
       a.transport()
           .sendSnapshot(
-              Payloads.snapshot(b.id(), 7, text("v7")), Digests.body(300_000, Digests.sha256()))
+              Payloads.snapshot(b.id(), 7, text("v7")), Digests.body(300_000, new CRC32()))
           .block(BOUND);
 
       Await.until("the message has arrived", () -> b.receivedCount() == 1);

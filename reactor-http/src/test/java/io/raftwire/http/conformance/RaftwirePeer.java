@@ -24,7 +24,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -36,6 +35,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
+import java.util.zip.CRC32;
 import org.reactivestreams.Subscription;
 import reactor.core.Disposable;
 import reactor.core.publisher.BaseSubscriber;
@@ -331,7 +331,7 @@ final class RaftwirePeer implements TestPeer, AutoCloseable {
 
   @Override
   public CompletableFuture<String> sendSnapshot(Message snapshot, long bytes, boolean fromFile) {
-    MessageDigest digest = Digests.sha256();
+    CRC32 digest = new CRC32();
     Mono<Void> transfer;
     if (fromFile) {
       transfer =
@@ -348,7 +348,7 @@ final class RaftwirePeer implements TestPeer, AutoCloseable {
       transfer = transport.sendSnapshot(snapshot, Digests.body(bytes, digest));
     }
     return transfer
-        .then(Mono.fromCallable(() -> HexFormat.of().formatHex(digest.digest())))
+        .then(Mono.fromCallable(() -> HexFormat.of().toHexDigits((int) digest.getValue())))
         .toFuture();
   }
 

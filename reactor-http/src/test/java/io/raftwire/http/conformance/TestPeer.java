@@ -69,7 +69,7 @@ interface TestPeer {
   record Tls(Path certificate, Path key, Path ca, boolean mutual) {}
 
   /** The body of a snapshot that was saved. */
-  record Saved(long index, long bytes, String sha256) {}
+  record Saved(long index, long bytes, String crc32) {}
 
   /** Returns the member's configuration. */
   Spec spec();
@@ -136,7 +136,7 @@ interface TestPeer {
    * Sends a snapshot with a body of random bytes.
    *
    * @param fromFile whether the bytes come from a file, for a member that sends files another way
-   * @return completes with the body's SHA-256 when the peer has accepted it, or fails
+   * @return completes with the body's CRC-32 when the peer has accepted it, or fails
    */
   CompletableFuture<String> sendSnapshot(Message snapshot, long bytes, boolean fromFile);
 

@@ -67,7 +67,7 @@ class ThrowingRecorderTest {
                   false)
               .get(20, TimeUnit.SECONDS);
       Await.until("the snapshot", () -> !other.saved().isEmpty());
-      assertThat(other.saved()).extracting(TestPeer.Saved::sha256).containsExactly(digest);
+      assertThat(other.saved()).extracting(TestPeer.Saved::crc32).containsExactly(digest);
       Await.until("a probe", () -> ofOne.peer(other.id()).probed.get() > 0);
 
       other.stop();

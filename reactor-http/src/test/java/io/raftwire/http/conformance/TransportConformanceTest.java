@@ -547,7 +547,7 @@ abstract class TransportConformanceTest {
     to.forgetReceived();
     Message snapshot = snapshot(from, to);
     long began = System.nanoTime();
-    String sha256 = from.sendSnapshot(snapshot, bytes, fromFile).get(120, TimeUnit.SECONDS);
+    String crc32 = from.sendSnapshot(snapshot, bytes, fromFile).get(120, TimeUnit.SECONDS);
     double seconds = (System.nanoTime() - began) / 1e9;
     System.out.printf(
         "%s: snapshot of %d bytes from %s in %.2f s%n",
@@ -555,7 +555,7 @@ abstract class TransportConformanceTest {
     Await.until("raft is notified", () -> to.received().size() == 1);
     assertThat(byValue(to.received().iterator().next())).isEqualTo(byValue(snapshot));
     TestPeer.Saved expected =
-        new TestPeer.Saved(snapshot.getSnapshot().getMetadata().getIndex(), bytes, sha256);
+        new TestPeer.Saved(snapshot.getSnapshot().getMetadata().getIndex(), bytes, crc32);
     Await.until(
         "it is whole",
         Duration.ofMinutes(2),

@@ -162,8 +162,8 @@ class UnixSocketTest {
         assertThat(to.received()).extracting(Message::getType).containsExactly(type);
       }
       boolean fromFile = from == one;
-      String sha256 = from.sendSnapshot(snapshot(from, to), 300_000, fromFile).get();
-      TestPeer.Saved expected = new TestPeer.Saved(7, 300_000, sha256);
+      String crc32 = from.sendSnapshot(snapshot(from, to), 300_000, fromFile).get();
+      TestPeer.Saved expected = new TestPeer.Saved(7, 300_000, crc32);
       Await.until("the snapshot is saved", () -> to.saved().contains(expected));
     }
   }

@@ -10,11 +10,10 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Random;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 import reactor.core.publisher.Flux;
 
 /** Snapshot bodies that are generated on demand and compared by digest. */
@@ -50,11 +49,11 @@ final class Bodies {
 
   /** The digest of {@link #flux}. */
   static String digest(long bytes) {
-    MessageDigest digest = sha256();
+    CRC32 digest = new CRC32();
     for (long at = 0; at < bytes; at += CHUNK_BYTES) {
       digest.update(NOISE, shift(at), (int) Math.min(CHUNK_BYTES, bytes - at));
     }
-    return HexFormat.of().formatHex(digest.digest());
+    return HexFormat.of().toHexDigits((int) digest.getValue());
   }
 
   /** Writes the bytes of {@link #flux} to a file. */
@@ -69,7 +68,7 @@ final class Bodies {
 
   /** The digest of a file. */
   static String digest(Path file) throws IOException {
-    MessageDigest digest = sha256();
+    CRC32 digest = new CRC32();
     byte[] buffer = new byte[CHUNK_BYTES];
     try (InputStream in = Files.newInputStream(file)) {
       int read;
@@ -77,7 +76,7 @@ final class Bodies {
         digest.update(buffer, 0, read);
       }
     }
-    return HexFormat.of().formatHex(digest.digest());
+    return HexFormat.of().toHexDigits((int) digest.getValue());
   }
 
   /** Counts the files in a directory. */
@@ -91,13 +90,5 @@ final class Bodies {
 
   private static int shift(long at) {
     return (int) (at / CHUNK_BYTES % 4096);
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError(e);
-    }
   }
 }

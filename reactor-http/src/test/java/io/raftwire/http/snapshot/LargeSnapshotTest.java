@@ -87,7 +87,7 @@ class LargeSnapshotTest {
   private static Process java(Class<?> main, String... arguments) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-Xmx64m");
+    command.addAll(List.of("-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.add("-Draftwire.test.log=INFO");
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));

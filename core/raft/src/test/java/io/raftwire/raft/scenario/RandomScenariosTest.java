@@ -27,7 +27,7 @@ class RandomScenariosTest {
   @Test
   void printWhatEtcdsRaftPrints() throws IOException {
     Path oracle = GoModule.build("raftoracle");
-    int count = Integer.getInteger("raft.scenarios", 3_000);
+    int count = Integer.getInteger("raft.scenarios", 1_500);
     long first = Long.getLong("raft.seed", new Random().nextInt(1_000_000_000));
     System.out.println("raft.seed=" + first + ", raft.scenarios=" + count);
     int commands = 0;

@@ -140,6 +140,8 @@ class JwtTokensTest {
     KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
     if (algorithm.equals("EC")) {
       generator.initialize(256); // The default curve depends on the JDK.
+    } else if (algorithm.equals("RSA")) {
+      generator.initialize(2048); // Larger keys take many seconds.
     }
     return generator;
   }
