@@ -50,11 +50,13 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
@@ -111,6 +113,32 @@ class FrozenFormatsTest extends HostFixture {
     assertThat(members.all().get(id(2)))
         .isEqualTo(Member.of(id(2), PeerUrls.of("http://member-2:2380"), false));
     assertThat(members.removed()).containsExactly(id(3));
+  }
+
+  // At 1,000 s, the stream "s" has set alarms after 100 ms and 5 s, and an operator has skipped the
+  // command "poison". A snapshot has those. In the log, the first alarm has fired 200 ms later, and
+  // the stream has set an alarm after 9 s.
+  @Test
+  void readsTimesDeadlinesStreamsAndSkippedCommands() throws IOException {
+    AtomicLong millis = new AtomicLong();
+    RaftNode<Long, Long, Alarms> node =
+        RaftNode.builder(id(1), new Alarms(), Codec.LONG, Codec.LONG)
+            .directory(unpack("time", root))
+            .initialMembers("1=" + NODE_URL)
+            .requestTimeout(Duration.ofSeconds(30))
+            .clock(() -> Instant.ofEpochMilli(millis.get()))
+            .transport(network)
+            .build();
+    nodes.add(node);
+
+    assertThat(get(node.start().then(node.read(Alarms::fired))))
+        .containsExactly("8 1000100 1000200");
+    assertThat(get(node.propose(-1L))).isEqualTo(1_000_200);
+    assertThat(get(node.fenceStream("s"))).isEqualTo(3);
+    assertFails(node.propose("poison", -7L)).hasMessageContaining("skipped the command at index 6");
+    millis.set(1_009_200);
+    assertThat(get(node.watch(Alarms::fired).filter(fired -> fired.size() == 3).next()).get(2))
+        .endsWith(" 1009200 1009200");
   }
 
   // The host was killed. Each group has "first" (10 + group) in its snapshot, and "second" (20) in
