@@ -12,6 +12,7 @@ import io.raftwire.PeerUrls;
  * @param urls where its peers reach it
  * @param voter whether it counts towards the quorum; otherwise it is a learner
  * @param promoting whether it is a learner that the leader promotes once it has caught up
+ * @param leaving whether it is a former voter whose removal has begun and is not complete
  * @param priority its preference as the leader, at least 0; see {@link RaftNodeBuilder#priority}
  * @param directoryId the random id of its data directory; 0 if it has not joined yet
  * @param applicationVersion the latest {@linkplain AbstractRaftBuilder#applicationVersion version}
@@ -22,6 +23,7 @@ public record Member(
     PeerUrls urls,
     boolean voter,
     boolean promoting,
+    boolean leaving,
     int priority,
     long directoryId,
     int applicationVersion) {
@@ -31,6 +33,6 @@ public record Member(
 
   /** Returns a member with the default priority, which has not joined yet. */
   public static Member of(MemberId id, PeerUrls urls, boolean voter) {
-    return new Member(id, urls, voter, false, DEFAULT_PRIORITY, 0, 0);
+    return new Member(id, urls, voter, false, false, DEFAULT_PRIORITY, 0, 0);
   }
 }

@@ -46,7 +46,9 @@ public record NodeStatus(
     /** It does not apply what the leader commits within two election timeouts. */
     LAGGING("lagging"),
     /** It is a learner that is meant to vote. */
-    AWAITING_PROMOTION("awaiting promotion");
+    AWAITING_PROMOTION("awaiting promotion"),
+    /** It no longer votes, and its removal is not complete. Remove it again, or promote it. */
+    LEAVING("being removed");
 
     private final String label;
 

@@ -131,8 +131,10 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
 
   /**
    * Returns whether this host votes in the catalog and in every group that has or should have a
-   * replica on it, and whether all of them are {@linkplain NodeStatus#ready ready}. It sends no
-   * message, so use it as a readiness probe. A rolling update that waits for it loses no quorum.
+   * replica on it, and whether all of them are {@linkplain NodeStatus#ready ready}. A host that is
+   * restoring a backup is not ready. Nor is the successor of a lost host, while a group is still
+   * moving away from that. It sends no message, so use it as a readiness probe. A rolling update
+   * that waits for it loses no quorum.
    */
   boolean isReady();
 
@@ -177,7 +179,8 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
    * @param ended the group's current {@link Placement#cluster}, so that the call works only once
    * @return the running node. Fails with an {@link IllegalArgumentException} if the group has
    *     another cluster id or no replica here, and with a {@link RaftwireException} if that replica
-   *     has yet to receive its own admission, or was removed. No replica is deleted then.
+   *     has yet to receive its own admission, or was removed. No replica is deleted then. After an
+   *     indeterminate {@link RequestException}, the {@link #placements} show whether it has worked.
    */
   Mono<RaftNode<C, R, S>> forceGroup(long group, ClusterId ended);
 

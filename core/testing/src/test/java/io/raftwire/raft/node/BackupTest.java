@@ -179,6 +179,43 @@ class BackupTest extends ClusterFixture {
     assertThat(get(started(restored(2, older, 1, 2)).read(Sum::value))).isEqualTo(11);
   }
 
+  @Test
+  @Tag("long")
+  void aRestoreThatHasSeenALivingClusterWaitsAlsoWhileThatIsSilent() {
+    RaftNode<Long, Long, Sum> one = started(member(1, 1, 2));
+    RaftNode<Long, Long, Sum> two =
+        started(build(2, "live-2", b -> b.initialMembers(members(1, 2))));
+    get(one.found().then(one.propose(5L)));
+    Path file = root.resolve("backup");
+    get(one.backup(file).then(two.stop()));
+    assertWaits(restored(2, file, 1, 2));
+
+    get(one.stop());
+    assertWaits(member(2, 1, 2));
+
+    started(build(1, "empty-1", b -> b.initialMembers(members(1, 2))));
+    assertThat(get(started(member(2, 1, 2)).read(Sum::value))).isEqualTo(5);
+  }
+
+  @Test
+  @Tag("long")
+  void anArchiveWaitsWhileAnotherInitialMemberBelongsToACluster() throws IOException {
+    RaftNode<Long, Long, Sum> one = started(member(1, 1, 2));
+    RaftNode<Long, Long, Sum> two =
+        started(build(2, "live-2", b -> b.initialMembers(members(1, 2))));
+    get(two.found().then(two.propose(5L)).then(two.stop()));
+    Path file = root.resolve("archive");
+    RaftFiles.backup(root.resolve("live-2"), file);
+
+    assertWaits(restored(2, file, 1, 2));
+
+    get(one.stop());
+    RaftNode<Long, Long, Sum> empty =
+        started(build(3, "empty-3", b -> b.initialMembers(members(2, 3))));
+    assertThat(get(started(member(2, 2, 3)).propose(1L))).isEqualTo(6);
+    assertThat(get(empty.read(Sum::value))).isEqualTo(6);
+  }
+
   // The start completes once the member has either entered a cluster or decided to wait.
   private static void assertWaits(RaftNode<?, ?, ?> node) {
     get(node.start());

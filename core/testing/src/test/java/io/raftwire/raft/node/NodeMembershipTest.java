@@ -5,6 +5,7 @@ package io.raftwire.raft.node;
 import static io.raftwire.raft.node.RequestException.Reason.REJECTED;
 import static io.raftwire.raft.node.RequestException.Reason.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
@@ -48,6 +49,26 @@ class NodeMembershipTest extends ClusterFixture {
     get(change(node(2).membership().promote(id(2))));
 
     assertThat(node(2).status().members().voters()).isEqualTo(ids(1, 2));
+  }
+
+  @Test
+  void aMemberWhoseRemovalWasAbandonedIsNotReadyUntilItVotesAgain() {
+    startWithoutElections(1, 0, 0);
+    // The next step waits for a further request, which the cancellation prevents.
+    get(
+        node(1)
+            .membership()
+            .remove(id(3))
+            .takeUntilOther(
+                node(1).statuses().filter(status -> status.members().learners().contains(id(3)))));
+    assumeTrue(
+        get(node(1).propose(1L).map(sum -> node(1).status())).members().all().containsKey(id(3)));
+
+    await(() -> node(3).status().condition() == NodeStatus.Condition.LEAVING);
+
+    get(change(node(1).membership().promote(id(3))));
+    await(() -> node(3).status().ready());
+    assertThat(node(3).status().members().voters()).isEqualTo(ids(1, 2, 3));
   }
 
   @Test

@@ -3,15 +3,21 @@
 package io.raftwire.raft.node;
 
 import static io.raftwire.raft.node.ClusterFixture.assertFails;
+import static io.raftwire.raft.node.ClusterFixture.await;
 import static io.raftwire.raft.node.ClusterFixture.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftwire.raft.node.admin.RaftFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** Backups of a host's groups. */
 class RaftHostBackupTest extends HostFixture {
@@ -54,6 +60,76 @@ class RaftHostBackupTest extends HostFixture {
     get(host(1).stopGroup(1));
     assertFails(host(1).backup(all)).hasMessageContaining("group: 1");
     assertThat(all).doesNotExist();
+  }
+
+  @Test
+  @Tag("long")
+  void aRestoreThatLosesToACreationLeavesNoMissingVoter() {
+    int groups = 12;
+    Path file = root.resolve("backup");
+    RaftHost<Long, Long, Sum> source = builder(9).build();
+    try {
+      get(source.start().then(source.found()));
+      get(Flux.range(0, groups).flatMap(source::createGroup).then(source.backup(file)));
+    } finally {
+      get(source.kill());
+    }
+    start(1, 2, 3);
+
+    for (long group = 0; group < groups; group++) {
+      get(
+          Mono.when(
+              host(2).restoreGroup(group, file).onErrorComplete(),
+              host(1).createGroup(group).delaySubscription(Duration.ofMillis(group % 4))));
+    }
+
+    for (long group = 0; group < groups; group++) {
+      awaitPlaced(group, 1, 2, 3);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void anArchiveWithAnEmptyReplicaDoesNotReplaceABackup() throws IOException {
+    start(1, 2, 3);
+    create(1, 1, 2, 3);
+    add(1, 0, 5);
+    Path good = root.resolve("good");
+    get(host(1).backup(good));
+    wipe(3);
+    get(host(2).stopGroup(0));
+    start(3);
+    await(() -> host(3).group(0).isPresent());
+    get(host(3).stop());
+
+    assertThatThrownBy(() -> RaftFiles.backup(directory(3), good))
+        .hasMessageContaining("groups [0]");
+
+    assertThat(BackupInfo.verify(good).indexes()).containsOnlyKeys(0L);
+    assertThat(RaftFiles.backup(directory(3), root.resolve("other")).indexes())
+        .containsEntry(0L, 0L);
+  }
+
+  @Test
+  @Tag("long")
+  void aHostIsNotReadyUntilItHasRestoredAllGroups() {
+    Path file = root.resolve("backup");
+    start(1);
+    create(1, 1);
+    get(host(1).backup(file).then(host(1).stop()));
+    ClusterFixture.restore(file, directory(2));
+    boolean readyBeforeItsGroups = false;
+    RaftHost<Long, Long, Sum> restored = builder(2).initialMembers(members(2)).build();
+    try {
+      restored.start().subscribe();
+      while (restored.group(0).isEmpty() && !Thread.currentThread().isInterrupted()) {
+        readyBeforeItsGroups |= restored.isReady() && restored.group(0).isEmpty();
+      }
+    } finally {
+      get(restored.kill());
+    }
+
+    assertThat(readyBeforeItsGroups).isFalse();
   }
 
   @Test

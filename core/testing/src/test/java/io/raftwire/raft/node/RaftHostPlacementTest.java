@@ -14,9 +14,11 @@ import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
 import io.raftwire.internal.DurableFiles;
+import io.raftwire.raft.node.spi.HostRecorder;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -306,6 +308,59 @@ class RaftHostPlacementTest extends HostFixture {
               assertThat(members.minApplicationVersion()).isEqualTo(1);
             });
     awaitPlaced(0, 1, 2, 3);
+  }
+
+  @Test
+  @Tag("long")
+  void aForceThatTheCatalogHasNotRecordedDoesNotTakeEffectAtARestart() {
+    AtomicBoolean armed = new AtomicBoolean();
+    HostRecorder cutsOff =
+        new HostRecorder() {
+          @Override
+          public void groupStopped(long group) {
+            if (armed.getAndSet(false)) {
+              network.partition(id(1));
+            }
+          }
+        };
+    settings = builder -> builder.recorder(cutsOff);
+    start(1, 2, 3);
+    create(1, 1, 2, 3);
+    add(1, 0, 5);
+    ClusterId cluster = host(1).placements().get(0L).cluster();
+    armed.set(true);
+
+    host(1).forceGroup(0, cluster).onErrorComplete().subscribe();
+    await(() -> !armed.get());
+    assertThat(add(2, 0, 100)).isEqualTo(105);
+    // A new leader of the catalog overwrites what host 1 may have appended.
+    get(host(2).createGroup(1, on(2, 3)));
+    get(host(1).kill());
+    network.heal();
+    start(1);
+    awaitReady(1);
+
+    assertThat(read(1, 0)).isEqualTo(105);
+    assertThat(host(1).placements().get(0L).cluster()).isEqualTo(cluster);
+  }
+
+  @Test
+  @Tag("long")
+  void theSuccessorOfAHostThatAGroupIsLeavingIsReadyOnlyAfterTheMove() throws IOException {
+    start(1, 2, 3, 4, 5);
+    create(1, 1, 2, 3);
+    get(host(4).stop());
+    CompletableFuture<Void> move = host(1).moveReplica(0, id(3), id(4)).toFuture();
+    await(() -> host(1).placements().get(0L).leaving().contains(id(3)));
+
+    wipe(3);
+    start(3);
+    get(host(3).createGroup(1, on(3)).flatMap(RaftNode::readIndex));
+
+    assertThat(host(3).isReady()).as("with two voters in group 0").isFalse();
+    start(4);
+    get(Mono.fromFuture(move));
+    awaitReady(3);
   }
 
   @Test

@@ -177,7 +177,8 @@ public final class RaftFiles {
    * The file gets its name once it is durable and was read back; after a failure nothing remains,
    * and an earlier file is unchanged.
    *
-   * @throws IOException also if the directory is damaged, belongs to no cluster, or has no group
+   * @throws IOException also if the directory is damaged, belongs to no cluster, or has no group.
+   *     An existing file is not replaced if one of the replicas has yet to receive its group.
    */
   public static BackupInfo backup(Path directory, Path file) throws IOException {
     requireDataDirectory(directory);
@@ -192,6 +193,17 @@ public final class RaftFiles {
       if (found.groups().isEmpty() || found.restorePending()) {
         throw new IOException(
             directory + " lacks its groups (expected: a member that has started with them)");
+      }
+      List<Long> empty =
+          found.groups().stream()
+              .filter(one -> !one.members().all().containsKey(one.member()))
+              .map(Inspection.StoredReplica::group)
+              .toList();
+      // The other groups may still be worth saving, but not in the place of a complete backup.
+      if (!empty.isEmpty() && Files.exists(file)) {
+        throw new IOException(
+            "%s has no usable replica of the groups %s (expected: another directory, or a file that does not exist yet)"
+                .formatted(directory, empty));
       }
       DirectoryArchive.write(directory, file);
       return lastIndexes(found);
@@ -222,7 +234,8 @@ public final class RaftFiles {
    * join with empty directories.
    *
    * <p>Snapshots wait in the file {@code raft.backup} until then. An {@linkplain #backup archive}
-   * is extracted and {@linkplain #forceNewCluster forced}, so its member keeps its id.
+   * is extracted and {@linkplain #forceNewCluster forced}, so its member keeps its id. Either waits
+   * while another initial member belongs to a cluster.
    *
    * @throws IOException also if the directory belongs to a cluster already. After a failure, no
    *     part of the backup remains.
@@ -254,7 +267,7 @@ public final class RaftFiles {
             directory,
             copy -> {
               Inspection found = inspect(copy);
-              forceNewCluster(copy, requireMember(backup, found).cluster());
+              force(copy, requireMember(backup, found).cluster(), new SecureRandom(), true);
               return lastIndexes(found);
             });
       }
@@ -293,6 +306,12 @@ public final class RaftFiles {
    */
   public static ClusterId forceNewCluster(Path directory, ClusterId ended, RandomGenerator random)
       throws IOException {
+    return force(directory, ended, random, false);
+  }
+
+  private static ClusterId force(
+      Path directory, ClusterId ended, RandomGenerator random, boolean fromArchive)
+      throws IOException {
     Objects.requireNonNull(ended, "ended");
     requireDataDirectory(directory);
     LockFile lock = LockFile.acquire(directory);
@@ -306,7 +325,7 @@ public final class RaftFiles {
       ClusterId next = ClusterId.of(random.nextLong(1, Long.MAX_VALUE));
       DataDirectory data = DataDirectory.open(directory, () -> {}, SEGMENT_BYTES, 0);
       try {
-        Recovery.markForced(data.log().group(replica.group()), next);
+        Recovery.markForced(data.log().group(replica.group()), next, fromArchive);
       } finally {
         data.close(true);
       }

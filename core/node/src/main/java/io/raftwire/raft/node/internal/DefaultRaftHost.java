@@ -107,7 +107,9 @@ public final class DefaultRaftHost implements Host.Groups {
     catalog = reconciler.catalog;
     balancer = host.newBalancer();
     controlHandler =
-        host.newAdminService(new View<Object, Object, StateMachine<Object, Object>>(null))
+        host.newAdminService(
+                new View<Object, Object, StateMachine<Object, Object>>(null),
+                Mono.defer(reconciler::assignedGroups))
             .around(this::control);
     timers = config.environment().scheduler(Environment.Pool.RAFT);
   }
@@ -547,10 +549,7 @@ public final class DefaultRaftHost implements Host.Groups {
     @Override
     public Mono<Void> backup(Path file) {
       Objects.requireNonNull(file, "file");
-      return operate(
-          0,
-          () ->
-              reconciler.read().then(Mono.defer(() -> backup(file, reconciler.assignedGroups()))));
+      return operate(0, () -> reconciler.assignedGroups().flatMap(all -> backup(file, all)));
     }
 
     @Override

@@ -43,6 +43,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -156,9 +157,9 @@ final class Host implements Service {
   }
 
   /** Returns the service for admin requests, given the API of a host of many groups. */
-  AdminService newAdminService(@Nullable RaftHost<?, ?, ?> api) {
+  AdminService newAdminService(@Nullable RaftHost<?, ?, ?> api, Mono<Set<Long>> allGroups) {
     return new AdminService(
-        config, log, shared.remoteLines(), this::managed, api, terminating.asMono());
+        config, log, shared.remoteLines(), this::managed, api, allGroups, terminating.asMono());
   }
 
   private @Nullable ManagedReplica managed(long group) {

@@ -238,7 +238,9 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
     Mono<Void> run() {
       return unlessTerminating(
               () ->
-                  own.isAdmitted() ? storeUrls().thenReturn(spec.origin().known()) : enterCluster())
+                  own.isAdmitted() && (discovery == null || !own.stored().getFromArchive())
+                      ? storeUrls().thenReturn(spec.origin().known())
+                      : enterCluster())
           .flatMap(
               known ->
                   unlessTerminating(this::recover).flatMap(recovered -> connect(recovered, known)));

@@ -128,6 +128,7 @@ final class Reconciler implements Ticker.Target {
   /** Returns whether this host votes in the catalog, and in each group that has a place for it. */
   boolean isReady() {
     return caughtUp
+        && !store.hasPlaced()
         && node().status().ready()
         && catalog.groups().stream().allMatch(this::hasOwnPlace);
   }
@@ -135,7 +136,7 @@ final class Reconciler implements Ticker.Target {
   private boolean hasOwnPlace(GroupRecord group) {
     // A leaving replica counts too. If it replaces a lost one, the group still lacks that voter.
     if (!Catalog.isOn(group, config.id())) {
-      return true;
+      return !group.getSuccessorsList().contains(config.id().value());
     }
     RaftNode<?, ?, ?> replica = groups.running(group.getGroup());
     return !group.getJoiningList().contains(Catalog.wantedOn(group, config.id()))
@@ -207,18 +208,33 @@ final class Reconciler implements Ticker.Target {
       return register(group, stored);
     } else if (wanted == null) {
       return Mono.empty();
+    } else if (stored != null
+        && Catalog.forces(wanted, stored.cluster().value(), stored.member())) {
+      return groups
+          .stop(group)
+          .then(store.force(group, ClusterId.of(wanted.getClusterId())))
+          .then(Mono.defer(() -> follow(group)));
     } else if (stored != null) {
       return has(wanted, stored)
           ? Mono.empty()
           : groups.remove(group).then(Mono.defer(() -> follow(group)));
     }
+    return create(wanted);
+  }
+
+  /** Returns the member that a group has on this host, or the id 0. */
+  private MemberId ownMember(GroupRecord group) {
     // A founder may be leaving before it has ever started, and only it can elect the first leader.
-    MemberId member =
-        MemberId.of(
-            Catalog.members(wanted)
-                .filter(id -> Catalog.hostOf(id).equals(config.id()))
-                .findAny()
-                .orElse(0L));
+    return MemberId.of(
+        Catalog.members(group)
+            .filter(id -> Catalog.hostOf(id).equals(config.id()))
+            .findAny()
+            .orElse(0L));
+  }
+
+  private Mono<Void> create(GroupRecord wanted) {
+    long group = wanted.getGroup();
+    MemberId member = ownMember(wanted);
     return store.isUnused(group, member)
         ? store.create(wanted, member).then(Mono.defer(() -> groups.start(group, true))).then()
         : Mono.empty();
@@ -234,26 +250,54 @@ final class Reconciler implements Ticker.Target {
    * Enters a forced or restored replica into the catalog, and starts it only if that accepts it.
    */
   private Mono<Void> register(long group, Identity replica) {
-    CatalogCommand adopt =
-        CatalogCommand.newBuilder()
-            .setKind(CatalogCommand.Kind.ADOPT)
-            .setGroup(group)
-            .setClusterId(replica.cluster().value())
-            .setMember(replica.member().value())
-            .setReplaces(LocalIdentity.stored(replica).getReplaces())
-            .setReplicas(replicas)
-            .build();
-    String refusal =
-        "group %d was created, forced or restored on another host first".formatted(group);
+    long replaces = LocalIdentity.stored(replica).getReplaces();
+    GroupRecord before = catalog.group(group);
+    // The whole host was forced before this replica had followed an earlier force of its group.
+    boolean overtaken =
+        before != null
+            && Catalog.forces(before, replaces, replica.member())
+            && !has(before, replica);
+    return adopt(
+            group,
+            replica.member(),
+            replica.cluster().value(),
+            overtaken ? Objects.requireNonNull(before).getClusterId() : replaces)
+        .flatMap(
+            wanted -> {
+              if (has(wanted, replica)) {
+                return store
+                    .markRegistered(group)
+                    .then(Mono.defer(() -> groups.start(group, false)))
+                    .then();
+              }
+              // A restored replica has never run. Its tombstone would bar the member that a
+              // concurrent creation has put here, so that member replaces it directly.
+              Mono<Void> discard =
+                  replaces == 0 && store.isUnused(group, ownMember(wanted))
+                      ? create(wanted)
+                      : groups.remove(group).then(Mono.defer(() -> follow(group)));
+              return discard.then(Mono.error(preceded(group)));
+            });
+  }
+
+  /** Asks the catalog to make a member the only one of a new cluster, and emits the group. */
+  private Mono<GroupRecord> adopt(long group, MemberId member, long cluster, long replaces) {
     return node()
-        .propose(adopt)
-        .then(Mono.defer(() -> store.markRegistered(group)))
-        .then(
-            Mono.defer(
-                () ->
-                    has(catalog.group(group), replica)
-                        ? groups.start(group, false).then()
-                        : follow(group).then(Mono.error(new RaftwireException(refusal)))));
+        .propose(
+            CatalogCommand.newBuilder()
+                .setKind(CatalogCommand.Kind.ADOPT)
+                .setGroup(group)
+                .setClusterId(cluster)
+                .setMember(member.value())
+                .setReplaces(replaces)
+                .setReplicas(replicas)
+                .build())
+        .then(Mono.fromSupplier(() -> catalog.group(group)));
+  }
+
+  private static RaftwireException preceded(long group) {
+    return new RaftwireException(
+        "group %d was created, forced or restored on another host first".formatted(group));
   }
 
   /** Founds a group that does not exist from a backup. Only within {@code serially}. */
@@ -269,8 +313,14 @@ final class Reconciler implements Ticker.Target {
         .then(Mono.defer(() -> follow(group)));
   }
 
-  /** Makes this host's replica the only member of its group. Only within {@code serially}. */
+  /**
+   * Makes this host's replica the only member of its group. Only within {@code serially}.
+   *
+   * <p>The catalog records that before the replica does. Otherwise a call that has failed would
+   * take effect at a later start, and delete all that the other replicas have committed since.
+   */
   Mono<Void> force(long group, ClusterId ended) {
+    long next = config.environment().random().nextLong(1, Long.MAX_VALUE);
     return follow(group)
         .then(
             Mono.defer(
@@ -287,18 +337,29 @@ final class Reconciler implements Ticker.Target {
                   Mono<?> restart = Mono.defer(() -> groups.start(group, false)).onErrorComplete();
                   return groups
                       .stop(group)
-                      .then(store.force(group))
+                      .then(store.checkForce(group))
+                      .then(adopt(group, stored.member(), next, ended.value()))
                       .onErrorResume(refusal -> restart.then(Mono.error(refusal)));
                 }))
-        .then(Mono.defer(() -> follow(group)));
+        .flatMap(
+            wanted ->
+                follow(group)
+                    .then(
+                        wanted.getClusterId() == next
+                            ? Mono.empty()
+                            : Mono.error(preceded(group))));
   }
 
-  /** Returns the groups that should have a replica on this host. */
-  Set<Long> assignedGroups() {
-    return catalog.groups().stream()
-        .filter(group -> Catalog.wantedOn(group, config.id()) != 0)
-        .map(GroupRecord::getGroup)
-        .collect(Collectors.toSet());
+  /** Emits the groups that should have a replica on this host, once it has restored its backup. */
+  Mono<Set<Long>> assignedGroups() {
+    return read()
+        .then(
+            Mono.fromSupplier(
+                () ->
+                    catalog.groups().stream()
+                        .filter(group -> Catalog.wantedOn(group, config.id()) != 0)
+                        .map(GroupRecord::getGroup)
+                        .collect(Collectors.toSet())));
   }
 
   // The file stays until all of its groups have started, so that a start after a crash continues.

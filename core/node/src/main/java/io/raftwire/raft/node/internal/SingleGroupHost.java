@@ -17,6 +17,7 @@ import io.raftwire.raft.storage.identity.Identity;
 import io.raftwire.raft.storage.identity.Owner;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -41,7 +42,10 @@ public final class SingleGroupHost<C, R extends @Nullable Object, S extends Stat
     host = new Host(config, this, 1, spec.node().remedy());
 
     Function<ByteString, Flux<ByteString>> control =
-        spec.discovers() ? host.newAdminService(null).around(host::control) : null;
+        spec.discovers()
+            ? host.newAdminService(null, Mono.just(Set.of(DataDirectory.DEFAULT_GROUP)))
+                .around(host::control)
+            : null;
     transport = new MemberTransport(config, factory, control);
     replica = host.newReplica(spec, transport, why -> Mono.empty());
     replica.onTermination().subscribe(null, cause -> host.terminate(new Termination(cause, false)));

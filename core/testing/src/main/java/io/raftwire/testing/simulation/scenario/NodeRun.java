@@ -16,6 +16,7 @@ import io.raftwire.testing.simulation.network.Network;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -220,7 +221,12 @@ final class NodeRun {
   private List<NodeInstance> unready() {
     Set<MemberId> members = group.consensus.latest().all().keySet();
     return group.up().stream()
-        .filter(node -> members.contains(node.id) && !node.raft().status().ready())
+        .filter(
+            node ->
+                members.contains(node.id)
+                    && !Objects.requireNonNull(group.consensus.latest().all().get(node.id))
+                        .leaving())
+        .filter(node -> !node.raft().status().ready())
         .toList();
   }
 }

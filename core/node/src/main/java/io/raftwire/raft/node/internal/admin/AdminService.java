@@ -37,9 +37,10 @@ import io.raftwire.raft.storage.identity.Identity;
 import io.raftwire.raft.storage.wal.WriteAheadLog;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -73,6 +74,7 @@ public final class AdminService {
   private final LogLimiter remoteLines;
   private final LongFunction<@Nullable ManagedReplica> replicas;
   private final @Nullable RaftHost<?, ?, ?> host;
+  private final Mono<Set<Long>> allGroups;
   private final Mono<?> terminating;
   private final Semaphore tasks = new Semaphore(MAX_TASKS);
   private final Semaphore backups = new Semaphore(MAX_BACKUPS);
@@ -82,6 +84,7 @@ public final class AdminService {
    *
    * @param replicas returns a group's replica, or null if it is stopped
    * @param host null on a single node
+   * @param allGroups emits the groups of a full backup, also those that a host has yet to store
    * @param terminating fails all tasks with its first signal
    */
   public AdminService(
@@ -90,12 +93,14 @@ public final class AdminService {
       LogLimiter remoteLines,
       LongFunction<@Nullable ManagedReplica> replicas,
       @Nullable RaftHost<?, ?, ?> host,
+      Mono<Set<Long>> allGroups,
       Mono<?> terminating) {
     this.config = config;
     this.writer = writer;
     this.remoteLines = remoteLines;
     this.replicas = replicas;
     this.host = host;
+    this.allGroups = allGroups;
     this.terminating = terminating;
   }
 
@@ -412,28 +417,12 @@ public final class AdminService {
   }
 
   private Flux<AdminEvent> backup(AdminRequest request) {
-    RaftHost<?, ?, ?> many = host;
-    if (request.getSelectedCount() > 0 || many == null) {
-      return backup(
-          request.getSelectedCount() > 0 ? request.getSelectedList() : List.of(ownGroup()));
-    }
-    // A host that has lost its directory stores only some of its groups until it has caught up.
-    return running(ownGroup())
-        .raft()
-        .readIndex()
-        .flatMapMany(
-            index ->
-                backup(
-                    many.placements().entrySet().stream()
-                        .filter(
-                            group ->
-                                group.getValue().voters().contains(id())
-                                    || group.getValue().joining().contains(id()))
-                        .map(Map.Entry::getKey)
-                        .toList()));
+    return request.getSelectedCount() > 0
+        ? backup(request.getSelectedList())
+        : allGroups.flatMapMany(this::backup);
   }
 
-  private Flux<AdminEvent> backup(List<Long> groups) {
+  private Flux<AdminEvent> backup(Collection<Long> groups) {
     // An empty backup must not replace a good one.
     Arguments.check(!groups.isEmpty(), "groups", "none", "at least one on " + config);
     List<ManagedReplica> selected =

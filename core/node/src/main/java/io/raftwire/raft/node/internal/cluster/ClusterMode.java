@@ -44,7 +44,7 @@ public interface ClusterMode {
     return "start this member with an empty directory, and with a new id if you give ids; it then"
         + " replaces itself (if the others are no majority, use forceNewCluster on one of"
         + " them; if there are no others, found a new cluster from a backup, with"
-        + " restoreFrom)";
+        + " RaftFiles.restore)";
   }
 
   /** Returns the first index that the application still needs. */

@@ -82,6 +82,7 @@ public final class MemberChanges {
               described.urls(),
               voter,
               described.promoting() && !voter,
+              described.leaving() && !voter,
               described.priority(),
               described.directoryId(),
               described.applicationVersion()));

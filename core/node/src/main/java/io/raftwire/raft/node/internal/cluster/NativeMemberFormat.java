@@ -60,6 +60,7 @@ public final class NativeMemberFormat implements MemberFormat {
         .setUrls(member.urls().toString())
         .setVoter(member.voter())
         .setPromoting(member.promoting())
+        .setLeaving(member.leaving())
         .setPriority(member.priority())
         .setDirectoryId(member.directoryId())
         .setApplicationVersion(member.applicationVersion())
@@ -79,6 +80,7 @@ public final class NativeMemberFormat implements MemberFormat {
         PeerUrls.parse(stored.getUrls()),
         stored.getVoter(),
         stored.getPromoting(),
+        stored.getLeaving(),
         stored.getPriority(),
         stored.getDirectoryId(),
         Math.max(0, stored.getApplicationVersion()));

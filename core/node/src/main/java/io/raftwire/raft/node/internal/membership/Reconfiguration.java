@@ -411,7 +411,8 @@ public final class Reconfiguration {
             member.id(),
             member,
             (old, wanted) ->
-                new Member(old.id(), old.urls(), wanted.voter(), false, old.priority(), 0, 0));
+                new Member(
+                    old.id(), old.urls(), wanted.voter(), false, false, old.priority(), 0, 0));
       }
       result.keySet().removeAll(remove);
       List<MemberId> voters = new Members(result, Set.of()).voters();
@@ -468,7 +469,7 @@ public final class Reconfiguration {
       }
       return act(
           ConfChangeType.ConfChangeAddLearnerNode,
-          NativeMemberFormat.toRecord(voter.get()).toBuilder());
+          NativeMemberFormat.toRecord(voter.get()).toBuilder().setLeaving(true));
     }
 
     private ControlResponse.Builder addLearner(Member member) {

@@ -142,6 +142,13 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
     return members(group).anyMatch(member -> hostOf(member).equals(host));
   }
 
+  /** Returns whether a group was forced to go on from a member of a cluster that has ended. */
+  public static boolean forces(GroupRecord group, long cluster, MemberId member) {
+    return cluster != 0
+        && group.getReplaces() == cluster
+        && members(group).anyMatch(id -> id == member.value());
+  }
+
   // ---- commands
 
   @Override
@@ -184,7 +191,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
     put(group);
   }
 
-  /** Records a replica that its host has forced or restored, unless another one came first. */
+  /** Records a replica that its host forces or has restored, unless another one came first. */
   private void adopt(CatalogCommand command) {
     GroupRecord.Builder group =
         groups.getOrDefault(command.getGroup(), GroupRecord.getDefaultInstance()).toBuilder();
@@ -199,6 +206,8 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
           .clearJoining()
           .clearLeaving()
           .clearFounders()
+          .clearSuccessors()
+          .setReplaces(command.getReplaces())
           .addVoters(command.getMember());
       fill(group.setVersion(index));
     }
@@ -260,6 +269,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
                   .addAllVoters(before.getJoiningList())
                   .clearJoining()
                   .clearLeaving()
+                  .clearSuccessors()
                   .clearVersion()));
     }
   }
@@ -343,6 +353,9 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
       predecessors.forEach(former -> drop(group, former));
       if (succeeds) {
         join(group, id);
+      } else if (predecessors.stream().anyMatch(former -> isOn(before, former))) {
+        // The group lacks a voter until its move is complete, so the next host must not be wiped.
+        group.addSuccessors(id.value());
       }
       put(fill(group));
     }

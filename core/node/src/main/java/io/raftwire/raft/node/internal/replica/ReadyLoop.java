@@ -914,7 +914,7 @@ final class ReadyLoop {
     } else if (!caughtUp) {
       return Condition.LAGGING;
     }
-    return peers.awaitsPromotion() ? Condition.AWAITING_PROMOTION : Condition.READY;
+    return peers.condition();
   }
 
   /**

@@ -45,7 +45,7 @@ import reactor.core.scheduler.Scheduler;
  *   <li>{@link #found} makes all initial members the founders, if all are empty in two consecutive
  *       rounds, and so were empty at one time. The others adopt the cluster when they find their
  *       directory among its founders.
- *   <li>A backup in the directory makes this replica the only founder.
+ *   <li>A backup in the directory, or a restored archive, makes this replica the only founder.
  * </ul>
  *
  * <p>Each directory has a random id, and the cluster's id is a hash of those of its founders. So
@@ -208,7 +208,7 @@ public final class Bootstrap {
             replies -> {
               List<HelloCall.Reply> members =
                   replies.stream().filter(HelloCall.Reply::isAdmitted).toList();
-              if (restore.backupId() != 0) {
+              if (restore.backupId() != 0 || identity.stored().getFromArchive()) {
                 return restoreOrWait(replies, members);
               } else if (!members.isEmpty()) {
                 return enter(members);
@@ -266,23 +266,30 @@ public final class Bootstrap {
         replies.stream()
             .filter(reply -> reply.isAdmitted() || reply.hello().getBackupId() != 0)
             .toList();
-    if (obstacles.isEmpty() || !isInitialMember()) {
+    // A cluster that was seen once may only be partitioned or restarting when it is silent.
+    boolean contested = identity.stored().getContested();
+    boolean allRespond = replies.size() + 1 >= origin.initialMembers().seeds().size();
+    if ((obstacles.isEmpty() && (allRespond || !contested)) || !isInitialMember()) {
       List<Member> self = List.of(NativeMemberFormat.toMember(identity.self()));
-      return admit(clusterId(self), self, restore.describe());
-    } else if (members.stream()
-        .anyMatch(reply -> reply.hello().getBackupId() == restore.backupId())) {
+      // An archive has its new cluster id already.
+      return identity.isAdmitted()
+          ? Mono.just(origin.known())
+          : admit(clusterId(self), self, restore.describe());
+    } else if (!identity.isAdmitted()
+        && members.stream().anyMatch(reply -> reply.hello().getBackupId() == restore.backupId())) {
       restore.ignore();
       return enter(members);
     }
-    awaited = "to restore its backup, which needs all other initial members to be empty";
+    awaited =
+        "to restore its backup, which needs all other initial members to run with empty directories";
     obstacles.forEach(
         reply ->
             waiting.note(
                 reply.from(),
                 reply.isAdmitted()
                     ? "it belongs to cluster " + reply.cluster()
-                    : "it has a backup too (expected: one on a single member; stop the others, and empty their directories)"));
-    return Mono.empty();
+                    : "it has a backup too (expected: one on a single member; restart the others with empty directories)"));
+    return contested ? Mono.empty() : identity.contest().then(Mono.empty());
   }
 
   private boolean hasSameName(HelloCall.Reply reply) {

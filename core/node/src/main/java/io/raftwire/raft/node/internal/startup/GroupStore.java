@@ -7,6 +7,7 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.internal.DurableFiles;
 import io.raftwire.raft.node.Member;
+import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
 import io.raftwire.raft.node.internal.cluster.Origin;
@@ -91,7 +92,9 @@ public final class GroupStore {
     } else if (LocalIdentity.stored(catalog).getForcing()) {
       // No replica may contact its former cluster, so all change before the first one starts.
       for (long group : groups()) {
-        markForced(group);
+        if (isRegistered(group)) {
+          Recovery.markForced(logOf(group), ClusterId.of(newId()));
+        }
       }
     }
     hasPlaced = DurableFiles.attributes(placedBackup()) != null;
@@ -184,21 +187,16 @@ public final class GroupStore {
             });
   }
 
-  /** Makes a stopped replica the only member of a new cluster, at its next start. */
-  public Mono<Void> force(long group) {
-    return writer.writeAndSync(
-        () -> {
-          // The catalog would delete all other replicas, although this one is empty or removed.
-          MemberId self = Objects.requireNonNull(identity(group)).member();
-          Recovery.membersToForce(logOf(group), NativeMemberFormat.INSTANCE, self);
-          markForced(group);
-        });
+  /** Fails for a stopped replica that is empty or removed, and must not replace all others. */
+  public Mono<Members> checkForce(long group) {
+    MemberId self = Objects.requireNonNull(identity(group)).member();
+    return writer.call(
+        () -> Recovery.membersToForce(logOf(group), NativeMemberFormat.INSTANCE, self));
   }
 
-  private void markForced(long group) throws IOException {
-    if (isRegistered(group)) {
-      Recovery.markForced(logOf(group), ClusterId.of(newId()));
-    }
+  /** Makes a stopped replica the only member of a new cluster, at its next start. */
+  public Mono<Void> force(long group, ClusterId cluster) {
+    return writer.writeAndSync(() -> Recovery.markForced(logOf(group), cluster));
   }
 
   public Mono<Void> markRegistered(long group) {

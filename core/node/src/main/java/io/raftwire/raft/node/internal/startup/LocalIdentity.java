@@ -144,6 +144,7 @@ public final class LocalIdentity {
             node.urls(),
             true,
             false,
+            false,
             Member.DEFAULT_PRIORITY,
             identity.directoryId(),
             0));
@@ -178,6 +179,15 @@ public final class LocalIdentity {
   public Mono<Void> admit(ClusterId cluster, StoredGroup.Builder stored) {
     stored.setClusterName(node.settings().clusterName()).setUrls(node.urls().toString());
     return write(node.id(), cluster, self().getDirectoryId(), stored.build());
+  }
+
+  /** Remembers that a restore has found another cluster or backup. */
+  Mono<Void> contest() {
+    return write(
+        node.id(),
+        cluster(),
+        self().getDirectoryId(),
+        stored().toBuilder().setContested(true).build());
   }
 
   /** Takes another id before the admission. */

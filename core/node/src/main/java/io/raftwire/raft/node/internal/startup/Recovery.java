@@ -117,9 +117,19 @@ public final class Recovery {
 
   /** Marks a replica's identity, so that its next start makes it the only member of a cluster. */
   public static void markForced(GroupLog log, ClusterId cluster) throws IOException {
+    markForced(log, cluster, false);
+  }
+
+  /** Marks a replica; one from an archive first makes sure that no cluster runs in its place. */
+  public static void markForced(GroupLog log, ClusterId cluster, boolean fromArchive)
+      throws IOException {
     Identity former = Objects.requireNonNull(log.identity());
     StoredGroup stored =
-        StoredGroup.newBuilder().setForcing(true).setReplaces(former.cluster().value()).build();
+        StoredGroup.newBuilder()
+            .setForcing(true)
+            .setFromArchive(fromArchive)
+            .setReplaces(former.cluster().value())
+            .build();
     log.writeIdentity(
         new Identity(former.member(), cluster, former.directoryId(), stored.toByteString()));
   }

@@ -7,6 +7,7 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.internal.cluster.Origin;
 import io.raftwire.raft.node.internal.proto.MessageExtension;
 import io.raftwire.raft.node.internal.support.MessageExtensions;
@@ -49,7 +50,7 @@ public final class Peers implements Roster {
   private List<MemberId> voters = List.of();
   private long configIndex;
   private boolean knownIsNewer;
-  private boolean awaitsPromotion;
+  private Condition condition = Condition.AWAITING_PROMOTION;
   private volatile Set<MemberId> banned = Set.of();
 
   public Peers(
@@ -81,7 +82,12 @@ public final class Peers implements Roster {
     members = next;
     voters = next.voters();
     Member own = next.all().get(node.id());
-    awaitsPromotion = own == null || own.promoting();
+    if (own == null || own.promoting()) {
+      condition = Condition.AWAITING_PROMOTION;
+    } else {
+      // An abandoned removal would otherwise look like a cluster with all of its voters.
+      condition = own.leaving() ? Condition.LEAVING : Condition.READY;
+    }
     configIndex = index;
     knownIsNewer = index < known.index();
     updateTransport();
@@ -258,9 +264,9 @@ public final class Peers implements Roster {
         || (last != null && last - since >= 0 && node.now() - last <= node.electionNanos());
   }
 
-  /** Returns whether this member is meant to vote, and does not yet. */
-  public boolean awaitsPromotion() {
-    return awaitsPromotion;
+  /** Returns {@code READY} if this member has the role that it is meant to have. */
+  public Condition condition() {
+    return condition;
   }
 
   /** Returns whether the transport would accept an append of a size. From any thread. */

@@ -67,18 +67,18 @@ class ReconfigurationTest {
           1 2 3 4L   | +4    | 0    | PROPOSED | UpdateNode 4 promoting
           1 2 3 4P   | +4    | 0    | WAIT     | has not caught up
           1 2 3 4    | +4    | 0    | DONE     |
-          1 2 3      | -3    | 0    | PROPOSED | AddLearnerNode 3
+          1 2 3      | -3    | 0    | PROPOSED | AddLearnerNode 3 leaving
           1 2 3L     | -3    | 0    | PROPOSED | RemoveNode 3
           1 2 3R     | -3    | 0    | DONE     |
           # Additions come first, then silent voters, and the leader last.
           1 2 3      | -3 +4 | 0    | PROPOSED | AddLearnerNode 4 promoting
-          1 2 3! 4 5 | -2 -3 | 0    | PROPOSED | AddLearnerNode 3
-          1 2 3      | -1 -2 | 0    | PROPOSED | AddLearnerNode 2
+          1 2 3! 4 5 | -2 -3 | 0    | PROPOSED | AddLearnerNode 3 leaving
+          1 2 3      | -1 -2 | 0    | PROPOSED | AddLearnerNode 2 leaving
           1 2 3      | -1    | 0    | WAIT     | transfer
           # A member has an election timeout to respond.
           1 2 3!     | -2    | 999  | WAIT     | would lose the quorum
           1 2 3!     | -2    | 1000 | REJECTED | would lose the quorum
-          1 2 3!     | -3    | 1000 | PROPOSED | AddLearnerNode 3
+          1 2 3!     | -3    | 1000 | PROPOSED | AddLearnerNode 3 leaving
           1 2 3!     | +4    | 1000 | REJECTED | would lose the quorum
           1 2 3!     | +4L   | 1000 | PROPOSED | AddLearnerNode 4
           1 2 3!     | -3 +4 | 1000 | PROPOSED | AddLearnerNode 4 promoting
@@ -121,7 +121,7 @@ class ReconfigurationTest {
           1 2 3!    | 4@3    | 8         | 1000 | PROPOSED | AddLearnerNode 4 promoting
           1 2! 3!   | 4@3    | 8         | 1000 | WAIT     | unless that responds
           # It is added first, but is done only after the removal.
-          1 2 3! 4P@3!  | 4@3 | 7        | 0    | PROPOSED | AddLearnerNode 3
+          1 2 3! 4P@3!  | 4@3 | 7        | 0    | PROPOSED | AddLearnerNode 3 leaving
           1 2 3L! 4P@3! | 4@3 | 7        | 0    | PROPOSED | RemoveNode 3
           1 2 3 4P@3!   | 4@3 | 7        | 0    | WAIT     | is active
           """)
@@ -164,9 +164,9 @@ class ReconfigurationTest {
           1 2 3     | +1 +2 +3    | DONE     |
           1 2 3     | +1 +2 +4 -3 | PROPOSED | AddLearnerNode 4 promoting
           1 2 3 4P  | +1 +2 +4 -3 | WAIT     | has not caught up
-          1 2 3 4   | +1 +2 +4 -3 | PROPOSED | AddLearnerNode 3
+          1 2 3 4   | +1 +2 +4 -3 | PROPOSED | AddLearnerNode 3 leaving
           # A member that no longer exists is demoted before any is added, and is removed last.
-          1 2 3!    | +1 +2 +4    | PROPOSED | AddLearnerNode 3
+          1 2 3!    | +1 +2 +4    | PROPOSED | AddLearnerNode 3 leaving
           1 2 3 4P! | +1 +2 +3 +5 | PROPOSED | AddLearnerNode 5 promoting
           1 2 3L! 4 | +1 +2 +4    | PROPOSED | RemoveNode 3
           """)
@@ -358,7 +358,8 @@ class ReconfigurationTest {
     return change.getType().name().substring("ConfChange".length())
         + " "
         + change.getNodeId()
-        + (member != null && member.promoting() ? " promoting" : "");
+        + (member != null && member.promoting() ? " promoting" : "")
+        + (member != null && member.leaving() ? " leaving" : "");
   }
 
   private final class Cluster implements Roster, Reconfiguration.Succession {
