@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Ranks a host's groups by their bytes per second in one direction, when it is scraped.
@@ -18,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class BusiestGroups {
 
-  private static final int RANKS = 10;
+  static final int RANKS = 10;
 
   /** Below the common scrape intervals, so that each scrape covers the time since the last one. */
   private static final long MIN_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(4);
@@ -26,6 +27,7 @@ final class BusiestGroups {
   /** Reads that are closer together belong to one scrape. */
   private static final long SCRAPE_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+  /** Seen only by a read that overlaps the removal of its gauge, when a group stops. */
   private static final Ranked VACANT = new Ranked(-1, 0);
 
   private record Ranked(long group, long bytesPerSecond) {}
@@ -48,12 +50,17 @@ final class BusiestGroups {
     this.readAtNanos = rankedAtNanos;
   }
 
-  void register(MeterSet meters) {
+  /** Registers the gauges of the first ranks, and removes the others. */
+  synchronized void publish(MeterSet meters, int ranks) {
+    // The next read ranks again, since a new rank would have no group until then.
+    ranking.clear();
     for (int i = 0; i < RANKS; i++) {
       int index = i;
       String[] tags = {direction.label(), Integer.toString(index + 1)};
-      meters.gauge(HostMeter.BUSIEST_GROUP, () -> read(index).group(), tags);
-      meters.gauge(HostMeter.BUSIEST_THROUGHPUT, () -> read(index).bytesPerSecond(), tags);
+      LongSupplier rate = () -> read(index).bytesPerSecond();
+      meters.gaugeIfKnown(
+          HostMeter.BUSIEST_GROUP, i < ranks ? () -> read(index).group() : null, tags);
+      meters.gaugeIfKnown(HostMeter.BUSIEST_THROUGHPUT, i < ranks ? rate : null, tags);
     }
   }
 
@@ -62,8 +69,8 @@ final class BusiestGroups {
     long window = now - rankedAtNanos;
     // Rank only when a scrape begins, so that its ids and rates match, unless reads never pause.
     boolean scrapeBegins = now - readAtNanos >= SCRAPE_GAP_NANOS;
-    if (window >= (scrapeBegins ? MIN_WINDOW_NANOS : 2 * MIN_WINDOW_NANOS)) {
-      rank(window);
+    if (ranking.isEmpty() || window >= (scrapeBegins ? MIN_WINDOW_NANOS : 2 * MIN_WINDOW_NANOS)) {
+      rank(Math.max(1, window));
       rankedAtNanos = now;
     }
     readAtNanos = now;

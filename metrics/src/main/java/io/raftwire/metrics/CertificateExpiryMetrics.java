@@ -39,8 +39,8 @@ public final class CertificateExpiryMetrics implements MeterBinder {
    * Monitors an expiry time that the application supplies.
    *
    * @param name the value of the tag {@code certificate}
-   * @param notAfter the expiry time, or null if it is unknown; called on the scraping thread each
-   *     time the gauge is read
+   * @param notAfter the expiry time, or null if it is unknown, which makes the gauge NaN; called on
+   *     the scraping thread each time the gauge is read
    */
   public static CertificateExpiryMetrics of(
       String name, Supplier<? extends @Nullable Instant> notAfter) {

@@ -45,7 +45,6 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
   private volatile long appliedIndex;
   private volatile long leaderlessSinceNanos;
   private volatile long leader; // A member id, or 0 if none is known.
-  private volatile boolean isLeader;
   private volatile boolean quiescent;
   private volatile int pending;
 
@@ -64,10 +63,8 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
       meters.gauge(HostMeter.GROUP_SENT_BYTES, sent.total::get);
       meters.gauge(HostMeter.GROUP_RECEIVED_BYTES, received.total::get);
       meters.gauge(HostMeter.GROUP_HAS_LEADER, () -> hasLeader() ? 1 : 0);
-      meters.gauge(HostMeter.GROUP_IS_LEADER, () -> isLeader ? 1 : 0);
+      meters.gauge(HostMeter.GROUP_IS_LEADER, () -> isLeader() ? 1 : 0);
       meters.gauge(HostMeter.GROUP_QUIESCENT, () -> quiescent ? 1 : 0);
-      meters.gauge(HostMeter.GROUP_COMMIT_INDEX, () -> commitIndex);
-      meters.gauge(HostMeter.GROUP_APPLIED_INDEX, () -> appliedIndex);
       meters.gauge(HostMeter.GROUP_PENDING, () -> pending);
       meters.counter(HostMeter.GROUP_LEADER_CHANGES);
       meters.counter(HostMeter.GROUP_FAILED);
@@ -76,10 +73,6 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
 
   boolean hasLeader() {
     return leader != 0;
-  }
-
-  boolean isLeader() {
-    return isLeader;
   }
 
   boolean isQuiescent() {
@@ -99,8 +92,9 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
   }
 
   /** Removes the group's own meters. Not {@link #close}, which each removed peer calls. */
-  void stopped() {
-    setLeader(0, false);
+  void remove() {
+    setLeader(0, leadingPeer());
+    setLeading(false);
     if (meters != null) {
       meters.close();
     }
@@ -120,32 +114,35 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
 
   @Override
   public void status(NodeStatus now) {
+    long peerBefore = leadingPeer();
     super.status(now);
     // The first status is the baseline, so that a recovered log does not count as throughput.
     if (hasStatus) {
       addProgress(host.committed(), now.commitIndex() - commitIndex);
       addProgress(host.applied(), now.appliedIndex() - appliedIndex);
     }
-    hasStatus = true;
     commitIndex = now.commitIndex();
     appliedIndex = now.appliedIndex();
+    if (!hasStatus && meters != null) {
+      meters.gauge(HostMeter.GROUP_COMMIT_INDEX, () -> commitIndex);
+      meters.gauge(HostMeter.GROUP_APPLIED_INDEX, () -> appliedIndex);
+    }
+    hasStatus = true;
     if (hasLeader() && now.leader().isEmpty()) {
       leaderlessSinceNanos = host.clock().monotonicTime();
     }
-    setLeader(now.leader().isPresent() ? now.leader().orElseThrow().value() : 0, now.isLeader());
+    setLeader(now.leader().isPresent() ? now.leader().orElseThrow().value() : 0, peerBefore);
   }
 
-  private void setLeader(long member, boolean local) {
-    long before = leadingPeer();
+  private void setLeader(long member, long peerBefore) {
     leader = member;
-    isLeader = local;
-    if (leadingPeer() != before) {
-      host.leaders().move(before, leadingPeer());
+    if (leadingPeer() != peerBefore) {
+      host.leaders().move(peerBefore, leadingPeer());
     }
   }
 
   private long leadingPeer() {
-    return isLeader || !hasLeader() ? PeerLeaders.NO_PEER : leader & RaftHost.MAX_ID;
+    return isLeader() || !hasLeader() ? PeerLeaders.NO_PEER : leader & RaftHost.MAX_ID;
   }
 
   private static void addProgress(LongAdder total, long entries) {

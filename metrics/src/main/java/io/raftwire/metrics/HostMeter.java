@@ -67,7 +67,7 @@ public enum HostMeter implements DocumentedMeter {
       "raftwire.host.busiest.group",
       GAUGE,
       "",
-      "Id of the group at this rank by bytes per second, or -1 if there is none",
+      "Id of the group at this rank by bytes per second; absent if the host has fewer groups",
       DIRECTION,
       RANK),
   /** The throughput of the busiest groups. */
@@ -79,7 +79,11 @@ public enum HostMeter implements DocumentedMeter {
       DIRECTION,
       RANK),
   /** Whether all groups have a leader. */
-  HAS_LEADER("etcd.server.has.leader", GAUGE, "", "1 if no group is without a leader, otherwise 0"),
+  HAS_LEADER(
+      "etcd.server.has.leader",
+      GAUGE,
+      "",
+      "1 if all groups have a leader, otherwise 0; absent without groups"),
   /** Whether the host leads a group. */
   IS_LEADER("etcd.server.is.leader", GAUGE, "", "1 if this host leads any group, otherwise 0"),
   /** Entries committed. */

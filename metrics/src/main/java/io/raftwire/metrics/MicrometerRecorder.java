@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -57,7 +56,6 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
   private final Mono<String> report;
   private volatile @Nullable MemberId member;
   private final ConcurrentMap<Object, MeterSet> peers = new ConcurrentHashMap<>();
-  private final AtomicReference<@Nullable Instant> certificateExpiry = new AtomicReference<>();
 
   private MicrometerRecorder(Builder builder) {
     this.registry = new SharedMeters(builder.registry);
@@ -165,15 +163,11 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
 
   @Override
   public void certificateExpires(Instant notAfter) {
-    if (certificateExpiry.getAndSet(notAfter) == null) {
-      transport.gauge(RaftwireMeter.CERTIFICATE_EXPIRY, this::remainingValidityNanos, "peer");
-    }
-  }
-
-  // The conversion saturates, since some certificates are valid until the year 9999.
-  private long remainingValidityNanos() {
-    Instant notAfter = Objects.requireNonNull(certificateExpiry.get());
-    return TimeUnit.NANOSECONDS.convert(Duration.between(Instant.now(), notAfter));
+    // The conversion saturates, since some certificates are valid until the year 9999.
+    transport.gaugeIfKnown(
+        RaftwireMeter.CERTIFICATE_EXPIRY,
+        () -> TimeUnit.NANOSECONDS.convert(Duration.between(Instant.now(), notAfter)),
+        "peer");
   }
 
   /** Removes all meters of this recorder. Call it after the transport has stopped. Idempotent. */

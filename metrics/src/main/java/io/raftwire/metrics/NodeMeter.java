@@ -14,7 +14,9 @@ import java.util.List;
  *
  * <p>A host publishes these meters too, except for {@link #TERM} and those with the tag {@code
  * peer}. Its gauges have the worst value among its running groups, so the same alert rules serve
- * both.
+ * both. They are absent while it has no running group.
+ *
+ * <p>The gauges of the log and the volume are absent until the log is open, and after a stop.
  */
 @SuppressWarnings("ImmutableEnumChecker") // the lists are from List.of or Stream.toList
 public enum NodeMeter implements DocumentedMeter {
@@ -27,7 +29,7 @@ public enum NodeMeter implements DocumentedMeter {
   FOLLOWER_LAG(
       "raftwire.node.follower.lag",
       "entries",
-      "Largest known lag among the members that this one leads, or 0 if it leads none"),
+      "Largest known lag among the members that this one leads; absent if it leads none"),
   /** The size of the log. */
   LOG_SIZE("raftwire.node.log.size", "bytes", "Size of the write-ahead log on disk"),
   /** The configured size of the log. */
@@ -65,7 +67,7 @@ public enum NodeMeter implements DocumentedMeter {
   MEMBER_LAST_CONTACT(
       "raftwire.member.last.contact",
       "seconds",
-      "Time since the member's last message, or since it became known; followers exchange none");
+      "Time since the member's last message; absent if there was none. Followers exchange none");
 
   private final Definition definition;
 

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.metrics;
 
-import io.micrometer.core.instrument.Tags;
 import io.raftwire.MemberId;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,11 +12,11 @@ final class PeerLeaders {
   /** Stands for this host, and for an unknown leader. */
   static final long NO_PEER = 0;
 
-  private final SharedMeters registry;
-  private final Map<Long, MeterSet> hosts = new HashMap<>();
+  private final MeterSet meters;
+  private final Map<Long, Integer> hosts = new HashMap<>();
 
-  PeerLeaders(SharedMeters registry) {
-    this.registry = registry;
+  PeerLeaders(MeterSet meters) {
+    this.meters = meters;
   }
 
   /** Records that the leader of a group has moved between two hosts. */
@@ -27,18 +26,10 @@ final class PeerLeaders {
   }
 
   private void add(long host, int groups) {
-    if (host == NO_PEER) {
-      return;
-    }
-    MeterSet meters =
-        hosts.computeIfAbsent(
-            host,
-            id ->
-                new MeterSet(
-                    registry, Tags.empty(), Map.of(RaftwireTag.PEER, MemberId.of(id).toString())));
-    if (meters.gaugeValue(HostMeter.PEER_LEADERS).addAndGet(groups) == 0) {
-      hosts.remove(host);
-      meters.close();
+    if (host != NO_PEER) {
+      int led = hosts.merge(host, groups, Integer::sum);
+      String peer = MemberId.of(host).toString();
+      meters.gaugeIfKnown(HostMeter.PEER_LEADERS, led == 0 ? null : () -> led, peer);
     }
   }
 }

@@ -22,6 +22,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Publishes the meters of a host with many groups: {@link HostMeter}, part of {@link NodeMeter},
@@ -42,6 +43,8 @@ public final class RaftHostMetrics implements HostRecorder {
   private final GroupRecorder.Host host;
   private final Map<Long, GroupRecorder> groups = new ConcurrentHashMap<>();
   private final Set<Long> failed = ConcurrentHashMap.newKeySet();
+  private final List<BusiestGroups> busiest;
+  private int ranks; // Guarded by this.
 
   /**
    * Registers the host's meters in the given registry.
@@ -76,9 +79,9 @@ public final class RaftHostMetrics implements HostRecorder {
         new GroupRecorder.Host(
             clock,
             ObservationTracer.of(observations),
-            new ReplicaHealth.Common(clock, meters),
+            new ReplicaHealth.Common(clock, meters, () -> groups.values().stream()),
             new NodeEventMeters(registry),
-            new PeerLeaders(shared),
+            new PeerLeaders(meters),
             meters.count(HostMeter.COMMITTED),
             meters.count(HostMeter.APPLIED));
     meters.gauge(HostMeter.GROUPS, groups::size);
@@ -86,15 +89,26 @@ public final class RaftHostMetrics implements HostRecorder {
     meters.gauge(HostMeter.LEADERS, () -> count(GroupRecorder::isLeader));
     meters.gauge(HostMeter.IS_LEADER, () -> count(GroupRecorder::isLeader) > 0 ? 1 : 0);
     meters.gauge(HostMeter.LEADERLESS_GROUPS, () -> count(group -> !group.hasLeader()));
-    meters.gauge(HostMeter.HAS_LEADER, () -> count(group -> !group.hasLeader()) == 0 ? 1 : 0);
     meters.gauge(
         HostMeter.LEADERLESS_TIME, () -> values(GroupRecorder::leaderlessNanos).max().orElse(0));
     meters.gauge(HostMeter.QUIESCENT_GROUPS, () -> count(GroupRecorder::isQuiescent));
     meters.gauge(HostMeter.PENDING, () -> values(GroupRecorder::pendingProposals).sum());
     meters.gauge(HostMeter.UNREADY_GROUPS, () -> count(group -> !group.isReady()));
-    ReplicaHealth.register(meters, host.health(), () -> groups.values().stream());
-    for (Direction direction : Direction.values()) {
-      new BusiestGroups(groups.values(), direction, clock).register(meters);
+    this.busiest =
+        Stream.of(Direction.values())
+            .map(direction -> new BusiestGroups(groups.values(), direction, clock))
+            .toList();
+  }
+
+  /** Registers or removes the gauges that have a value only with enough groups. */
+  private synchronized void groupsChanged() {
+    int before = ranks;
+    ranks = Math.min(groups.size(), BusiestGroups.RANKS);
+    if (ranks != before) {
+      busiest.forEach(ranking -> ranking.publish(meters, ranks));
+      host.health().hasReplicas(ranks > 0);
+      meters.gaugeIfKnown(
+          HostMeter.HAS_LEADER, ranks > 0 ? () -> count(g -> !g.hasLeader()) == 0 ? 1 : 0 : null);
     }
   }
 
@@ -119,6 +133,7 @@ public final class RaftHostMetrics implements HostRecorder {
             : null;
     GroupRecorder recorder = new GroupRecorder(group, host, own);
     groups.put(group, recorder);
+    groupsChanged();
     failed.remove(group);
     return recorder;
   }
@@ -132,8 +147,15 @@ public final class RaftHostMetrics implements HostRecorder {
   public void groupStopped(long group) {
     GroupRecorder recorder = groups.remove(group);
     if (recorder != null) {
-      recorder.stopped();
+      recorder.remove();
+      groupsChanged();
     }
+  }
+
+  @Override
+  public void stopped() {
+    host.health().stopped();
+    meters.gaugeIfKnown(HostMeter.AT_RISK_GROUPS, null);
   }
 
   @Override
@@ -143,7 +165,6 @@ public final class RaftHostMetrics implements HostRecorder {
 
   @Override
   public void groupsAtRisk(Supplier<List<Long>> ids) {
-    // It replaces the gauge of a host that has stopped.
     meters.gaugeIfKnown(HostMeter.AT_RISK_GROUPS, () -> ids.get().size());
     reports.detail("atRisk", () -> summarize(ids.get()));
   }

@@ -41,12 +41,10 @@ public final class RaftNodeMetrics implements NodeRecorder {
   private final TransportRecorder transport;
   private final RequestTracer tracer;
   private final NodeEventMeters events;
+  private final ReplicaHealth.Common common;
   private final ReplicaHealth health;
   private final MemberGauges members;
-
   private final Reports reports;
-
-  @SuppressWarnings("UnusedVariable") // A registry refers to the state of a gauge weakly.
   private final MeterSet meters;
 
   private volatile @Nullable NodeStatus status;
@@ -78,15 +76,14 @@ public final class RaftNodeMetrics implements NodeRecorder {
     this.events = new NodeEventMeters(registry);
     SharedMeters shared = new SharedMeters(registry);
     this.meters = new MeterSet(shared, Tags.empty(), Map.of());
-    ReplicaHealth.Common common = new ReplicaHealth.Common(registry.config().clock(), meters);
+    this.common = new ReplicaHealth.Common(registry.config().clock(), meters, this::replica);
     this.health = new ReplicaHealth(common);
     this.members = new MemberGauges(shared, registry.config().clock(), () -> status);
     this.reports = Reports.of(registry);
     reports.detail(
         "condition",
         () -> Optional.ofNullable(status).map(now -> now.condition().label()).orElse("starting"));
-    meters.gauge(NodeMeter.TERM, () -> (long) value(s -> s.term()));
-    ReplicaHealth.register(meters, common, () -> Stream.of(health));
+    common.hasReplicas(true);
     gauge(registry, "has.leader", "Whether a leader is known", now -> now.leader().isPresent());
     gauge(registry, "is.leader", "Whether this member is the leader", NodeStatus::isLeader);
     counter(registry, "committed", "Commit index of the log", s -> s.commitIndex());
@@ -94,6 +91,10 @@ public final class RaftNodeMetrics implements NodeRecorder {
     Gauge.builder("etcd.server.proposals.pending", this, node -> node.pending)
         .description("Proposals of this member that are not committed yet")
         .register(registry);
+  }
+
+  private Stream<ReplicaHealth> replica() {
+    return Stream.of(health);
   }
 
   private void gauge(
@@ -136,9 +137,17 @@ public final class RaftNodeMetrics implements NodeRecorder {
     health.status(now);
     NodeStatus before = status;
     status = now;
-    if (before != null && before.isLeader() && !now.isLeader()) {
+    if (before == null) {
+      meters.gauge(NodeMeter.TERM, () -> (long) value(s -> s.term()));
+    } else if (before.isLeader() && !now.isLeader()) {
       members.leadershipLost();
     }
+  }
+
+  @Override
+  public void stopped() {
+    common.stopped();
+    pending = 0;
   }
 
   @Override

@@ -5,7 +5,6 @@ package io.raftwire.metrics;
 import io.micrometer.core.instrument.Clock;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.spi.NodeRecorder;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -17,48 +16,55 @@ import java.util.stream.Stream;
  */
 class ReplicaHealth implements NodeRecorder {
 
-  /** What the replicas of a host have in common. */
+  /** What the replicas of a host have in common. Each gauge has the worst value among them. */
   static final class Common {
     private final Clock clock;
     private final MeterSet meters;
-    private final AtomicBoolean hasVolume = new AtomicBoolean();
-    private volatile LongSupplier logBytes = () -> 0;
-    private volatile LongSupplier freeBytes = () -> 0;
-    private volatile LongSupplier requiredBytes = () -> 0;
-    private volatile long maxLogBytes;
+    private final Supplier<Stream<? extends ReplicaHealth>> all;
+    private int leaders; // The replicas that know a lag. Guarded by this.
 
-    Common(Clock clock, MeterSet meters) {
+    Common(Clock clock, MeterSet meters, Supplier<Stream<? extends ReplicaHealth>> all) {
       this.clock = clock;
       this.meters = meters;
+      this.all = all;
+    }
+
+    /** Registers the gauges that need a replica. Without one, a stopped host would look ready. */
+    void hasReplicas(boolean any) {
+      LongSupplier ready = () -> all.get().allMatch(ReplicaHealth::isReady) ? 1 : 0;
+      meters.gaugeIfKnown(NodeMeter.READY, any ? ready : null);
+      gauge(NodeMeter.UNREADY_TIME, any, r -> r.ready ? 0 : r.since(r.unreadySince));
+      gauge(NodeMeter.SNAPSHOT_AGE, any, r -> r.since(r.snapshotAt));
+    }
+
+    /** Removes the gauges of the log and the volume, which are no longer measured. */
+    void stopped() {
+      Stream.of(
+              NodeMeter.LOG_SIZE, NodeMeter.LOG_LIMIT, NodeMeter.DISK_FREE, NodeMeter.DISK_REQUIRED)
+          .forEach(meter -> meters.gaugeIfKnown(meter, null));
+    }
+
+    private synchronized void addLeaders(int change) {
+      leaders += change;
+      gauge(NodeMeter.FOLLOWER_LAG, leaders > 0, r -> Math.max(0, r.followerLag));
+    }
+
+    private void gauge(NodeMeter meter, boolean known, ToLongFunction<ReplicaHealth> value) {
+      meters.gaugeIfKnown(meter, known ? () -> all.get().mapToLong(value).max().orElse(0) : null);
     }
   }
 
   private final Common common;
   private volatile boolean ready;
+  private volatile boolean leader;
   private volatile long unreadySince;
   private volatile long snapshotAt;
-  private volatile long followerLag;
+  private volatile long followerLag = -1; // It is negative while it is unknown.
 
   ReplicaHealth(Common common) {
     this.common = common;
     this.unreadySince = common.clock.monotonicTime();
     this.snapshotAt = unreadySince;
-  }
-
-  /** Registers the gauges, each with the worst value among some replicas. */
-  static void register(
-      MeterSet meters, Common common, Supplier<Stream<? extends ReplicaHealth>> all) {
-    meters.gauge(NodeMeter.READY, () -> all.get().allMatch(ReplicaHealth::isReady) ? 1 : 0);
-    meters.gauge(NodeMeter.UNREADY_TIME, max(all, r -> r.ready ? 0 : r.since(r.unreadySince)));
-    meters.gauge(NodeMeter.FOLLOWER_LAG, max(all, r -> r.followerLag));
-    meters.gauge(NodeMeter.LOG_SIZE, () -> common.logBytes.getAsLong());
-    meters.gauge(NodeMeter.LOG_LIMIT, () -> common.maxLogBytes);
-    meters.gauge(NodeMeter.SNAPSHOT_AGE, max(all, r -> r.since(r.snapshotAt)));
-  }
-
-  private static LongSupplier max(
-      Supplier<Stream<? extends ReplicaHealth>> all, ToLongFunction<ReplicaHealth> value) {
-    return () -> all.get().mapToLong(value).max().orElse(0);
   }
 
   private long since(long time) {
@@ -69,39 +75,46 @@ class ReplicaHealth implements NodeRecorder {
     return ready;
   }
 
+  boolean isLeader() {
+    return leader;
+  }
+
   @Override
   public void status(NodeStatus now) {
     if (ready && !now.ready()) {
       unreadySince = common.clock.monotonicTime();
     }
     ready = now.ready();
+    setLeading(now.isLeader());
+  }
+
+  void setLeading(boolean now) {
+    leader = now;
     // A node that has stopped records no further lag.
-    if (!now.isLeader()) {
-      followerLag = 0;
+    if (!now) {
+      followerLag(0);
     }
   }
 
   @Override
   public void followerLag(long entries) {
-    followerLag = entries;
+    boolean wasKnown = followerLag >= 0;
+    followerLag = leader ? entries : -1;
+    if (wasKnown != leader) {
+      common.addLeaders(leader ? 1 : -1);
+    }
   }
 
   @Override
   public void logOpened(LongSupplier bytes, long maxBytes) {
-    common.logBytes = bytes;
-    common.maxLogBytes = maxBytes;
+    common.meters.gaugeIfKnown(NodeMeter.LOG_SIZE, bytes);
+    common.meters.gaugeIfKnown(NodeMeter.LOG_LIMIT, () -> maxBytes);
   }
 
   @Override
   public void volumeMeasured(LongSupplier freeBytes, LongSupplier requiredBytes) {
-    // A node that replaces a stopped one keeps its recorder.
-    common.freeBytes = freeBytes;
-    common.requiredBytes = requiredBytes;
-    // The gauges appear only now, since a value of 0 would look like a full volume.
-    if (common.hasVolume.compareAndSet(false, true)) {
-      common.meters.gauge(NodeMeter.DISK_FREE, () -> common.freeBytes.getAsLong());
-      common.meters.gauge(NodeMeter.DISK_REQUIRED, () -> common.requiredBytes.getAsLong());
-    }
+    common.meters.gaugeIfKnown(NodeMeter.DISK_FREE, freeBytes);
+    common.meters.gaugeIfKnown(NodeMeter.DISK_REQUIRED, requiredBytes);
   }
 
   @Override

@@ -300,6 +300,8 @@ class PrometheusInteropTest {
               NodeStatus.Condition.READY,
               true,
               Members.NONE));
+      node.followerLag(0);
+      node.logOpened(() -> 1 << 20, 1L << 30);
       node.volumeMeasured(() -> 10L << 30, () -> 1L << 30);
       this.endpoint =
           new MetricsEndpoint(

@@ -58,8 +58,10 @@ class RaftHostMetricsTest {
     reportEverything(group, 1);
     PeerRecorder peer = peer(group);
 
+    // The first ten groups register the host's gauges of the ranks.
+    LongStream.range(1, 10).forEach(host::group);
     // All that is allocated, and so an upper bound of what is retained.
-    assertThat(allocatedBytes(() -> LongStream.rangeClosed(1, 10_000).forEach(host::group)))
+    assertThat(allocatedBytes(() -> LongStream.range(10, 10_010).forEach(host::group)))
         .isBetween(10_000L, 10_000L * 300);
     Runnable record =
         () ->
@@ -190,7 +192,7 @@ class RaftHostMetricsTest {
     eight.received(PeerChannel.MESSAGE, 1, 50);
     clock.addSeconds(5);
     assertThat(List.of(busiest("send", 1), busiest("send", 2), busiest("send", 3)))
-        .containsExactly("7: 10000", "8: 100", "-1: 0");
+        .containsExactly("7: 10000", "8: 100", "absent");
     assertThat(busiest("receive", 1)).isEqualTo("8: 10");
 
     eight.sent(PeerChannel.MSGAPP, 1, 300);
@@ -199,15 +201,17 @@ class RaftHostMetricsTest {
 
     host.groupStopped(8);
     clock.addSeconds(5);
-    assertThat(List.of(busiest("send", 1), busiest("send", 2))).containsExactly("7: 0", "-1: 0");
+    assertThat(List.of(busiest("send", 1), busiest("send", 2))).containsExactly("7: 0", "absent");
   }
 
   @Test
   void rankingDoesNotChangeDuringAScrapeUnlessReadsNeverPause() {
-    peer(host.group(7)).sent(PeerChannel.MSGAPP, 1, 800);
+    PeerRecorder seven = peer(host.group(7));
+    assertThat(busiest("send", 1)).isEqualTo("7: 0");
+    seven.sent(PeerChannel.MSGAPP, 1, 800);
     clock.add(Duration.ofMillis(3900));
     for (int millis = 3900; millis < 8000; millis += 100) {
-      assertThat(busiest("send", 1)).isEqualTo("-1: 0");
+      assertThat(busiest("send", 1)).isEqualTo("7: 0");
       clock.add(Duration.ofMillis(100));
     }
     assertThat(busiest("send", 1)).isEqualTo("7: 100");
@@ -217,7 +221,7 @@ class RaftHostMetricsTest {
   void selectedGroupHasItsOwnMetersWhileItRuns() {
     List<String> before = series();
     NodeRecorder group = host.group(SELECTED);
-    assertThat(series()).hasSize(before.size() + 10);
+    assertThat(registry.scrape()).doesNotContain("_index{");
     reportEverything(group, 300);
     peer(group).close();
 
@@ -264,7 +268,12 @@ class RaftHostMetricsTest {
 
     two.status(follower(Optional.empty()));
     assertThat(registry.scrape())
-        .contains("raftwire_node_ready 0.0", "raftwire_host_unready_groups 1.0");
+        .contains("raftwire_node_ready 0.0", "raftwire_host_unready_groups 1.0")
+        .contains("raftwire_node_follower_lag_entries 4.0");
+
+    host.groupStopped(1);
+    two.followerLag(0);
+    assertThat(registry.scrape()).doesNotContain("follower_lag");
   }
 
   @Test
@@ -293,8 +302,12 @@ class RaftHostMetricsTest {
   /** Returns the id and the bytes per second at a rank. */
   private String busiest(String direction, int rank) {
     String[] tags = {"direction", direction, "rank", Integer.toString(rank)};
-    Gauge id = registry.get(HostMeter.BUSIEST_GROUP.getName()).tags(tags).gauge();
-    Gauge rate = registry.get(HostMeter.BUSIEST_THROUGHPUT.getName()).tags(tags).gauge();
+    Gauge id = registry.find(HostMeter.BUSIEST_GROUP.getName()).tags(tags).gauge();
+    Gauge rate = registry.find(HostMeter.BUSIEST_THROUGHPUT.getName()).tags(tags).gauge();
+    if (id == null || rate == null) {
+      assertThat(id).isSameAs(rate);
+      return "absent";
+    }
     return (long) id.value() + ": " + (long) rate.value();
   }
 

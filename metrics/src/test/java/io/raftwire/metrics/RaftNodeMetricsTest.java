@@ -31,6 +31,17 @@ import org.junit.jupiter.api.Test;
 
 class RaftNodeMetricsTest {
 
+  private static final NodeStatus LEADER =
+      new NodeStatus(
+          RaftRole.LEADER,
+          Optional.of(MemberId.of(1)),
+          2,
+          9,
+          7,
+          NodeStatus.Condition.READY,
+          true,
+          Members.NONE);
+
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final NodeRecorder metrics = RaftwireMetrics.of(registry);
@@ -39,16 +50,7 @@ class RaftNodeMetricsTest {
   void metersHaveEtcdsNames() {
     assertThat(registry.scrape()).contains("etcd_server_has_leader 0.0");
 
-    metrics.status(
-        new NodeStatus(
-            RaftRole.LEADER,
-            Optional.of(MemberId.of(1)),
-            2,
-            9,
-            7,
-            NodeStatus.Condition.READY,
-            true,
-            Members.NONE));
+    metrics.status(LEADER);
     metrics.leaderChanged();
     metrics.pending(3);
     metrics.failed(Reason.TIMEOUT);
@@ -77,16 +79,7 @@ class RaftNodeMetricsTest {
     node.logOpened(() -> 300, 1000);
     assertThat(timed.scrape()).doesNotContain("raftwire_node_disk");
     node.volumeMeasured(() -> 9000, () -> 1300);
-    node.status(
-        new NodeStatus(
-            RaftRole.LEADER,
-            Optional.of(MemberId.of(1)),
-            2,
-            9,
-            7,
-            NodeStatus.Condition.READY,
-            true,
-            Members.NONE));
+    node.status(LEADER);
     node.followerLag(4);
     clock.addSeconds(5);
     System.gc(); // a registry refers to the state of a gauge weakly
@@ -118,8 +111,8 @@ class RaftNodeMetricsTest {
         .contains(
             "raftwire_node_ready 0.0",
             "raftwire_node_unready_time_seconds 2.0",
-            "raftwire_node_follower_lag_entries 0.0",
-            "raftwire_node_snapshot_age_seconds 2.0");
+            "raftwire_node_snapshot_age_seconds 2.0")
+        .doesNotContain("follower_lag");
   }
 
   @Test
@@ -128,16 +121,7 @@ class RaftNodeMetricsTest {
     MemberStatus self = new MemberStatus(MemberRole.LEADER, OptionalLong.of(0), Optional.empty());
     MemberStatus learner =
         new MemberStatus(MemberRole.LEARNER, OptionalLong.of(4), Optional.of(Duration.ofHours(1)));
-    metrics.status(
-        new NodeStatus(
-            RaftRole.LEADER,
-            Optional.of(one),
-            2,
-            9,
-            7,
-            NodeStatus.Condition.READY,
-            true,
-            Members.NONE));
+    metrics.status(LEADER);
     metrics.cluster(
         one,
         () ->
@@ -153,6 +137,12 @@ class RaftNodeMetricsTest {
             "raftwire_member_voter{peer=\"a\"} 0.0",
             "raftwire_member_lag_entries{peer=\"a\"} 4.0",
             "raftwire_member_last_contact_seconds{peer=\"a\"} 36");
+
+    MemberStatus silent =
+        new MemberStatus(MemberRole.FOLLOWER, OptionalLong.empty(), Optional.empty());
+    metrics.cluster(
+        one, () -> new ClusterStatus(Optional.of(one), 2, 9, Map.of(MemberId.of(11), silent)));
+    assertThat(registry.scrape()).contains("peer=\"b\"").doesNotContain("last_contact_seconds{");
 
     metrics.cluster(one, () -> new ClusterStatus(Optional.of(one), 2, 9, Map.of(one, self)));
     metrics.status(
@@ -185,7 +175,10 @@ class RaftNodeMetricsTest {
     PeerRecorder peer = metrics.transport().peer(MemberId.of(1), MemberId.of(2));
     Traffic.reportLanes(peer);
     Traffic.reportAllEvents(peer);
+    metrics.logOpened(() -> 300, 1000);
     metrics.volumeMeasured(() -> 9000, () -> 1300);
+    metrics.status(LEADER);
+    metrics.followerLag(0);
 
     String dashboard;
     try (InputStream in =

@@ -99,7 +99,7 @@ export function memberRows({cluster, titleOf}) {
     const own = name => report?.gauges[name];
     const age = cluster.age(id);
     const unready = own('host.unready.groups');
-    const condition = report?.condition ?? (unready > 0 ? `${count(unready)} groups are not ready` : unready === 0 ? 'ready' : 'running');
+    const condition = report?.condition ?? (unready > 0 ? `${count(unready)} groups are not ready` : own('host.groups') > 0 ? 'ready' : 'running');
     const silence = age === undefined ? 'has not reported' : `last report ${seconds(Math.round(age / 1000))} ago`;
     const role = own('host.groups') !== undefined ? `leads ${count(own('host.leaders'))} of ${count(own('host.groups'))}`
       : cluster.gauge('member.leader', id) === 1 ? 'leader' : {0: 'learner', 1: 'follower'}[cluster.gauge('member.voter', id)];
@@ -114,9 +114,9 @@ export function memberRows({cluster, titleOf}) {
 
 /** Returns the rows of the groups that send the most, over all hosts. */
 export function busiestRows({cluster, titleOf}) {
-  const all = cluster.reports.flatMap(({id, gauges}) => Object.keys(gauges).filter(key => key.startsWith('host.busiest.group/send/') && gauges[key] >= 0)
+  const all = cluster.reports.flatMap(({id, gauges}) => Object.keys(gauges).filter(key => key.startsWith('host.busiest.group/send/'))
     .map(key => ({id, group: gauges[key], rate: gauges[key.replace('group', 'bytes.per.second')]})));
-  return all.sort((a, b) => b.rate - a.rate).slice(0, 10).map(({id, group, rate}, key) => ({key: String(key), cells: [String(group), titleOf(id), bytesPerSecond(rate)]}));
+  return all.filter(({rate}) => rate > 0).sort((a, b) => b.rate - a.rate).slice(0, 10).map(({id, group, rate}, key) => ({key: String(key), cells: [String(group), titleOf(id), bytesPerSecond(rate)]}));
 }
 
 /** The matrix of who sends how much to whom. `stateOf(from, to)` may override a link's state. */

@@ -105,7 +105,8 @@ function viewOf(data, cluster, settings, extension) {
     const {peer} = filter;
     // Followers exchange no messages while they have a leader.
     const expected = !leader || leader === local || leader === peer;
-    const silent = expected && meters.now('raftwire.member.last.contact', {peer}) > SILENT_SECONDS;
+    // A member that has never sent a message has no time of last contact.
+    const silent = expected && members.includes(peer) && (meters.now('raftwire.member.last.contact', {peer}) ?? Infinity) > SILENT_SECONDS;
     const active = meters.now('raftwire.peer.active', filter);
     return extension.stateOf?.(peer) ?? (active === 0 ? 'disconnected' : silent ? 'silent' : active ? 'connected' : 'not a peer');
   }
@@ -120,7 +121,7 @@ function viewOf(data, cluster, settings, extension) {
     }));
   return {
     meters, cluster, nameOf, titleOf, members, local, leader, links, stateOf, isHost,
-    isNode: !isHost && meters.now('raftwire.node.term') !== null,
+    isNode: !isHost && meters.now('raftwire.node.ready') !== null,
     split: settings.split,
     times: data.times.map(time => (data.origin + time) / 1000),
     span: Math.min(settings.span, Math.max(30, elapsed)),
@@ -296,7 +297,7 @@ function host(extension) {
   const busiest = (title, direction) => card(title, table('busiest-' + direction, ['Group', 'Rate'], 'All groups are idle.', ({meters}) => {
     const ranked = meters.groups(['raftwire.host.busiest.group'], ['direction', 'rank'], {direction})
       .map(tags => [tags.rank, meters.now('raftwire.host.busiest.group', tags), meters.now('raftwire.host.busiest.bytes.per.second', tags)])
-      .filter(([, id]) => id >= 0);
+      .filter(([, , rate]) => rate > 0);
     return ranked.map(([key, id, rate]) => ({key, kind: 'bar', share: rate / ranked[0][2], cells: [String(id), bytesPerSecond(rate)]}));
   }, bar));
   return section('Groups', view => view.isHost,

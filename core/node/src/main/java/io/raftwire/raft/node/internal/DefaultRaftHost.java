@@ -236,7 +236,7 @@ public final class DefaultRaftHost implements Host.Groups {
   public Mono<Void> close() {
     balancer.stop();
     reconciler.stop();
-    return groups.idle().then(Mono.defer(router::stop));
+    return groups.idle().doOnTerminate(config.recorder()::stopped).then(Mono.defer(router::stop));
   }
 
   // ---- operations

@@ -59,4 +59,7 @@ public interface HostRecorder {
 
   /** Records that a running group became quiescent or woke up. A group starts awake. */
   default void quiescent(long group, boolean quiescent) {}
+
+  /** Records that the host has stopped all its groups. All suppliers are now outdated. */
+  default void stopped() {}
 }

@@ -85,6 +85,9 @@ public interface NodeRecorder {
   /** Records an occurrence of an infrequent event. */
   default void event(Event event) {}
 
+  /** Records that the node has stopped, after its last status. Its suppliers are now outdated. */
+  default void stopped() {}
+
   /** An infrequent event. */
   enum Event {
     /** A proposal was sent again. */

@@ -481,6 +481,7 @@ public final class Mailbox
                       NodeStatus.Condition.NO_LEADER,
                       false,
                       last.members()));
+              node.recorder().stopped();
             })
         .doOnTerminate(() -> statuses.tryEmitComplete())
         .subscribeOn(node.scheduler(Environment.Pool.RAFT));

@@ -150,6 +150,11 @@ public final class IsolatedRecorder {
     public void event(Event event) {
       run(() -> delegate.event(event));
     }
+
+    @Override
+    public void stopped() {
+      run(delegate::stopped);
+    }
   }
 
   private final class Host implements HostRecorder {
@@ -199,6 +204,11 @@ public final class IsolatedRecorder {
     @Override
     public void quiescent(long group, boolean quiescent) {
       run(() -> delegate.quiescent(group, quiescent));
+    }
+
+    @Override
+    public void stopped() {
+      run(delegate::stopped);
     }
   }
 
