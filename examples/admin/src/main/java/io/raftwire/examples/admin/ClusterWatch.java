@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.admin;
 
+import static io.raftwire.TransportRecorder.MAX_REPORT_CHARS;
 import static java.util.stream.Collectors.toMap;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -20,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -53,6 +55,8 @@ final class ClusterWatch {
   private final Map<String, Long> reportedAt = new HashMap<>();
   private Map<String, JsonNode> reports = Map.of();
   private Map<String, JsonNode> previous = Map.of();
+  // Why a report of the latest poll was refused. An event loop writes it.
+  private volatile @Nullable String error;
 
   ClusterWatch(Function<PeerUrl, HttpClient> clients, PeerUrls given) {
     this.clients = clients;
@@ -63,10 +67,8 @@ final class ClusterWatch {
   void run(Terminal terminal) throws IOException, InterruptedException {
     poll();
     if (reports.isEmpty()) {
-      throw new IOException(
-          "--url: "
-              + given
-              + " has no report (expected: a member with raftwire-metrics' recorder)");
+      String none = given + " has no report (expected: a member with raftwire-metrics' recorder)";
+      throw new IOException("--url: " + Objects.requireNonNullElse(error, none));
     }
     while (true) {
       Thread.sleep(INTERVAL.toMillis());
@@ -83,6 +85,7 @@ final class ClusterWatch {
     Set<PeerUrl> all = new HashSet<>(given.urls());
     urls.values().forEach(member -> all.addAll(member.urls()));
     previous = reports;
+    error = null;
     reports =
         Flux.fromIterable(all)
             .flatMap(this::request)
@@ -110,11 +113,21 @@ final class ClusterWatch {
         .apply(url)
         .get()
         .uri("/raftwire/report")
-        .responseSingle((response, body) -> body.asString())
-        .flatMap(text -> Mono.fromCallable(() -> JSON.readTree(text)))
+        .response((response, body) -> body.asString())
+        .collect(StringBuilder::new, (text, more) -> requireBounded(url, text.append(more)))
+        .flatMap(text -> Mono.fromCallable(() -> JSON.readTree(text.toString())))
         .filter(report -> report.has("links") && peersIn(report).size() <= MAX_LINKS)
         .timeout(TIMEOUT)
         .onErrorComplete();
+  }
+
+  /** An endless response would otherwise fill the heap. */
+  private void requireBounded(PeerUrl url, StringBuilder text) {
+    if (text.length() > MAX_REPORT_CHARS) {
+      String limit = " is too long (expected: at most " + MAX_REPORT_CHARS + " characters)";
+      error = "the report of " + url + limit;
+      throw new IllegalArgumentException(error);
+    }
   }
 
   private ObjectNode describe() {
@@ -123,6 +136,9 @@ final class ClusterWatch {
         .values()
         .forEach(report -> report.path("links").fieldNames().forEachRemaining(ids::add));
     ObjectNode result = Terminal.object().put("reporting", reports.size() + " of " + ids.size());
+    if (error != null) {
+      result.put("error", error);
+    }
     ArrayNode members = result.putArray("members");
     ArrayNode matrix = result.putArray("links");
     for (String id : ids) {
@@ -147,17 +163,21 @@ final class ClusterWatch {
     JsonNode free = own.path("node.disk.free");
     return Terminal.object()
         .put("id", id)
-        .put("state", state(id, own.path("host.unready.groups").asLong()))
+        .put("state", state(id, own))
         .put("url", urls.containsKey(id) ? urls.get(id).toString() : null)
         .put("role", role(id, own))
         .put("lag", lag.isNumber() ? Long.valueOf(lag.asLong()) : null)
         .put("freeDisk", free.isNumber() ? bytes(free.asDouble()) : null);
   }
 
-  private String state(String id, long unreadyGroups) {
+  private String state(String id, JsonNode own) {
     if (reports.containsKey(id)) {
-      String ofHost = unreadyGroups > 0 ? unreadyGroups + " groups are not ready" : "ready";
-      return report(reports, id).path("condition").asText(ofHost);
+      long unready = own.path("host.unready.groups").asLong();
+      // Without groups, the report does not show whether the member is ready.
+      String ofHost = own.path("host.groups").asLong() > 0 ? "ready" : "running";
+      return report(reports, id)
+          .path("condition")
+          .asText(unready > 0 ? unready + " groups are not ready" : ofHost);
     }
     Long at = reportedAt.get(id);
     return (isDown(id) ? "down" : "unknown")
@@ -223,13 +243,13 @@ final class ClusterWatch {
             JsonNode gauges = report.path("gauges");
             groups.add(
                 new Group(
-                    gauges.path("host.busiest.group/send/" + rank).asLong(-1),
+                    gauges.path("host.busiest.group/send/" + rank).asLong(),
                     host,
                     gauges.path("host.busiest.bytes.per.second/send/" + rank).asDouble()));
           }
         });
     return groups.stream()
-        .filter(group -> group.id() >= 0)
+        .filter(group -> group.rate() > 0)
         .sorted(Comparator.comparingDouble(Group::rate).reversed())
         .limit(BUSIEST_GROUPS)
         .map(

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.admin;
 
+import static io.raftwire.TransportRecorder.MAX_REPORT_CHARS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,11 +15,15 @@ import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
+import reactor.netty.DisposableServer;
+import reactor.netty.http.server.HttpServer;
 
 class AdminWatchTest {
 
@@ -102,6 +107,30 @@ class AdminWatchTest {
     try (Lab lab = new Lab(root, false)) {
       lab.cluster(0, 1);
       assertThat(lab.fails(1, "status", "@1", "--watch")).contains(lab.url(1), "has no report");
+    }
+  }
+
+  @Test
+  void refusesAReportThatIsTooLong() throws Exception {
+    String report = "{\"id\": \"1\", \"links\": {}}";
+    AtomicReference<String> padding =
+        new AtomicReference<>(" ".repeat(MAX_REPORT_CHARS - report.length()));
+    DisposableServer member =
+        HttpServer.create()
+            .host("127.0.0.1")
+            .handle((request, response) -> response.sendString(Flux.just(report, padding.get())))
+            .bindNow();
+    String url = "http://127.0.0.1:" + member.port();
+    String error = "the report of " + url + " is too long (expected: at most 1048576 characters)";
+    try (Lab lab = new Lab(root, false)) {
+      watch("--url=" + url);
+      await(now -> now.path("reporting").asText().equals("1 of 1"));
+
+      padding.updateAndGet(spaces -> spaces + " ");
+      await(now -> now.path("error").asText().equals(error));
+      assertThat(lab.fails(1, "status", "--url=" + url, "--watch")).contains(error);
+    } finally {
+      member.disposeNow();
     }
   }
 
