@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the meters of a host with many groups: {@link HostMeter}, part of {@link NodeMeter},
@@ -35,6 +36,8 @@ public final class RaftHostMetrics implements HostRecorder {
 
   private static final int MAX_LISTED_GROUPS = 20;
 
+  private record Scan(List<Long> ids, long expiry) {}
+
   private final TransportRecorder transport;
   private final LongPredicate selected;
   private final SharedMeters shared;
@@ -45,6 +48,7 @@ public final class RaftHostMetrics implements HostRecorder {
   private final Set<Long> failed = ConcurrentHashMap.newKeySet();
   private final List<BusiestGroups> busiest;
   private int ranks; // Guarded by this.
+  private volatile @Nullable Scan lastScan;
 
   /**
    * Registers the host's meters in the given registry.
@@ -165,8 +169,25 @@ public final class RaftHostMetrics implements HostRecorder {
 
   @Override
   public void groupsAtRisk(Supplier<List<Long>> ids) {
-    meters.gaugeIfKnown(HostMeter.AT_RISK_GROUPS, () -> ids.get().size());
-    reports.detail("atRisk", () -> summarize(ids.get()));
+    lastScan = null;
+    meters.gaugeIfKnown(HostMeter.AT_RISK_GROUPS, () -> atRisk(ids).size());
+    reports.detail("atRisk", () -> summarize(atRisk(ids)));
+  }
+
+  /**
+   * Reuses a result for 100 times as long as it took, but for at most 5 s. Each scrape, sample and
+   * report would otherwise examine every group of the cluster.
+   */
+  private List<Long> atRisk(Supplier<List<Long>> source) {
+    long start = host.clock().monotonicTime();
+    Scan scan = lastScan;
+    if (scan == null || start - scan.expiry() >= 0) {
+      List<Long> ids = source.get();
+      long took = host.clock().monotonicTime() - start;
+      scan = new Scan(ids, start + Math.min(100 * took, Duration.ofSeconds(5).toNanos()));
+      lastScan = scan;
+    }
+    return scan.ids();
   }
 
   // The ids are strings, because JavaScript would round them.

@@ -13,6 +13,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
+import io.raftwire.metrics.report.Reports;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.NodeStatus;
@@ -23,6 +24,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -274,6 +276,21 @@ class RaftHostMetricsTest {
     host.groupStopped(1);
     two.followerLag(0);
     assertThat(registry.scrape()).doesNotContain("follower_lag");
+  }
+
+  @Test
+  void groupsAtRiskAreReusedForAHundredTimesTheirCost() {
+    AtomicLong scans = new AtomicLong();
+    host.groupsAtRisk(
+        () -> {
+          clock.add(Duration.ofMillis(30));
+          return LongStream.range(0, scans.incrementAndGet()).boxed().toList();
+        });
+    assertThat(registry.scrape()).contains("raftwire_host_at_risk_groups 1.0");
+    clock.add(Duration.ofMillis(2900));
+    assertThat(Reports.of(registry).report(MemberId.of(1))).contains("\"count\":1");
+    clock.add(Duration.ofMillis(100));
+    assertThat(registry.scrape()).contains("raftwire_host_at_risk_groups 2.0");
   }
 
   @Test
