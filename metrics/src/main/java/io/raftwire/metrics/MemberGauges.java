@@ -11,9 +11,12 @@ import io.raftwire.raft.node.ClusterStatus.MemberStatus;
 import io.raftwire.raft.node.NodeStatus;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,13 +36,9 @@ final class MemberGauges {
   }
 
   synchronized void update(MemberId local, ClusterStatus cluster) {
-    members.forEach(
-        (id, meters) -> {
-          if (!cluster.members().containsKey(id)) {
-            meters.close();
-          }
-        });
-    members.keySet().retainAll(cluster.members().keySet());
+    Set<MemberId> removed = new HashSet<>(members.keySet());
+    removed.removeAll(cluster.members().keySet());
+    removed.forEach(id -> Objects.requireNonNull(members.remove(id)).close());
     cluster.members().forEach((id, member) -> update(id, id.equals(local), member));
   }
 
