@@ -67,10 +67,10 @@ class TrueNodeMetersTest {
     RaftNode<String, String, Discard> leader = nodes.get(0);
     Readings own = meters.get(0);
     leader.propose("").block(WAIT);
-    long index = leader.status().appliedIndex();
     for (int i = 0; i < 3; i++) {
       int member = i;
-      eventually(() -> assertNode(member, nodes.get(member).status(), index));
+      eventually(
+          () -> assertNode(member, nodes.get(member).status(), leader.status().appliedIndex()));
     }
     eventually(() -> own.of("raftwire.node.follower.lag").isZero());
     meters.get(1).assertAbsent("raftwire.node.follower.lag", "raftwire.member.lag");

@@ -121,9 +121,8 @@ class TrueTransportMetersTest {
     double age = secondsSince(connected);
     one.of("raftwire.stream.age").isBetween(4 * age, 4 * secondsSince(began));
 
-    Message misdirected =
-        Message.newBuilder().setFrom(2).setTo(9).setType(MessageType.MsgHeartbeat).build();
-    Http.post(urls.get(0) + "/raft", misdirected.toByteString().toStringUtf8(), HEADERS);
+    // This is a heartbeat from member 2 to member 9, in protobuf.
+    Http.post(urls.get(0) + "/raft", "\010\010\020\011\030\002", HEADERS);
     eventually(() -> one.of("raftwire.receive.failures").isOne());
     eventually(() -> one.of("etcd_network_peer_received_failures_total").isOne());
 
@@ -255,7 +254,7 @@ class TrueTransportMetersTest {
     start(1, one, peer, config -> config.linkTimeout(Duration.ofSeconds(1)));
     eventually(
         () -> {
-          one.of("raftwire.peer.rtt").isBetween(0.05, secondsSince(began));
+          one.of("raftwire.peer.rtt").isBetween(0.05, Math.max(0.05, secondsSince(began)));
           one.of("raftwire.clock.difference").isCloseTo(3600, within(secondsSince(began)));
         });
 
