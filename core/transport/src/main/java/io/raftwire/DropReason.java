@@ -18,6 +18,8 @@ public enum DropReason {
   WRONG_ADDRESS("wrong-address"),
   /** Its type is local to a node and must not be sent over the network. */
   LOCAL_TYPE("local-type"),
+  /** It is an opaque {@linkplain Payloads payload}, and the stream's reader is an etcd member. */
+  PAYLOAD_FOR_ETCD("payload-for-etcd"),
   /** Its group does not run on this host of a {@link MultiplexTransport}. */
   UNKNOWN_GROUP("unknown-group");
 

@@ -19,7 +19,8 @@ import io.raftwire.raftpb.SnapshotMetadata;
  * A payload has the lanes, back-pressure, pipeline, TLS and meters of any other message. It may be
  * lost when a connection breaks, and an urgent one may overtake bulk ones. The transport never
  * inspects, merges or replaces it. {@link Message#getFrom} names its sender. Both members must run
- * Raftwire's transport. All methods may be called from any thread.
+ * Raftwire's transport: a payload for an etcd member is dropped and logged, and a snapshot with a
+ * payload fails. All methods may be called from any thread.
  */
 public final class Payloads {
 

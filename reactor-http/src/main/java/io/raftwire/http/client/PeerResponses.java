@@ -10,6 +10,7 @@ import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
 import io.raftwire.PeerChannel;
 import io.raftwire.http.config.ProtocolVersion;
+import io.raftwire.http.exchange.Extensions;
 import io.raftwire.http.exchange.Failures;
 import io.raftwire.http.exchange.PeerHeaders;
 import io.raftwire.http.member.RemoteMember;
@@ -94,6 +95,11 @@ public final class PeerResponses {
         member.incompatibleVersion(detail);
         return failure(channel, Reason.VERSION, detail);
       }
+    }
+    if (status.equals(HttpResponseStatus.NOT_FOUND)
+        && response.fullPath().startsWith(Extensions.PATH)) {
+      return failure(
+          channel, Reason.REFUSED, "status 404: only Raftwire accepts payloads and compression");
     }
     return failure(
         channel,

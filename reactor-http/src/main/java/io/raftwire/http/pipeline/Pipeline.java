@@ -15,6 +15,7 @@ import io.raftwire.PeerUrl;
 import io.raftwire.http.client.HttpClients;
 import io.raftwire.http.client.PeerResponses;
 import io.raftwire.http.codec.MessageBody;
+import io.raftwire.http.exchange.Extensions;
 import io.raftwire.http.exchange.Failures;
 import io.raftwire.http.exchange.LateSignals;
 import io.raftwire.http.exchange.ProgressTimeout;
@@ -158,7 +159,7 @@ public final class Pipeline {
                         request.set(member.recorder().request(CHANNEL, headers::set));
                       })
                   .post()
-                  .uri(PATH)
+                  .uri(Extensions.isPayload(message) ? Extensions.PATH : PATH)
                   .send(body(message))
                   .response(
                       (response, body) ->

@@ -6,6 +6,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.raftwire.PeerChannel;
 import io.raftwire.TransportFactory;
 import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.http.exchange.Extensions;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -17,9 +18,9 @@ import reactor.netty.http.server.HttpServerResponse;
  * handler sees a request. {@link AcceptedConnection} applies the same timeouts to all of them.
  */
 public enum Endpoint {
-  PIPELINE("/raft", "POST", Access.CLUSTER, Body.MESSAGE),
+  PIPELINE("/raft|" + Extensions.PATH, "POST", Access.CLUSTER, Body.MESSAGE),
   STREAM("/raft/stream/.*", "GET", Access.CLUSTER, Body.IGNORED),
-  SNAPSHOT("/raft/snapshot", "POST", Access.CLUSTER, Body.SNAPSHOT),
+  SNAPSHOT("(/raft|" + Extensions.PATH + ")/snapshot", "POST", Access.CLUSTER, Body.SNAPSHOT),
   PROBE("/raft/probing", null, Access.ANY, Body.IGNORED),
   REPORT("/raftwire/report", "GET", Access.ANY, Body.IGNORED),
   CONTROL("/raftwire/control", "POST", Access.ANY, Body.CONTROL),

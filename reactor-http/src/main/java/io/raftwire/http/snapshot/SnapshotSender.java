@@ -17,6 +17,7 @@ import io.raftwire.PeerUrl;
 import io.raftwire.http.client.HttpClients;
 import io.raftwire.http.client.PeerResponses;
 import io.raftwire.http.codec.Compressor;
+import io.raftwire.http.exchange.Extensions;
 import io.raftwire.http.exchange.Failures;
 import io.raftwire.http.exchange.LateSignals;
 import io.raftwire.http.exchange.PeerHeaders;
@@ -127,12 +128,13 @@ public final class SnapshotSender {
       member.recorder().snapshotStarted(Direction.SEND);
       log.atLevel(quiet ? Level.DEBUG : Level.INFO)
           .log("{}: sending snapshot {} to peer {}", member.local(), index(), member.id());
+      boolean extended = Extensions.isPayload(snapshot);
       Mono<Void> exchange =
           clients
               .dedicated(url, CHANNEL)
               .headers(this::head)
               .post()
-              .uri(path)
+              .uri(extended && path.equals(PATH) ? Extensions.PATH + "/snapshot" : path)
               .send((request, out) -> out.send(content(body, eventLoop(out))))
               .response(
                   (response, text) ->

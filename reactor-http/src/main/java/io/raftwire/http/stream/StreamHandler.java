@@ -65,15 +65,16 @@ public final class StreamHandler {
       throw new Refusal(HttpResponseStatus.NOT_FOUND, "invalid from");
     }
     StreamWriter writer = writer(request.requestHeaders(), type, caller);
-    loops
-        .handshake()
-        .accept(
-            writer.member(),
-            writer.attached(),
-            request.requestHeaders(),
-            response.responseHeaders(),
-            AcceptedConnection.channel(request));
-    return loops.accept(response, writer::attach);
+    boolean raftwire =
+        loops
+            .handshake()
+            .accept(
+                writer.member(),
+                writer.attached(),
+                request.requestHeaders(),
+                response.responseHeaders(),
+                AcceptedConnection.channel(request));
+    return loops.accept(response, channel -> writer.attach(channel, raftwire));
   }
 
   private StreamWriter writer(HttpHeaders headers, StreamType type, MemberId caller) {

@@ -85,9 +85,10 @@ public final class StreamHandshake {
    * Checks a request that claims to be a member's, adopts its terms, and sets the response headers.
    *
    * @param replaces whether the request would replace an open stream
+   * @return whether the caller is Raftwire, and not etcd
    * @throws Refusal if the member is connected, and the caller is another process
    */
-  public void accept(
+  public boolean accept(
       RemoteMember member,
       boolean replaces,
       HttpHeaders request,
@@ -124,6 +125,7 @@ public final class StreamHandshake {
     }
     PeerPipeline.compression(
         channel, compresses ? () -> new ChunkCompressor(member.recorder()) : null);
+    return token != null;
   }
 
   // A member that has restarted is accepted as soon as the streams from its former process have

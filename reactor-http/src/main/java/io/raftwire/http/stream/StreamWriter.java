@@ -7,18 +7,23 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.raftwire.DropReason;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
+import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder.Direction;
+import io.raftwire.http.exchange.Extensions;
 import io.raftwire.http.lane.Lane;
 import io.raftwire.http.member.RemoteMember;
 import io.raftwire.internal.TransportThreads;
 import io.raftwire.raftpb.Message;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
@@ -93,8 +98,9 @@ public final class StreamWriter {
    *
    * @param channel an HTTP/1.1 connection whose response head has been sent; nothing happens if it
    *     is closed already
+   * @param raftwire whether the stream's reader is Raftwire, and not etcd
    */
-  void attach(Channel channel) {
+  void attach(Channel channel, boolean raftwire) {
     if (!channel.isActive()) {
       return;
     }
@@ -124,13 +130,32 @@ public final class StreamWriter {
             type.channel().label(),
             member.id());
     member.status().streamUp(type.channel(), Direction.SEND);
-    next.start(
-        lane.batches(MessageChunks.BATCH_MESSAGES, MessageChunks.BATCH_BYTES, channel.eventLoop()));
+    Flux<List<Message>> batches =
+        lane.batches(MessageChunks.BATCH_MESSAGES, MessageChunks.BATCH_BYTES, channel.eventLoop());
+    next.start(raftwire ? batches : batches.map(this::dropPayloads));
     if (previous != null) {
       previous.terminate(Reason.REPLACED, "the peer opened a new stream");
     }
     // A publisher that waits for the full lane of a fallback channel can use this one now.
     onCapacity.run();
+  }
+
+  /**
+   * etcd would step a payload into its Raft. The check is made after the lane, because a queued
+   * message may outlive the stream for which it was queued.
+   */
+  private List<Message> dropPayloads(List<Message> batch) {
+    List<Message> kept = new ArrayList<>(batch.size());
+    for (Message message : batch) {
+      if (Extensions.isPayload(message)) {
+        int size = message.getSerializedSize();
+        member.dropped(
+            type.channel(), MessageClass.of(message), DropReason.PAYLOAD_FOR_ETCD, 1, size);
+      } else {
+        kept.add(message);
+      }
+    }
+    return kept;
   }
 
   /** Called once by each stream, on its event loop, when it has closed. */

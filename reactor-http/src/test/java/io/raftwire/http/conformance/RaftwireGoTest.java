@@ -3,9 +3,25 @@
 package io.raftwire.http.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
+import io.raftwire.DropReason;
+import io.raftwire.LinkException;
+import io.raftwire.MemberId;
+import io.raftwire.MessageClass;
+import io.raftwire.Payloads;
+import io.raftwire.PeerChannel;
+import io.raftwire.RaftTransport;
+import io.raftwire.http.conformance.TestRecorder.Drop;
+import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.MessageType;
+import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
 
 /**
  * Raftwire on the left, etcd's own transport on the right. Raftwire has compression on, which etcd
@@ -44,5 +60,53 @@ class RaftwireGoTest extends TransportConformanceTest {
     Await.until("the queued messages are delivered", () -> go.received().size() == 4097);
     assertThat(left().reportedDrops()).isZero();
     assertThat(left().unreachableReports()).isZero();
+  }
+
+  @Test
+  void payloadsAreDroppedFromAStreamThatEtcdReads() {
+    RaftwirePeer member = (RaftwirePeer) left();
+    MemberId etcd = right().id();
+    member.send(Payloads.bulk(etcd, ByteString.EMPTY));
+    member.send(Payloads.urgent(etcd, ByteString.EMPTY));
+    member.send(TestMessages.append(member.id(), etcd, 1, 1, ByteString.EMPTY));
+    member.send(TestMessages.numbered(member.id(), etcd, 1));
+
+    Await.until("the later messages have arrived", () -> right().received().size() >= 2);
+    assertThat(right().received())
+        .map(Message::getType)
+        .containsExactlyInAnyOrder(MessageType.MsgApp, MessageType.MsgAppResp);
+    assertThat(member.records(etcd).drops)
+        .containsExactlyInAnyOrder(
+            new Drop(PeerChannel.MSGAPP, MessageClass.BULK, DropReason.PAYLOAD_FOR_ETCD, 1),
+            new Drop(PeerChannel.MESSAGE, MessageClass.URGENT, DropReason.PAYLOAD_FOR_ETCD, 1));
+  }
+
+  @Test
+  void etcdRefusesAPostedPayload() throws IOException {
+    RaftwirePeer member = (RaftwirePeer) start(newLeft(spec(3)));
+    member.addRemote(right().id(), right().url());
+    member.send(Payloads.urgent(right().id(), ByteString.EMPTY));
+
+    TestRecorder.PeerRecords records = member.records(right().id());
+    Await.until(
+        "the POST has a result",
+        () -> records.dropped.get() + records.sent.get(PeerChannel.PIPELINE).get() == 1);
+    assertThat(records.drops).map(Drop::reason).containsExactly(DropReason.POST_FAILED);
+    assertThat(right().received()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void etcdRefusesASnapshotWithAPayload(boolean hasBody) {
+    RaftTransport transport = ((RaftwirePeer) left()).transport();
+    Message snapshot = Payloads.snapshot(right().id(), 7, ByteString.EMPTY);
+    Mono<Void> sending =
+        hasBody ? transport.sendSnapshot(snapshot, Mono.empty()) : transport.sendSnapshot(snapshot);
+
+    assertThatThrownBy(sending::block)
+        .isInstanceOf(LinkException.class)
+        .hasMessageContaining("only Raftwire accepts");
+    assertThat(right().received()).isEmpty();
+    assertThat(right().saved()).isEmpty();
   }
 }

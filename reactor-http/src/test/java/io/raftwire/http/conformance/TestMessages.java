@@ -79,7 +79,12 @@ final class TestMessages {
 
   /** A message with every transmittable field set, including numbers above 2^63. */
   static Message everyField(MessageType type, MemberId from, MemberId to) {
-    return message(type, from, to)
+    Message.Builder message = message(type, from, to);
+    // A context makes a snapshot an opaque payload, which etcd refuses.
+    if (type != MessageType.MsgSnap) {
+      message.setContext(ByteString.copyFromUtf8("context"));
+    }
+    return message
         .setTerm(0x8000_0000_0000_0001L)
         .setLogTerm(0xffff_ffff_ffff_fffeL)
         .setIndex(0xffff_ffff_ffff_fff0L)
@@ -113,7 +118,6 @@ final class TestMessages {
                                 .setAutoLeave(true))))
         .setReject(true)
         .setRejectHint(0x9000_0000_0000_0000L)
-        .setContext(ByteString.copyFromUtf8("context"))
         .build();
   }
 

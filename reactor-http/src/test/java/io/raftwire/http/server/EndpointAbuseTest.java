@@ -206,7 +206,9 @@ class EndpointAbuseTest {
       case ADDITIONAL -> "/additional";
       case LATER_HOST_VERSION -> "/raftwire/groups/v2/stream/data";
       case GROUP_SNAPSHOT -> "/raftwire/groups/v1/snapshot/1/" + victims[3];
-      case PIPELINE, SNAPSHOT, PROBE, REPORT, CONTROL, HOST_CONTROL_STREAM, HOST_DATA_STREAM ->
+      case PIPELINE -> "/raft";
+      case SNAPSHOT -> "/raft/snapshot";
+      case PROBE, REPORT, CONTROL, HOST_CONTROL_STREAM, HOST_DATA_STREAM ->
           endpoint.path().pattern();
     };
   }

@@ -56,7 +56,7 @@ class OutgoingStreamTest {
 
   @BeforeEach
   void attach() {
-    writer.attach(connection);
+    writer.attach(connection, true);
     connection.runPendingTasks();
   }
 
@@ -85,7 +85,7 @@ class OutgoingStreamTest {
 
     allocator.exhausted = false;
     EmbeddedChannel next = connect();
-    writer.attach(next);
+    writer.attach(next, true);
     Message message = Message.newBuilder().setType(MessageType.MsgApp).setTo(2).build();
     assertThat(writer.lane().offer(message, MessageClass.APPEND)).isTrue();
     next.runPendingTasks();

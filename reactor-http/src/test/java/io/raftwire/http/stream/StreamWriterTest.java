@@ -71,7 +71,7 @@ class StreamWriterTest {
   @Test
   void aStreamOpenedDuringStopDoesNotAbortTheDrain() {
     EmbeddedChannel first = embedded();
-    writer.attach(first);
+    writer.attach(first, true);
     first.runPendingTasks();
     first.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
     first.runPendingTasks();
@@ -82,7 +82,7 @@ class StreamWriterTest {
     first.runPendingTasks();
     assertThat(stopped).isFalse();
     EmbeddedChannel second = embedded();
-    writer.attach(second);
+    writer.attach(second, true);
     second.runPendingTasks();
     first.runPendingTasks();
     assertThat(stopped).as("stopped, but the first stream still has messages to drain").isFalse();
@@ -103,7 +103,7 @@ class StreamWriterTest {
 
   private void attachAndClose() {
     EmbeddedChannel channel = embedded();
-    writer.attach(channel);
+    writer.attach(channel, true);
     channel.runPendingTasks();
     channel.close();
     channel.runPendingTasks();
@@ -153,7 +153,7 @@ class StreamWriterTest {
     Channel z = accepted(loop0, "z");
     Channel a = accepted(loop1, "a");
     Channel b = accepted(loop2, "b");
-    loop0.submit(() -> writer.attach(z)).get();
+    loop0.submit(() -> writer.attach(z, true)).get();
     assertThat(writer.attached()).isTrue();
 
     // The peer replaces this connection while its event loop is busy.
@@ -161,7 +161,7 @@ class StreamWriterTest {
     CountDownLatch free = new CountDownLatch(1);
     loop1.submit(
         () -> {
-          writer.attach(a);
+          writer.attach(a, true);
           attached.countDown();
           free.await();
           return null;
@@ -169,7 +169,7 @@ class StreamWriterTest {
     attached.await();
     z.closeFuture().await();
     loop0.submit(() -> {}).get(); // z has finished closing
-    loop2.submit(() -> writer.attach(b)).get();
+    loop2.submit(() -> writer.attach(b, true)).get();
     b.close().await();
     await().until(() -> !writer.attached());
     free.countDown();
@@ -186,7 +186,7 @@ class StreamWriterTest {
   @Test
   void stoppingFromTheCapacityCallbackLosesNoMessage() {
     EmbeddedChannel connection = embedded();
-    writer.attach(connection);
+    writer.attach(connection, true);
     connection.runPendingTasks();
     AtomicBoolean once = new AtomicBoolean();
     onCapacity.set(
