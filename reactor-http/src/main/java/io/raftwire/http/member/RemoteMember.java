@@ -96,12 +96,6 @@ public final class RemoteMember {
     return dialled;
   }
 
-  /** Returns whether the process at the member's URL is known to be Raftwire, and not etcd. */
-  public boolean isRaftwire() {
-    List<DialledPeer> peers = List.copyOf(dialled);
-    return !peers.isEmpty() && peers.stream().allMatch(peer -> peer.tokenDigest() != null);
-  }
-
   /** Returns the terms of the member's latest stream request, or else the local settings. */
   public StreamTerms terms() {
     return terms;

@@ -110,7 +110,7 @@ public final class SnapshotSender {
     private final Message snapshot;
     private final @Nullable Long bodySize;
     private final PeerUrl url = member.urls().pick();
-    private final boolean compresses = member.config().compression() && member.isRaftwire();
+    private final boolean compresses = member.config().compression() && member.terms().raftwire();
     private final long startNanos = System.nanoTime();
     private final AtomicLong sentBytes = new AtomicLong();
     private final AtomicBoolean ended = new AtomicBoolean();
@@ -128,7 +128,7 @@ public final class SnapshotSender {
       member.recorder().snapshotStarted(Direction.SEND);
       log.atLevel(quiet ? Level.DEBUG : Level.INFO)
           .log("{}: sending snapshot {} to peer {}", member.local(), index(), member.id());
-      boolean extended = Extensions.isPayload(snapshot);
+      boolean extended = compresses || Extensions.isPayload(snapshot);
       Mono<Void> exchange =
           clients
               .dedicated(url, CHANNEL)

@@ -109,4 +109,23 @@ class RaftwireGoTest extends TransportConformanceTest {
     assertThat(right().received()).isEmpty();
     assertThat(right().saved()).isEmpty();
   }
+
+  /** The member's streams come from Raftwire, but its URL leads to etcd, as after a replacement. */
+  @Test
+  void etcdRefusesACompressedSnapshot() throws IOException {
+    TestPeer member = start(newLeft(spec(3)));
+    TestPeer twin = start(newLeft(spec(right().id().value())));
+    try (TcpProxy proxy = new TcpProxy(twin.port())) {
+      member.addPeer(twin.id(), proxy.url());
+      twin.addPeer(member.id(), member.url());
+      awaitConnected(member, twin);
+      proxy.target(right().port());
+      Message snapshot =
+          Payloads.snapshot(twin.id(), 7, ByteString.EMPTY).toBuilder().clearContext().build();
+
+      assertThatThrownBy(() -> member.sendSnapshot(snapshot, 0, false).join())
+          .hasMessageContaining("only Raftwire accepts");
+      assertThat(right().received()).isEmpty();
+    }
+  }
 }
