@@ -35,6 +35,10 @@ public abstract class IncomingStream extends ChannelInboundHandlerAdapter {
   // event loop is not attributed to the peer.
   private static final int CHECKS_PER_TIMEOUT = 8;
 
+  // Netty limits how much it reads from one socket in a turn, to about half of this. Compressed
+  // input may expand a thousandfold, and would starve the other connections of the event loop.
+  private static final int MAX_TURN_BYTES = 2 << 20;
+
   /** The channel that identifies the stream in events and metrics. */
   protected final PeerChannel kind;
 
@@ -49,6 +53,8 @@ public abstract class IncomingStream extends ChannelInboundHandlerAdapter {
   private long lastReadNanos = System.nanoTime();
   private int silentChecks;
   private long bytesRead;
+  private long bytesBeforeTurn;
+  private boolean yielded;
   private @Nullable ScheduledFuture<?> idleCheck;
   private ReceiveBudget.@Nullable Account account;
   private boolean terminated;
@@ -167,9 +173,25 @@ public abstract class IncomingStream extends ChannelInboundHandlerAdapter {
     } else if (chunks.ended()) {
       String where = isMidFrame() ? " in the middle of a frame" : "";
       terminate(failure(Reason.CLOSED_BY_PEER, "the peer closed the stream" + where));
+    } else if (bytesRead - bytesBeforeTurn > MAX_TURN_BYTES && !yielded) {
+      yielded = true;
+      suspend();
+      runAfterIo(this::nextTurn);
     } else if (!hasDemand()) {
       suspend();
     }
+  }
+
+  @Override
+  public final void channelReadComplete(ChannelHandlerContext context) {
+    bytesBeforeTurn = bytesRead;
+    context.fireChannelReadComplete();
+  }
+
+  private void nextTurn() {
+    bytesBeforeTurn = bytesRead;
+    yielded = false;
+    resumeOnDemand();
   }
 
   /** Does not propagate the event: the HTTP client would take it for a truncated response. */
@@ -199,7 +221,7 @@ public abstract class IncomingStream extends ChannelInboundHandlerAdapter {
   }
 
   private void resumeOnDemand() {
-    if (suspended && idleCheck != null && !terminated && hasDemand()) {
+    if (suspended && !yielded && idleCheck != null && !terminated && hasDemand()) {
       suspended = false;
       lastReadNanos = System.nanoTime();
       silentChecks = 0;

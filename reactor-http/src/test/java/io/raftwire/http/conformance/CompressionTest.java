@@ -8,6 +8,8 @@ import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
+import io.netty.util.internal.ThreadExecutorMap;
 import io.raftwire.GroupMessage;
 import io.raftwire.HostPeer;
 import io.raftwire.LinkFailure;
@@ -16,13 +18,20 @@ import io.raftwire.Payloads;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.PeerUrls;
+import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.codec.Compressor;
+import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.http.stream.StreamLoops;
 import io.raftwire.raftpb.Message;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -181,15 +190,7 @@ class CompressionTest {
     }
     byte[] chunk = bomb ? ByteBufUtil.getBytes(compressed) : new byte[] {-1, -1, -1, -1};
     try (RaftwirePeer member = RaftwirePeer.create(1);
-        RawServer server =
-            RawServer.streams(
-                "msgapp",
-                (connection, request) -> {
-                  connection.send(
-                      RawServer.accepted()
-                          .replace("\r\n\r\n", "\r\nX-Raftwire-Encoding: deflate\r\n\r\n"));
-                  connection.sendChunk(chunk);
-                })) {
+        RawServer server = compressedStream(chunk)) {
       member.addPeer(MemberId.of(2), server.url());
       member.start();
 
@@ -202,6 +203,55 @@ class CompressionTest {
                   .contains(LinkFailure.Reason.PROTOCOL));
       assertThat(member.received()).isEmpty();
     }
+  }
+
+  /** The stream's first few reads expand to 64 messages of 1 MiB. */
+  @Test
+  void aStreamThatExpandsLetsItsEventLoopRunOtherTasks() {
+    ByteString zeros = ByteString.copyFrom(new byte[1 << 20]);
+    byte[] frame = Frames.whole(TestMessages.append(MemberId.of(2), MemberId.of(1), 1, 1, zeros));
+    ByteBuf compressed = Unpooled.buffer();
+    try (Compressor compressor = new Compressor()) {
+      for (int i = 0; i < 64; i++) {
+        compressor.compress(Unpooled.wrappedBuffer(frame), compressed);
+      }
+    }
+    AtomicInteger received = new AtomicInteger();
+    Queue<Integer> overtakers = new ConcurrentLinkedQueue<>();
+    RaftHttpTransport transport =
+        RaftHttpTransport.create(
+            RaftHttpConfig.builder(MemberId.of(1), RaftwirePeer.CLUSTER)
+                .linkTimeout(BOUND)
+                .build());
+    try (RawServer server = compressedStream(ByteBufUtil.getBytes(compressed))) {
+      transport
+          .inbound()
+          .subscribe(
+              message -> {
+                int before = received.incrementAndGet();
+                StreamLoops.runAfterIo(
+                    (EventLoop) ThreadExecutorMap.currentExecutor(),
+                    () -> overtakers.add(received.get() - before));
+              });
+      transport.start().block(BOUND);
+      transport.addPeer(MemberId.of(2), PeerUrls.of(server.url()));
+
+      Await.until("all tasks have run", BOUND, () -> overtakers.size() == 64);
+      assertThat(Collections.max(overtakers)).isLessThan(8);
+    } finally {
+      transport.stop().block(BOUND);
+    }
+  }
+
+  private static RawServer compressedStream(byte[] chunk) {
+    return RawServer.streams(
+        "msgapp",
+        (connection, request) -> {
+          connection.send(
+              RawServer.accepted().replace("\r\n\r\n", "\r\nX-Raftwire-Encoding: deflate\r\n\r\n"));
+          connection.sendChunk(chunk);
+          connection.timeout(0).head(); // Keeps the connection open until the reader closes it.
+        });
   }
 
   private static TcpProxy proxyOf(RaftwirePeer member) {
