@@ -70,6 +70,9 @@ import reactor.netty.http.server.HttpServerRoutes;
  */
 public final class RaftHttpTransport implements RaftTransport {
 
+  /** The path at which the peer port serves {@link io.raftwire.TransportRecorder#report}. */
+  public static final String REPORT_PATH = Endpoint.REPORT.path().pattern();
+
   // This is Reactor Netty's default.
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 

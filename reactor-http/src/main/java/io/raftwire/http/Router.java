@@ -30,7 +30,7 @@ import reactor.netty.http.server.HttpServerRoutes;
 final class Router {
 
   private static final String RAFT = "/raft";
-  private static final String REPORT = "/raftwire/report";
+  private static final String REPORT = Endpoint.REPORT.path().pattern();
 
   private final TransportResources resources;
   private final BooleanSupplier refusing;

@@ -11,7 +11,6 @@ import io.raftwire.SendOutcome;
 import io.raftwire.http.member.RemoteMember;
 import io.raftwire.http.peer.PeerSink;
 import io.raftwire.raftpb.Message;
-import io.raftwire.raftpb.MessageType;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -133,11 +132,7 @@ final class LinkPeer implements HostPeer {
   }
 
   private static PeerChannel channel(Message message) {
-    return message.getType() == MessageType.MsgApp
-            || message.getType() == MessageType.MsgProp
-            || message.getType() == MessageType.MsgBulkPayload
-        ? PeerChannel.MSGAPP
-        : PeerChannel.MESSAGE;
+    return PeerSink.isBulk(message.getType()) ? PeerChannel.MSGAPP : PeerChannel.MESSAGE;
   }
 
   /** Returns a mono that mirrors a transfer, but fails when the peer is closed. */

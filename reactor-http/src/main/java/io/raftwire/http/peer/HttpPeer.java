@@ -87,11 +87,11 @@ public final class HttpPeer extends Remote implements Peer {
 
   @Override
   Lane lane(Message message) {
-    // On the message stream, a follower's commands would hold up its responses to the leader.
+    // etcd's stream of appends carries only MsgApp.
     boolean bulk =
-        message.getType() == MessageType.MsgApp
-            || message.getType() == MessageType.MsgBulkPayload
-            || (message.getType() == MessageType.MsgProp && member().terms().raftwire());
+        member().terms().raftwire()
+            ? PeerSink.isBulk(message.getType())
+            : message.getType() == MessageType.MsgApp;
     if (bulk && appWriter.attached()) {
       return appWriter.lane();
     }

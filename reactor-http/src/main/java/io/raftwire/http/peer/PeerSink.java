@@ -87,6 +87,16 @@ public final class PeerSink {
     return null;
   }
 
+  /**
+   * Returns whether a type takes the stream of appends between two Raftwire transports. On the
+   * other stream, a follower's proposals would hold up its responses to the leader.
+   */
+  public static boolean isBulk(MessageType type) {
+    return type == MessageType.MsgApp
+        || type == MessageType.MsgProp
+        || type == MessageType.MsgBulkPayload;
+  }
+
   // ---- publishers -------------------------------------------------------------------------------
 
   /**

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
+import io.raftwire.http.RaftHttpTransport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -112,7 +113,7 @@ final class ClusterWatch {
     return clients
         .apply(url)
         .get()
-        .uri("/raftwire/report")
+        .uri(RaftHttpTransport.REPORT_PATH)
         .response((response, body) -> body.asString())
         .collect(StringBuilder::new, (text, more) -> requireBounded(url, text.append(more)))
         .flatMap(text -> Mono.fromCallable(() -> JSON.readTree(text.toString())))
