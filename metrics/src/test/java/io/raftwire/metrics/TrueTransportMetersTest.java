@@ -126,6 +126,9 @@ class TrueTransportMetersTest {
     eventually(() -> one.of("raftwire.receive.failures").isOne());
     eventually(() -> one.of("etcd_network_peer_received_failures_total").isOne());
 
+    Http.post(urls.get(0) + "/raft", "\012\177", HEADERS); // This is no message.
+    eventually(() -> one.of("raftwire.receive.failures").isEqualTo(2));
+
     receiver.stop().block(WAIT);
     eventually(
         () -> {
@@ -180,10 +183,9 @@ class TrueTransportMetersTest {
       String direction = own.equals(one) ? "send" : "receive";
       own.of("raftwire.snapshot.inflight", "direction", direction).isEqualTo(inflight);
       own.of("etcd_network_snapshot_" + direction + "_inflights_total").isEqualTo(inflight);
-      // The receiver also counts the message that precedes the body, about 24 bytes.
-      own.of("raftwire.snapshot.progress", "direction", direction)
-          .isBetween(progress, 1.0001 * progress);
-      own.of("raftwire.snapshot.bytes", "direction", direction).isBetween(total, 1.0001 * total);
+
+      own.of("raftwire.snapshot.progress", "direction", direction).isEqualTo(progress);
+      own.of("raftwire.snapshot.bytes", "direction", direction).isEqualTo(total);
     }
   }
 

@@ -61,6 +61,7 @@ public final class PipelineHandler {
   }
 
   private Throwable unreadable(Throwable cause, Caller caller) {
+    caller.recorder().receiveFailed(CHANNEL);
     unreadable.warn(
         log,
         "{}: cannot read the message posted by {}: {}",

@@ -279,12 +279,11 @@ public final class SnapshotHandler {
     }
 
     private void split(ByteBuf bytes, SynchronousSink<Part> sink) {
-      caller.recorder().snapshotProgress(Direction.RECEIVE, bytes.readableBytes());
       if (caller.member() != null) {
         caller.member().seen();
       }
       if (headRead) {
-        sink.next(new Part(null, bytes.retain()));
+        sink.next(new Part(null, counted(bytes).retain()));
         return;
       }
       Message head = decoder.decode(bytes, content::hold);
@@ -293,9 +292,15 @@ public final class SnapshotHandler {
       } else {
         content.streamRest();
         headRead = true;
-        first = new Part(head, bytes.retain());
+        first = new Part(head, counted(bytes).retain());
         sink.next(first);
       }
+    }
+
+    // The message that precedes the body is not counted, as at the sender.
+    private ByteBuf counted(ByteBuf body) {
+      caller.recorder().snapshotProgress(Direction.RECEIVE, body.readableBytes());
+      return body;
     }
 
     private Mono<Void> save(Message head, Flux<ByteBuf> body) {
