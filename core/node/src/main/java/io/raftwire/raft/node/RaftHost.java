@@ -180,7 +180,9 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
    * @return the running node. Fails with an {@link IllegalArgumentException} if the group has
    *     another cluster id or no replica here, and with a {@link RaftwireException} if that replica
    *     has yet to receive its own admission, or was removed. No replica is deleted then. After an
-   *     indeterminate {@link RequestException}, the {@link #placements} show whether it has worked.
+   *     indeterminate {@link RequestException}, the force may still take effect, until a later
+   *     change of the catalog has succeeded. So copy the directories of the other replicas before
+   *     you start them again.
    */
   Mono<RaftNode<C, R, S>> forceGroup(long group, ClusterId ended);
 

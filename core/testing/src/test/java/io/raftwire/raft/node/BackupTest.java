@@ -208,6 +208,12 @@ class BackupTest extends ClusterFixture {
     RaftFiles.backup(root.resolve("live-2"), file);
 
     assertWaits(restored(2, file, 1, 2));
+    // The URL tells a rehearsal from a repair, whatever id the archive has.
+    assertWaits(build(2, "new-2", b -> b.initialMembers("1=" + url(1) + ",7=" + url(2))));
+    restore(file, root.resolve("rehearsal"));
+    RaftNode<Long, Long, Sum> rehearsal =
+        build(2, "rehearsal", b -> b.initialMembers(members(1, 2)).url(url(9)));
+    assertThat(get(started(rehearsal).propose(100L))).isEqualTo(105);
 
     get(one.stop());
     RaftNode<Long, Long, Sum> empty =

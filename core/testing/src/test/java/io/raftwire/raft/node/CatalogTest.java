@@ -30,8 +30,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * The catalog's state machine, as a table of scripts and their results. Each script starts with the
  * hosts 1 to 4. A member is written as its host, and then its incarnation unless that is 0. In a
- * result, {@code +} marks a joining member, {@code -} a leaving one, and {@code *} a group that has
- * yet to take a change.
+ * result, {@code +} marks a joining member, {@code -} a leaving one, {@code ~} a host that is not
+ * ready until the change is complete, and {@code *} a group that has yet to take a change.
  */
 class CatalogTest {
 
@@ -80,7 +80,9 @@ class CatalogTest {
       create 0; lose 3; voter 5 3                  | 0: 1 2 +5.1 *
       create 0; lose 3; learner 5 3                | 0: 1 2 3
       create 0; lose 3; voter 5 5                  | 0: 1 2 3
-      create 0; move 0 3 4; lose 3; voter 5 3      | 0: 1 2 +4.1 *
+      create 0; move 0 3 4; lose 3; voter 5 3      | 0: 1 2 +4.1 ~5 *
+      create 0; move 0 3 4; lose 3; voter 5 3; settle 0 | 0: 1 2 4.1
+      create 0; move 0 3 4; lose 3; voter 5 3; lose 5; voter 6 3 | 0: 1 2 +4.1 ~5 ~6 *
       create 0; move 0 3 4; lose 4; voter 5 4      | 0: 1 2 +5.2 -3 *
       create 0; voter 3 7                          | 0: 1 2 3 *
       adopt 0 2 0                                  | 0: 2 +1.1 +3.2 *
@@ -247,6 +249,7 @@ class CatalogTest {
         + describe(" ", group.getVotersList())
         + describe(" +", group.getJoiningList())
         + describe(" -", group.getLeavingList())
+        + describe(" ~", group.getSuccessorsList())
         + (catalog.unsettled().contains(group.getGroup()) ? " *" : "");
   }
 

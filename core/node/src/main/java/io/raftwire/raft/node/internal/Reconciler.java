@@ -97,7 +97,8 @@ final class Reconciler implements Ticker.Target {
     subscriptions.add(
         started
             .statuses()
-            .filter(NodeStatus::ready)
+            // A host whose removal was interrupted must still move its replicas away.
+            .filter(status -> status.ready() || status.condition() == NodeStatus.Condition.LEAVING)
             .next()
             .flatMap(ready -> started.read(now -> now.host(config.id())))
             .filter(self -> self.id().equals(started.id()))
@@ -252,16 +253,15 @@ final class Reconciler implements Ticker.Target {
   private Mono<Void> register(long group, Identity replica) {
     long replaces = LocalIdentity.stored(replica).getReplaces();
     GroupRecord before = catalog.group(group);
+    boolean recorded = has(before, replica);
     // The whole host was forced before this replica had followed an earlier force of its group.
-    boolean overtaken =
-        before != null
-            && Catalog.forces(before, replaces, replica.member())
-            && !has(before, replica);
-    return adopt(
-            group,
-            replica.member(),
-            replica.cluster().value(),
-            overtaken ? Objects.requireNonNull(before).getClusterId() : replaces)
+    long ended =
+        before != null && replaces != 0 && before.getReplaces() == replaces
+            ? before.getClusterId()
+            : replaces;
+    return (recorded
+            ? Mono.justOrEmpty(before)
+            : adopt(group, replica.member(), replica.cluster().value(), ended))
         .flatMap(
             wanted -> {
               if (has(wanted, replica)) {
@@ -343,11 +343,14 @@ final class Reconciler implements Ticker.Target {
                 }))
         .flatMap(
             wanted ->
-                follow(group)
-                    .then(
-                        wanted.getClusterId() == next
-                            ? Mono.empty()
-                            : Mono.error(preceded(group))));
+                wanted.getClusterId() == next
+                    ? follow(group).onErrorMap(RequestException.class, Reconciler::indeterminate)
+                    : follow(group).then(Mono.error(preceded(group))));
+  }
+
+  // The catalog has recorded the force, so the caller must not conclude that nothing has happened.
+  private static RequestException indeterminate(RequestException e) {
+    return new RequestException(e.reason(), true, String.valueOf(e.getMessage()), e);
   }
 
   /** Emits the groups that should have a replica on this host, once it has restored its backup. */

@@ -353,7 +353,9 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
       predecessors.forEach(former -> drop(group, former));
       if (succeeds) {
         join(group, id);
-      } else if (predecessors.stream().anyMatch(former -> isOn(before, former))) {
+      } else if (predecessors.stream().anyMatch(former -> isOn(before, former))
+          || before.getSuccessorsList().stream()
+              .anyMatch(former -> host(MemberId.of(former)) == null)) {
         // The group lacks a voter until its move is complete, so the next host must not be wiped.
         group.addSuccessors(id.value());
       }

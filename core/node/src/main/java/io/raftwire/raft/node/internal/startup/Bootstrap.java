@@ -23,6 +23,7 @@ import io.raftwire.raft.node.spi.Environment;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -269,7 +270,11 @@ public final class Bootstrap {
     // A cluster that was seen once may only be partitioned or restarting when it is silent.
     boolean contested = identity.stored().getContested();
     boolean allRespond = replies.size() + 1 >= origin.initialMembers().seeds().size();
-    if ((obstacles.isEmpty() && (allRespond || !contested)) || !isInitialMember()) {
+    // The URL decides, because an archive keeps its id, which the initial members may not have.
+    boolean rehearsal =
+        origin.initialMembers().urls().stream()
+            .allMatch(urls -> Collections.disjoint(urls.urls(), node.urls().urls()));
+    if (rehearsal || (obstacles.isEmpty() && (allRespond || !contested))) {
       List<Member> self = List.of(NativeMemberFormat.toMember(identity.self()));
       // An archive has its new cluster id already.
       return identity.isAdmitted()
