@@ -5,10 +5,12 @@ package io.raftwire.raft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.raft.node.RequestException.Reason;
+import io.raftwire.raft.node.spi.NodeRecorder;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
@@ -33,6 +35,23 @@ class NodeWatchTest extends ClusterFixture {
         .then(() -> cluster.stop(2))
         .expectErrorMatches(e -> ((RequestException) e).reason() == Reason.NOT_RUNNING)
         .verify(WAIT);
+  }
+
+  @Test
+  @Tag("long")
+  void theFirstValuesOfManyWatchesAreNoStall() {
+    cluster.configure((id, builder) -> builder.electionTimeout(Duration.ofSeconds(1))).start(1);
+    Flux<Long> slow =
+        node(1)
+            .watch(
+                sum -> {
+                  LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+                  return sum.value();
+                });
+
+    get(Flux.range(0, 90).flatMap(i -> slow.next()).then());
+
+    assertThat(count(1, NodeRecorder.Event.STALLED)).isZero();
   }
 
   @Test

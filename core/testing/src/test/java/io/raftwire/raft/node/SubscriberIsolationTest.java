@@ -16,7 +16,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -167,6 +169,53 @@ class SubscriberIsolationTest extends ClusterFixture {
     }
 
     assertFails(node(1).onTermination()).hasMessageContaining("128 subscribers block");
+  }
+
+  @Test
+  @Tag("long")
+  void manySubscribersThatEachBlockBrieflyDoNotHoldUpTheOthers() {
+    cluster.start(1);
+    AtomicInteger begun = new AtomicInteger();
+    AtomicBoolean overlapped = new AtomicBoolean();
+    for (int i = 0; i < 40; i++) {
+      node(1)
+          .propose(1L)
+          .subscribe(
+              sum -> {
+                begun.incrementAndGet();
+                overlapped.compareAndSet(false, blocked.incrementAndGet() > 1);
+                LockSupport.parkNanos(Duration.ofMillis(300).toNanos());
+                blocked.decrementAndGet();
+              });
+    }
+
+    await(() -> begun.get() == 40);
+
+    assertThat(overlapped).as("another thread has taken over").isTrue();
+  }
+
+  @Test
+  void anInterruptFlagOfAQueryDoesNotReachACommand() {
+    cluster.start(1);
+    cluster.stateMachine(1).beforeApply = () -> Thread.sleep(1);
+    long index = get(node(1).readIndex());
+    CompletableFuture<Long> query =
+        node(1)
+            .read(
+                sum -> {
+                  blockUntilGateOpens();
+                  Thread.currentThread().interrupt();
+                  return sum.value();
+                })
+            .toFuture();
+    await(() -> blocked.get() == 1);
+    CompletableFuture<Long> write = node(1).propose(5L).toFuture();
+    await(() -> node(1).status().commitIndex() > index);
+
+    gate.countDown();
+
+    assertThat(query.join()).isZero();
+    assertThat(write.join()).isEqualTo(5);
   }
 
   private void blockUntilGateOpens() {

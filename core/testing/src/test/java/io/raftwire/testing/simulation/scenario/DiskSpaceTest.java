@@ -114,6 +114,32 @@ class DiskSpaceTest {
 
   @ParameterizedTest(name = "hosts: {0}")
   @ValueSource(booleans = {false, true})
+  void aDeadlineWaitsWhileCommandsAreRefused(boolean hosted) {
+    Group group = start(hosted);
+    NodeInstance leader = group.leaders().get(0);
+    long millis = group.cluster.timeouts(12) / 1_000_000;
+    while (group.nextDeadline.isEmpty()) {
+      workload().write(leader, Application.timer(loop.random, millis));
+      loop.run(group.cluster.timeouts(1));
+    }
+    List<Machine> followers = followers(group);
+    followers.forEach(DiskSpaceTest::fillToTheLastByte);
+    loop.run(group.cluster.timeouts(3));
+    SmallVolumes.awaitReads(group, workload());
+    long term = leader.raft().status().term();
+
+    loop.run(group.cluster.timeouts(40));
+
+    assertThat(leader.raft().status().term()).isEqualTo(term);
+    assertThat(leader.leads()).isTrue();
+    assertThat(group.nextDeadline).isPresent();
+    assertThat(leader.raft()).asString().contains("last index " + leader.raft().status().commitIndex() + ",");
+    followers.forEach(host -> host.disk.foreignBytes = 0);
+    group.cluster.await(() -> "the deadline does not fire", () -> group.nextDeadline.isEmpty());
+  }
+
+  @ParameterizedTest(name = "hosts: {0}")
+  @ValueSource(booleans = {false, true})
   void aLeaderWithoutSpaceTransfersTheLeadership(boolean hosted) {
     Group group = start(hosted);
     NodeInstance leader = group.leaders().get(0);

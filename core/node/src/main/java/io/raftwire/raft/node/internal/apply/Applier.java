@@ -481,6 +481,7 @@ public final class Applier<C, R extends @Nullable Object> {
         reading = true;
         watches.run();
         reading = false;
+        progress.incrementAndGet();
       }
     } finally {
       working = false;
@@ -494,6 +495,8 @@ public final class Applier<C, R extends @Nullable Object> {
       if (!read.request().isDone()) {
         reading = true;
         read.query().run();
+        // The flag would close the next file that the state machine writes.
+        Isolation.clearInterrupt();
         reading = false;
         progress.incrementAndGet();
       }
@@ -502,7 +505,9 @@ public final class Applier<C, R extends @Nullable Object> {
     Job job;
     while (!halted && (job = jobs.peek()) != null) {
       try {
-        if (job.run()) {
+        boolean done = job.run();
+        Isolation.clearInterrupt();
+        if (done) {
           jobs.remove();
           progress.incrementAndGet();
         }

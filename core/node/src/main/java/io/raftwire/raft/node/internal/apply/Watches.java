@@ -3,6 +3,7 @@
 package io.raftwire.raft.node.internal.apply;
 
 import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.node.internal.support.Isolation;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raft.node.internal.support.SerialExecutor;
 import io.raftwire.raft.node.spi.Environment;
@@ -53,6 +54,8 @@ public final class Watches {
         }
       } catch (Throwable e) {
         sink.error(e);
+      } finally {
+        Isolation.clearInterrupt();
       }
     }
   }

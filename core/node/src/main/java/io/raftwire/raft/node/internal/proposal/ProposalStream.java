@@ -348,8 +348,12 @@ public final class ProposalStream<C> extends BaseSubscriber<C> {
     }
   }
 
+  // A command that waits to be sent again cannot time out, so it does not count.
   private boolean isOldest(Item item) {
-    return window.stream().filter(each -> !each.done).limit(1).anyMatch(item::equals);
+    return window.stream()
+        .filter(each -> !each.done && each.proposal != null)
+        .limit(1)
+        .anyMatch(item::equals);
   }
 
   private boolean isWorkingOffBacklog(long appliedBefore) {

@@ -419,6 +419,9 @@ public final class Proposals {
         retire(proposal);
       }
     }
+    // Without a leader, nothing else takes a retired proposal from the queue. It would fill the
+    // heap, and a retry would queue it a second time.
+    queue.removeIf(proposal -> pending.get(proposal.sequence) == null);
     trimOrdered();
     checkProbe();
     probeIfLate(now);

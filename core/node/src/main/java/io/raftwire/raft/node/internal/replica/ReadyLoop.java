@@ -432,7 +432,10 @@ final class ReadyLoop {
     process();
     do {
       if (mayAppend() && !collectsProposals()) {
-        timekeeper.propose();
+        // Followers without space would drop the entry, and nothing after it could be committed.
+        if (!space.leaderRefuses()) {
+          timekeeper.propose();
+        }
         proposals.send();
       }
       reads.send();

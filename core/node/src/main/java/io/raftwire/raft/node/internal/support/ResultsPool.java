@@ -28,7 +28,8 @@ import reactor.core.scheduler.Scheduler;
 
 /**
  * The queues of the tasks that run subscribers. One thread drains each queue. If a task does not
- * return for a second, its stack is logged, and a spare thread takes the queue over.
+ * return for a second, or tasks take more than 10 ms each for that long while others wait, the
+ * stack is logged, and a spare thread takes the queue over.
  *
  * <p>So tasks start in order, but <b>they may overlap</b>. A task must signal only one subscriber,
  * and a publisher with several signals must not schedule a task until its previous one has
@@ -49,6 +50,7 @@ final class ResultsPool {
   // Inspections are counted instead of time, so that a pause of the process counts as only one.
   private static final int MAX_INSPECTIONS = 10;
   private static final long INTERVAL_MILLIS = 100;
+  private static final int MIN_TASKS_PER_INTERVAL = 10;
   // The tasks that have waited for a blocked one may block too, and must not take a second each.
   private static final long BACKLOG_INTERVAL_MILLIS = 2;
 
@@ -210,7 +212,10 @@ final class ResultsPool {
     private void inspect() {
       inspecting.set(false);
       long now = step.get();
-      inspections = now == inspectedStep ? inspections + 1 : 0;
+      // Subscribers that each block only briefly hold up the others as much as one that hangs.
+      boolean crawls =
+          !hasBacklog && !tasks.isEmpty() && now - inspectedStep < 2 * MIN_TASKS_PER_INTERVAL;
+      inspections = now % 2 == 1 && (now == inspectedStep || crawls) ? inspections + 1 : 0;
       inspectedStep = now;
       if (now % 2 == 0) {
         return;

@@ -69,6 +69,7 @@ class ProposalsTest {
           a retry gets a late result   | AT_LEAST_ONCE | leader, propose a, timeout a, wait, commit a, propose a | a#1/1 a=TIMEOUT? probe a=ok
           the floor decides a lost one | AT_LEAST_ONCE | leader, propose a, timeout a, wait, propose b, commit b, propose c, commit c, propose a | a#1/1 a=TIMEOUT? probe b#2/1 b=ok c#3/3 c=ok a=TIMEOUT
           a search holds the floor     | AT_LEAST_ONCE | leader, propose a, timeout a, wait, snapshot, propose b, commit b, propose c, commit c, searched, propose d | a#1/1 a=TIMEOUT? probe b#2/1 b=ok c#3/1 c=ok d#4/4
+          a retry is queued once       | AT_LEAST_ONCE | leader, propose a, drop a, timeout a, retry a  | a#1/1 a=TIMEOUT? a#1/1
           it is sent once              | AT_MOST_ONCE  | leader, propose a, wait, wait, commit a        | a#1/1 a=ok
           a new term fails it          | AT_MOST_ONCE  | leader, propose a, leader, term                | a#1/1 a=LEADER_CHANGED?
           a new leader may commit it   | AT_MOST_ONCE  | leader, propose a, leader, commit a, term      | a#1/1 a=ok
@@ -150,6 +151,11 @@ class ProposalsTest {
       case "wait" -> {
         now += node.electionNanos();
         proposals.tick();
+      }
+      // Nothing is sent in between, as if there were no leader.
+      case "retry" -> {
+        proposals.tick();
+        run(proposals, state, "propose", name);
       }
       case "timeout" -> requests.get(name).fail(RequestException.Reason.TIMEOUT, "late", null);
       case "drop" -> proposals.dropped(messages.get(name));
