@@ -43,7 +43,9 @@ public record NodeStatus(
     COMMANDS_LOST("the network loses commands"),
     /** It refuses commands, because it or a quorum is short of disk space. */
     NO_DISK_SPACE("short of disk space"),
-    /** It does not apply what the leader commits within two election timeouts. */
+    /**
+     * It does not apply what the leader commits within two election timeouts, or its disk hangs.
+     */
     LAGGING("lagging"),
     /** It is a learner that is meant to vote. */
     AWAITING_PROMOTION("awaiting promotion"),

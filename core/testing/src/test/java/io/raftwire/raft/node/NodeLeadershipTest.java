@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -96,6 +97,23 @@ class NodeLeadershipTest extends ClusterFixture {
     await(() -> !node(1).status().isLeader());
     gate.countDown();
     assertThat(result.join()).isEqualTo(2);
+  }
+
+  @Test
+  @Tag("long")
+  void aSoleVoterWhoseDiskHangsIsNotReady() {
+    cluster.start(1);
+    TestEnvironment environment = new TestEnvironment(id(1), System::nanoTime);
+    get(cluster.create(1, builder -> builder.environment(environment)).start());
+    add(1, 1);
+    get(environment.hang(Pool.LOG, gate));
+
+    CompletableFuture<Long> result = node(1).propose(1L).toFuture();
+
+    await(() -> !node(1).status().ready());
+    gate.countDown();
+    assertThat(result.join()).isEqualTo(2);
+    await(() -> node(1).status().ready());
   }
 
   @Test

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** Cut and slow links. The simulation checks how soon the service returns, and that it stays. */
 @Tag("long")
@@ -87,6 +88,24 @@ class NodeLinksTest extends ClusterFixture {
     node(writer).propose(0L).onErrorComplete().subscribe();
 
     assertThat(add(2, 1) + add(3, 1)).isEqualTo(3);
+  }
+
+  @Test
+  void theLeadershipRestsIfAFollowerLosesOnlyVeryLargeMessages() {
+    startWithPriorities(1, 1, 1);
+    int leader = cluster.leader();
+    int follower = leader % 3 + 1;
+    read(follower);
+    cluster.transport(follower).faults(Faults.none().drop(1).largerThan(4000));
+    padding = 8192;
+    node(follower).propose(1L).retry().onErrorComplete().subscribe();
+    await(() -> node(follower).status().condition() == NodeStatus.Condition.COMMANDS_LOST);
+    long term = node(leader).status().term();
+
+    // This is 25 election timeouts. A pause of the machine may cause an election too.
+    get(Mono.delay(Duration.ofSeconds(5)));
+
+    assertThat(node(leader).status().term() - term).isLessThan(4);
   }
 
   @Test

@@ -17,7 +17,9 @@ import io.raftwire.testing.simulation.model.Machine;
 import io.raftwire.testing.simulation.model.NodeInstance;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -133,9 +135,38 @@ class DiskSpaceTest {
     assertThat(leader.raft().status().term()).isEqualTo(term);
     assertThat(leader.leads()).isTrue();
     assertThat(group.nextDeadline).isPresent();
-    assertThat(leader.raft()).asString().contains("last index " + leader.raft().status().commitIndex() + ",");
+    assertThat(leader.raft())
+        .asString()
+        .contains("last index " + leader.raft().status().commitIndex() + ",");
     followers.forEach(host -> host.disk.foreignBytes = 0);
     group.cluster.await(() -> "the deadline does not fire", () -> group.nextDeadline.isEmpty());
+  }
+
+  @Test
+  void aFollowerWithoutSpaceIsNotSentTheSameCommandsWithEachHeartbeat() {
+    Group group = start(false);
+    NodeInstance leader = group.leaders().get(0);
+    Machine full = followers(group).get(0);
+    fillToTheLastByte(full);
+    loop.run(group.cluster.timeouts(3));
+    for (int i = 0; i < 10; i++) {
+      workload().proposePadded(leader, PADDING);
+      loop.run(group.cluster.timeouts(1));
+    }
+    Map<Long, Integer> sends = new HashMap<>();
+    group.onSend =
+        (sender, message) ->
+            message
+                .getEntriesList()
+                .forEach(entry -> sends.merge(entry.getIndex(), 1, Integer::sum));
+
+    loop.run(group.cluster.timeouts(30));
+
+    assertThat(sends.values())
+        .isNotEmpty()
+        .allSatisfy(count -> assertThat(count).isLessThanOrEqualTo(11));
+    full.disk.foreignBytes = 0;
+    SmallVolumes.awaitWrites(group, workload());
   }
 
   @ParameterizedTest(name = "hosts: {0}")

@@ -226,6 +226,8 @@ public final class Quiescence {
     long generation = monitor.generation(offer.getFrom());
     if (!enabled
         || generation == 0
+        // A leader without space must wake, or it would not transfer the leadership.
+        || MessageExtensions.of(offer).getShortOfSpace()
         || offer.getTerm() != raft.term()
         || offer.getCommit() != raft.commit()
         || !isSettled(raft)) {

@@ -876,9 +876,10 @@ final class ReadyLoop {
     long applied = applier.appliedIndex();
     boolean hasLeader = readiness.hasLeader();
     boolean named = readiness.namesLeader(hasLeader);
+    // A sole voter keeps leading while its disk hangs, and has applied all that it has committed.
+    boolean delayed = health.isApplyDelayed() || (state.isLeader() && health.isDiskHung());
     Condition condition =
-        condition(
-            hasLeader && named, readiness.update(hasLeader, applied, health.isApplyDelayed()));
+        condition(hasLeader && named, readiness.update(hasLeader, applied, delayed));
     boolean readyToLead = state.isReadyToLead() && leadership.isEligible();
     NodeStatus last = lastStatus;
     if (last == null

@@ -57,6 +57,11 @@ public final class Links {
     @Nullable Long returnedAt;
     @Nullable Long reportedAt;
     LinkReport report = LinkReport.getDefaultInstance();
+    long progress;
+
+    void enlargeProbe(int bytes) {
+      probeBytes = Math.max(probeBytes, Math.min(bytes, PADDING.size()));
+    }
   }
 
   private final NodeContext node;
@@ -160,7 +165,7 @@ public final class Links {
   public void lost(MemberId id, int bytes) {
     if (enabled && exchangesHeartbeats(id) && peers.isActive(id)) {
       Link link = link(id);
-      link.probeBytes = Math.max(link.probeBytes, Math.min(bytes, PADDING.size()));
+      link.enlargeProbe(bytes);
       if (link.lostAt == null) {
         link.lostAt = node.now();
         // A later probe would wait for the commands that are sent again.
@@ -212,6 +217,9 @@ public final class Links {
   private void reported(Link link, LinkReport report) {
     link.report = report;
     link.reportedAt = node.now();
+    // A smaller probe could pass where the sender's commands are lost. Each member would then seem
+    // to reach more than the leader does, and the leadership would never rest.
+    link.enlargeProbe(report.getProbeBytes());
     // A complaint may not reach the leader, which then learns of the survey from the reports.
     if (state.isLeader() || (report.getComplaint() && state.leader != 0)) {
       // At least two rounds, because the first report precedes the return of the probes.
@@ -246,7 +254,7 @@ public final class Links {
     boolean complaint = asking || unservedTicks > node.electionTicks();
     if (!links.isEmpty()) {
       links.keySet().retainAll(peers.ids());
-      links.forEach((id, link) -> link.lostAt = peers.isActive(id) ? link.lostAt : null);
+      links.forEach(this::reviewLoss);
       complaint |= links.keySet().stream().anyMatch(this::isBroken);
       updateCutOff();
     }
@@ -256,6 +264,17 @@ public final class Links {
       ticksToRound = node.electionTicks() / ROUNDS_PER_ELECTION_TIMEOUT;
       asking = false;
       sendRound(LinkReport.newBuilder().setComplaint(complaint), mayLead);
+    }
+  }
+
+  private void reviewLoss(MemberId id, Link link) {
+    long before = link.progress;
+    link.progress = peers.appendProgress(id);
+    if (!peers.isActive(id)) {
+      link.lostAt = null;
+    } else if (link.lostAt != null && link.progress != 0 && link.progress != before) {
+      // The probe waits after a large append on a thin link, which is no sign of a loss.
+      link.lostAt = node.now();
     }
   }
 
@@ -280,6 +299,12 @@ public final class Links {
     if (surveying && mayLead) {
       report.setReach(reach());
     }
+    report.setProbeBytes(
+        links.values().stream()
+            .filter(link -> link.lostAt != null)
+            .mapToInt(link -> link.probeBytes)
+            .max()
+            .orElse(0));
     for (MemberId id : peers.ids()) {
       if (surveying) {
         Message.Builder message = message(MessageType.MsgHeartbeatResp, id).setTerm(state.term);

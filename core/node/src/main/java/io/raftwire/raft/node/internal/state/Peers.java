@@ -230,6 +230,11 @@ public final class Peers implements Roster {
     return receiveProgress.getOrDefault(member, 0L);
   }
 
+  /** Returns a count that changes while an append to or from a member is arriving, or 0. */
+  long appendProgress(MemberId member) {
+    return receiveProgress(member) + transport.receiveProgress(member);
+  }
+
   public void sendSnapshot(Message snapshot, Flux<ByteBuf> body) {
     transport.sendSnapshot(self, snapshot, body);
   }

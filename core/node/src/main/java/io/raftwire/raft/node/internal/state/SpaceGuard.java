@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  * Accessed on the Raft thread.
  */
 public final class SpaceGuard {
+  // In election timeouts.
+  private static final int RESEND_PAUSE = 3;
+
+  private final NodeContext node;
   private final Volume volume;
   private final HostMemory memory;
   private final HostMonitor monitor;
@@ -38,6 +42,7 @@ public final class SpaceGuard {
   // The members whose last message was marked.
   private final Set<Long> marked = new HashSet<>();
   private long admittedBytes;
+  private long ignoresGapsUntil;
 
   public SpaceGuard(
       NodeContext node,
@@ -47,6 +52,8 @@ public final class SpaceGuard {
       RaftState state,
       Peers peers,
       boolean hasReports) {
+    this.node = node;
+    this.ignoresGapsUntil = node.now();
     this.volume = volume;
     this.memory = memory;
     this.monitor = monitor;
@@ -143,6 +150,13 @@ public final class SpaceGuard {
 
   /** Returns whether the commands of a received append or proposal fit on the volume. */
   public boolean admit(Message message) {
+    boolean isAppend = message.getType() == MessageType.MsgApp;
+    // The rejection of an append after a gap makes the leader send all that was dropped again.
+    if (isAppend
+        && node.now() - ignoresGapsUntil < 0
+        && message.getIndex() > state.raft.lastIndex()) {
+      return false;
+    }
     long bytes = 0;
     for (Entry entry : message.getEntriesList()) {
       boolean isCommand = entry.getType() == EntryType.EntryNormal && !entry.getData().isEmpty();
@@ -150,6 +164,9 @@ public final class SpaceGuard {
     }
     boolean fits = bytes == 0 || volume.tryAdmit(bytes, memory.unwritten().usedBytes());
     admittedBytes += fits ? bytes : 0;
+    if (isAppend && !fits) {
+      ignoresGapsUntil = node.now() + RESEND_PAUSE * node.electionNanos();
+    }
     return fits;
   }
 
