@@ -43,6 +43,7 @@ spec:
           command:
             - java
             - -XX:MaxRAMPercentage=50
+            - -XX:+ExitOnOutOfMemoryError
             - --enable-native-access=ALL-UNNAMED
             - -cp
             - "@/app/jib-classpath-file"

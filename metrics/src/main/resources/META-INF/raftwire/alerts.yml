@@ -121,7 +121,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} has not been ready for {{ $value | humanizeDuration }}"
-          description: "It has no contact with a leader that has a quorum, or its state machine lags or hangs. For a host, see raftwire_host_unready_groups."
+          description: "It has no contact with a leader that has a quorum, its state machine lags or hangs, or it does not vote yet or any more; raftwire-admin status names the reason. For a host, see raftwire_host_unready_groups."
       - alert: RaftwireFollowerLagging
         expr: raftwire_node_follower_lag_entries > 10000
         for: 5m

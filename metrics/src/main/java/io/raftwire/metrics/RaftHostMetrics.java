@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -165,6 +166,19 @@ public final class RaftHostMetrics implements HostRecorder {
   @Override
   public void groupRemoved(long group) {
     failed.remove(group);
+  }
+
+  @Override
+  public void readiness(BooleanSupplier ready) {
+    reports.detail("condition", () -> ready.getAsBoolean() ? "ready" : describeUnready());
+  }
+
+  private String describeUnready() {
+    long unready = count(group -> !group.isReady());
+    if (!failed.isEmpty()) {
+      return failed.size() + " groups have failed";
+    }
+    return unready > 0 ? unready + " groups are not ready" : "not ready";
   }
 
   @Override

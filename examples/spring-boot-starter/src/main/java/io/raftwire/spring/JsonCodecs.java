@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.spring;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
 import io.raftwire.raft.node.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
@@ -23,7 +25,8 @@ import tools.jackson.databind.module.SimpleModule;
  *
  * <p>They use Jackson 3 if it is present and Jackson 2 otherwise, configured for the same JSON.
  * They do not use Spring's mapper, whose settings must not change the format of the log. An unknown
- * JSON property is an error, because a member that ignored it would diverge from the others.
+ * JSON property is an error, because a member that ignored it would diverge from the others. All
+ * fields of a class are encoded, whatever their visibility, unless they are transient.
  *
  * <p><b>Equal values have equal bytes on every JVM,</b> so a request that is repeated on another
  * member is the same command. The members of every JSON object and the elements of every {@link
@@ -60,6 +63,8 @@ public final class JsonCodecs {
           JsonMapper.builder()
               .findAndAddModules()
               .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+              // A field without a getter would otherwise be left out of the command, unnoticed.
+              .changeDefaultVisibility(visible -> visible.withFieldVisibility(Visibility.ANY))
               // A HashSet of enums would iterate differently on each member.
               .addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
               // Double.toString has changed in Java 19.
@@ -104,6 +109,7 @@ public final class JsonCodecs {
               .addModule(
                   new com.fasterxml.jackson.databind.module.SimpleModule()
                       .addAbstractTypeMapping(Set.class, LinkedHashSet.class))
+              .visibility(PropertyAccessor.FIELD, Visibility.ANY)
               .enable(com.fasterxml.jackson.core.StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
               .disable(
                   com.fasterxml.jackson.databind.SerializationFeature.FAIL_ON_EMPTY_BEANS,

@@ -17,7 +17,8 @@ final class RaftwireProblemDetails {
 
   @ExceptionHandler
   ProblemDetail failed(RequestException e) {
-    ProblemDetail problem = problem(e.isIndeterminate() ? 504 : 503, e);
+    int definite = e.reason() == RequestException.Reason.REJECTED ? 409 : 503;
+    ProblemDetail problem = problem(e.isIndeterminate() ? 504 : definite, e);
     problem.setProperty("reason", e.reason().name());
     return problem;
   }

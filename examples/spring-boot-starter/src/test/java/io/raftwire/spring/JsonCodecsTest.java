@@ -55,6 +55,20 @@ class JsonCodecsTest {
     }
   }
 
+  static final class Add {
+    long amount;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aFieldWithoutAGetterIsEncoded(int jackson) throws IOException {
+    Add add = new Add();
+    add.amount = 5;
+    Codec<Add> codec = codec(jackson, Add.class);
+
+    assertThat(codec.decode(codec.encode(add)).amount).isEqualTo(5);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {2, 3})
   void keysNeedNotBeComparable(int jackson) throws IOException {

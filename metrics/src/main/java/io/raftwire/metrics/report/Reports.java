@@ -52,7 +52,6 @@ public final class Reports {
           "node.disk.free",
           "host.groups",
           "host.leaders",
-          "host.unready.groups",
           "host.busiest.group",
           "host.busiest.bytes.per.second");
 

@@ -98,8 +98,7 @@ export function memberRows({cluster, titleOf}) {
     const report = cluster.report(id);
     const own = name => report?.gauges[name];
     const age = cluster.age(id);
-    const unready = own('host.unready.groups');
-    const condition = report?.condition ?? (unready > 0 ? `${count(unready)} groups are not ready` : own('host.groups') > 0 ? 'ready' : 'running');
+    const condition = report?.condition ?? 'running';
     const silence = age === undefined ? 'has not reported' : `last report ${seconds(Math.round(age / 1000))} ago`;
     const role = own('host.groups') !== undefined ? `leads ${count(own('host.leaders'))} of ${count(own('host.groups'))}`
       : cluster.gauge('member.leader', id) === 1 ? 'leader' : {0: 'learner', 1: 'follower'}[cluster.gauge('member.voter', id)];

@@ -117,9 +117,15 @@ public final class AdminTool {
     RaftAdmin admin = to.process();
     boolean existed = admin.cluster().value() != 0;
     terminal.await("waiting for all initial members", admin.found());
+    // found() also completes if another initial member belongs to a cluster.
+    boolean outside = !existed && to.process().cluster().value() == 0;
+    String result =
+        existed ? "The cluster " + admin.cluster() + " exists already." : "The cluster is founded.";
     terminal.done(
-        existed ? "The cluster " + admin.cluster() + " exists already." : "The cluster is founded.",
-        Terminal.object().put("existed", existed));
+        outside
+            ? "A cluster exists already, which this member has yet to join. If that has no leader, see \"Lost majority\" in the operations guide."
+            : result,
+        Terminal.object().put("existed", existed || outside));
   }
 
   @Command(

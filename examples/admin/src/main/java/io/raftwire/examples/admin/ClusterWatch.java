@@ -164,21 +164,16 @@ final class ClusterWatch {
     JsonNode free = own.path("node.disk.free");
     return Terminal.object()
         .put("id", id)
-        .put("state", state(id, own))
+        .put("state", state(id))
         .put("url", urls.containsKey(id) ? urls.get(id).toString() : null)
         .put("role", role(id, own))
         .put("lag", lag.isNumber() ? Long.valueOf(lag.asLong()) : null)
         .put("freeDisk", free.isNumber() ? bytes(free.asDouble()) : null);
   }
 
-  private String state(String id, JsonNode own) {
+  private String state(String id) {
     if (reports.containsKey(id)) {
-      long unready = own.path("host.unready.groups").asLong();
-      // Without groups, the report does not show whether the member is ready.
-      String ofHost = own.path("host.groups").asLong() > 0 ? "ready" : "running";
-      return report(reports, id)
-          .path("condition")
-          .asText(unready > 0 ? unready + " groups are not ready" : ofHost);
+      return report(reports, id).path("condition").asText("running");
     }
     Long at = reportedAt.get(id);
     return (isDown(id) ? "down" : "unknown")

@@ -209,6 +209,25 @@ class AdminNodeTest {
   }
 
   @Test
+  @Tag("long")
+  void initClaimsNoFoundingBesideAClusterWithoutAMajority(@TempDir Path root) throws Exception {
+    try (Lab lab = new Lab(root, false)) {
+      lab.cluster(0, 1, 2).get(0).kill().block(Lab.PATIENCE);
+      lab.start(
+              lab.node(3, 0)
+                  .initialMembers(lab.members(2, 3))
+                  .requestTimeout(Duration.ofSeconds(3)))
+          .start()
+          .block(Lab.PATIENCE);
+
+      // The call times out instead if the member spends that long on one attempt to join.
+      assertThat(lab.run("", "init", "@3").toString())
+          .containsAnyOf("has yet to join", "no cluster was founded")
+          .doesNotContain("is founded");
+    }
+  }
+
+  @Test
   void initSaysWhatItWaitsForAndMayBeRepeated(@TempDir Path root) throws Exception {
     try (Lab lab = new Lab(root, false)) {
       lab.start(

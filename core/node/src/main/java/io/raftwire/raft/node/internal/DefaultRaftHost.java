@@ -219,6 +219,7 @@ public final class DefaultRaftHost implements Host.Groups {
     }
     log.info("{}: opened {} with {} groups", config, config.directory(), store.groups().size());
     reconciler.start(node);
+    config.recorder().readiness(this::isReady);
     config
         .recorder()
         .groupsAtRisk(
@@ -355,6 +356,11 @@ public final class DefaultRaftHost implements Host.Groups {
     return value;
   }
 
+  private boolean isReady() {
+    // The status of a quiescent group shows a shortage of space only at its next sweep.
+    return !host.running.isDraining() && !host.log.volume().isShort() && reconciler.isReady();
+  }
+
   private Placement placement(GroupRecord group) {
     return new Placement(
         ClusterId.of(group.getClusterId()),
@@ -426,8 +432,7 @@ public final class DefaultRaftHost implements Host.Groups {
 
     @Override
     public boolean isReady() {
-      // The status of a quiescent group shows a shortage of space only at its next sweep.
-      return !host.running.isDraining() && !host.log.volume().isShort() && reconciler.isReady();
+      return DefaultRaftHost.this.isReady();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.raftwire.TransportRecorder;
 import io.raftwire.raft.node.Placement;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -53,6 +54,9 @@ public interface HostRecorder {
    * Called once; the supplier may be called on any thread.
    */
   default void groupsAtRisk(Supplier<List<Long>> ids) {}
+
+  /** Provides {@code RaftHost.isReady}. Called once; the supplier may be called on any thread. */
+  default void readiness(BooleanSupplier ready) {}
 
   /** Records an fsync of the shared write-ahead log, and the number of entries that it covered. */
   default void synced(Duration duration, int entries) {}

@@ -61,7 +61,9 @@ public record BackupFile(Path path, long id, List<BackupFile.Section> sections) 
       ByteBuffer prefix = ByteBuffer.allocate(Envelope.PREFIX_BYTES);
       requireSize(path, file, Envelope.PREFIX_BYTES);
       if (!DurableFiles.read(file, prefix, 0) || !Envelope.BACKUP.matches(prefix)) {
-        throw new IOException(path + " is not a backup (expected: a file that starts with RWBK)");
+        throw new IOException(
+            path
+                + " is not a backup (expected: a file that starts with RWBK; for an archive of a directory, restore it first, and back up that member)");
       }
       int frameBytes = Envelope.BACKUP.frameBytes(path, prefix);
       requireSize(path, file, frameBytes);

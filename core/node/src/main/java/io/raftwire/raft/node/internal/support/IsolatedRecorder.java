@@ -16,6 +16,7 @@ import io.raftwire.raft.node.spi.RequestTracer;
 import io.raftwire.raft.node.spi.RequestTracer.Span;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -189,6 +190,11 @@ public final class IsolatedRecorder {
     @Override
     public void groupsAtRisk(Supplier<List<Long>> ids) {
       run(() -> delegate.groupsAtRisk(ids));
+    }
+
+    @Override
+    public void readiness(BooleanSupplier ready) {
+      run(() -> delegate.readiness(ready));
     }
 
     @Override
