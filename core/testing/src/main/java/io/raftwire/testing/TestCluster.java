@@ -246,17 +246,13 @@ public final class TestCluster<C, R extends @Nullable Object, S extends StateMac
     clock = InstantSource.offset(clock, duration);
     Instant now = time();
     if (!running.isEmpty()) {
+      String stuck =
+          "a deadline is still due after " + TIMEOUT + " (expected: onDeadline removes it)";
       node(leader())
           .watch(machine -> isDue(machine, now))
           .any(due -> !due)
-          .take(TIMEOUT)
-          .blockOptional()
-          .orElseThrow(
-              () ->
-                  new IllegalStateException(
-                      "a deadline is still due after "
-                          + TIMEOUT
-                          + " (expected: onDeadline removes it)"));
+          .timeout(TIMEOUT, Mono.error(() -> new IllegalStateException(stuck)))
+          .block();
     }
   }
 
