@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** How the replicas of a group follow the catalog, while hosts stop and lose their directories. */
@@ -361,6 +362,18 @@ class RaftHostPlacementTest extends HostFixture {
     start(4);
     get(Mono.fromFuture(move));
     awaitReady(3);
+  }
+
+  @Test
+  @Tag("long")
+  void manyConcurrentCreationsAreSlowedInsteadOfRefused() {
+    // The requests of a group may take 4 KiB, which is enough for about ten.
+    settings = builder -> builder.memoryBytes(64 << 10);
+    start(1);
+
+    get(Flux.range(0, 100).flatMap(host(1)::createGroup).then());
+
+    assertThat(host(1).groups()).hasSize(100);
   }
 
   @Test

@@ -90,6 +90,7 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
         Flux.defer(
             () -> {
               StreamTag tag = new StreamTag(id, node.random().nextLong(), false);
+              // A busy node slows a stream instead of failing it, also before its first command.
               return fence(id, tag.token())
                   .retryWhen(whileOverloaded())
                   .flatMapMany(position -> stream(commandsFrom.apply(position), tag, position));
@@ -97,8 +98,8 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
     return publish(results).map(result -> (StreamResult<R>) result);
   }
 
-  // A busy node slows a stream instead of failing it, also before its first command.
-  private Retry whileOverloaded() {
+  /** Repeats a proposal until this node has the capacity for it, or has terminated. */
+  Retry whileOverloaded() {
     return Retry.from(
         failures ->
             failures.concatMap(

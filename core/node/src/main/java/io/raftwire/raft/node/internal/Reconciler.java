@@ -153,7 +153,8 @@ final class Reconciler implements Ticker.Target {
   /** Applies a command to the catalog. */
   Mono<Void> propose(CatalogCommand.Builder command) {
     return afterRestore()
-        .then(node().propose(command.build()))
+        // A caller that creates thousands of groups at once is slowed instead of refused.
+        .then(node().propose(command.build()).retryWhen(node().whileOverloaded()))
         .onErrorMap(
             CommandRejectedException.class, e -> new IllegalArgumentException(e.getMessage()))
         .then();
