@@ -176,7 +176,8 @@ public final class Discovery {
   private Need need(NodeStatus status) {
     Member self = status.members().all().get(node.id());
     boolean same = self != null && self.urls().equals(node.urls());
-    published |= same && status.ready();
+    // A member that is leaving is never ready, and would undo an operator's change again and again.
+    published |= same && (status.ready() || status.condition() == NodeStatus.Condition.LEAVING);
     if (self != null && !same && !published) {
       return Need.NEW_URLS;
     }

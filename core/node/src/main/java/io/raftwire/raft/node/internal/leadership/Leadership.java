@@ -236,7 +236,9 @@ public final class Leadership implements Reconfiguration.Succession {
                 .filter(member -> isSuccessor(member) && peers.isActive(member.id()))
                 // A follower that misses the leader's commands may overrate its reach.
                 .filter(member -> !links.isBroken(member.id()) || links.reach() == 0)
-                .max(Comparator.comparingInt(member -> links.reach(member.id())))
+                .max(
+                    Comparator.comparingInt((Member member) -> links.reach(member.id()))
+                        .thenComparing(member -> !links.isBroken(member.id())))
                 .orElse(null);
     if (best == null || links.reach(best.id()) <= links.reach()) {
       outreachedTicks = 0;
