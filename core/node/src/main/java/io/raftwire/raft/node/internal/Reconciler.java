@@ -273,11 +273,9 @@ final class Reconciler implements Ticker.Target {
               }
               // A restored replica has never run. Its tombstone would bar the member that a
               // concurrent creation has put here, so that member replaces it directly.
-              Mono<Void> discard =
-                  replaces == 0 && store.isUnused(group, ownMember(wanted))
-                      ? create(wanted)
-                      : groups.remove(group).then(Mono.defer(() -> follow(group)));
-              return discard.then(Mono.error(preceded(group)));
+              return replaces == 0 && store.isUnused(group, ownMember(wanted))
+                  ? create(wanted)
+                  : groups.remove(group).then(Mono.defer(() -> follow(group)));
             });
   }
 
@@ -311,7 +309,11 @@ final class Reconciler implements Ticker.Target {
         "one that was never created, or was deleted");
     return follow(group)
         .then(Mono.defer(() -> store.restore(group, backup)))
-        .then(Mono.defer(() -> follow(group)));
+        .then(Mono.fromSupplier(() -> store.identity(group)))
+        .delayUntil(restored -> follow(group))
+        .flatMap(
+            restored ->
+                has(catalog.group(group), restored) ? Mono.empty() : Mono.error(preceded(group)));
   }
 
   /**

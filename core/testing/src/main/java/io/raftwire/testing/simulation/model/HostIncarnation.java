@@ -140,6 +140,10 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
 
   @Override
   void onStarted() {
+    // A host may have failed after it has stored a tombstone, and before it has reported that.
+    cluster.groups.values().stream()
+        .filter(group -> group.ended != null && !raft.storedGroups().contains(group.id))
+        .forEach(group -> Objects.requireNonNull(group.ended).bury(host));
     loop.repeat(cluster.timeouts(1), () -> running && process.alive(), this::restartGroups);
   }
 

@@ -211,7 +211,8 @@ public final class Health {
 
   /** Notes that this member, as the leader, cannot get its entries to a quorum. */
   public void replicationFailed() {
-    pauseTicks = REPLICATION_PAUSE * node.electionTicks();
+    // The member that could take over may have a longer election timeout than this one.
+    pauseTicks = REPLICATION_PAUSE * node.electionTicks() * (replicationStalls > 2 ? 4 : 1);
     forgetTarget();
   }
 
