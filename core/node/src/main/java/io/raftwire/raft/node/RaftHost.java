@@ -133,8 +133,8 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
    * Returns whether this host votes in the catalog and in every group that has or should have a
    * replica on it, and whether all of them are {@linkplain NodeStatus#ready ready}. A host that is
    * restoring a backup is not ready. Nor is the successor of a lost host, while a group is still
-   * moving away from that. It sends no message, so use it as a readiness probe. A rolling update
-   * that waits for it loses no quorum.
+   * moving away from the lost one. It sends no message, so use it as a readiness probe. A rolling
+   * update that waits for it loses no quorum.
    */
   boolean isReady();
 
@@ -180,9 +180,8 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
    * @return the running node. Fails with an {@link IllegalArgumentException} if the group has
    *     another cluster id or no replica here, and with a {@link RaftwireException} if that replica
    *     has yet to receive its own admission, or was removed. No replica is deleted then. After an
-   *     indeterminate {@link RequestException}, the force may still take effect, until a later
-   *     change of the catalog has succeeded. So copy the directories of the other replicas before
-   *     you start them again.
+   *     indeterminate {@link RequestException}, the force may still take effect later. So copy the
+   *     directories of the other replicas before you start them again.
    */
   Mono<RaftNode<C, R, S>> forceGroup(long group, ClusterId ended);
 

@@ -89,6 +89,8 @@ class CatalogTest {
       create 0; adopt 0 4 0                        | 0: 1 2 3
       create 0 1 2; adopt 0 2 100                  | 0: 2 +3.1 *
       create 0 1 2; adopt 0 2 100; adopt 0 1 100   | 0: 2 +3.1 *
+      create 0; force 0 3 100                      | 0: 3 +4.1 +1.2 *
+      create 0; move 0 3 4; settle 0; force 0 3 100 | 0: 1 2 4.1
       create 0; delete 0; adopt 0 2.1 0            | 0: 2.1 +1.2 +3.3 *
       create 0; adopt 0 4.5 0; move 0 0 4          | 0: 1 2 3 +4.6 *
       """;
@@ -206,6 +208,9 @@ class CatalogTest {
   }
 
   private CatalogCommand command(String verb, long[] values) {
+    if (verb.equals("force")) {
+      return command("adopt", values).toBuilder().setExisting(true).build();
+    }
     CatalogCommand.Builder command =
         CatalogCommand.newBuilder()
             .setKind(CatalogCommand.Kind.valueOf(verb.toUpperCase(Locale.ROOT)))

@@ -98,7 +98,7 @@ class NodeLinksTest extends ClusterFixture {
     read(follower);
     cluster.transport(follower).faults(Faults.none().drop(1).largerThan(4000));
     padding = 8192;
-    node(follower).propose(1L).retry().onErrorComplete().subscribe();
+    node(follower).propose(1L).onErrorComplete().subscribe();
     await(() -> node(follower).status().condition() == NodeStatus.Condition.COMMANDS_LOST);
     long term = node(leader).status().term();
 

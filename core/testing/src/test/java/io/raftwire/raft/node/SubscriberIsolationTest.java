@@ -192,6 +192,7 @@ class SubscriberIsolationTest extends ClusterFixture {
     await(() -> begun.get() == 40);
 
     assertThat(overlapped).as("another thread has taken over").isTrue();
+    assertThat(read(1)).isEqualTo(40);
   }
 
   @Test

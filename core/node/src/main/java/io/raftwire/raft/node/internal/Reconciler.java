@@ -289,6 +289,7 @@ final class Reconciler implements Ticker.Target {
                 .setClusterId(cluster)
                 .setMember(member.value())
                 .setReplaces(replaces)
+                .setExisting(store.isRegistered(group))
                 .setReplicas(replicas)
                 .build())
         .then(Mono.fromSupplier(() -> catalog.group(group)));

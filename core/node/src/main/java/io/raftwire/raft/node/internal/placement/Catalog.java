@@ -198,7 +198,10 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
     // Even a refused member leaves a tombstone on its host, which later ids must exceed.
     group.setIncarnation(
         Math.max(group.getIncarnation(), (int) (command.getMember() >>> HOST_BITS)));
-    if (group.getClusterId() == command.getReplaces()) {
+    // A force that arrives late must not leave only a replica that has been deleted meanwhile.
+    boolean gone =
+        command.getExisting() && members(group).noneMatch(member -> member == command.getMember());
+    if (group.getClusterId() == command.getReplaces() && !gone) {
       group.setGroup(command.getGroup()).setClusterId(command.getClusterId());
       group.setReplicas(command.getReplaces() == 0 ? command.getReplicas() : group.getReplicas());
       group

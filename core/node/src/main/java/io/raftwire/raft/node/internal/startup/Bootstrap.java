@@ -270,10 +270,11 @@ public final class Bootstrap {
     // A cluster that was seen once may only be partitioned or restarting when it is silent.
     boolean contested = identity.stored().getContested();
     boolean allRespond = replies.size() + 1 >= origin.initialMembers().seeds().size();
-    // The URL decides, because an archive keeps its id, which the initial members may not have.
+    // An archive keeps its id, whatever the initial members are. So there only the URL decides.
     boolean rehearsal =
-        origin.initialMembers().urls().stream()
-            .allMatch(urls -> Collections.disjoint(urls.urls(), node.urls().urls()));
+        (identity.isAdmitted() || !isInitialMember())
+            && origin.initialMembers().urls().stream()
+                .allMatch(urls -> Collections.disjoint(urls.urls(), node.urls().urls()));
     if (rehearsal || (obstacles.isEmpty() && (allRespond || !contested))) {
       List<Member> self = List.of(NativeMemberFormat.toMember(identity.self()));
       // An archive has its new cluster id already.

@@ -104,6 +104,10 @@ final class ResultsPool {
     blocked--;
   }
 
+  private synchronized boolean isHalfExhausted() {
+    return blocked >= MAX_BLOCKED / 2;
+  }
+
   private synchronized boolean isExhausted() {
     return blocked == MAX_BLOCKED;
   }
@@ -122,6 +126,9 @@ final class ResultsPool {
     // Accessed on the first Raft thread.
     private long inspectedStep;
     private int inspections;
+    private int sameTask;
+    // Whether the backlog began with tasks that were slow, and not with one that hung.
+    private boolean crawled;
 
     TaskQueue(int threadNumber) {
       this.threadNumber = threadNumber;
@@ -216,6 +223,7 @@ final class ResultsPool {
       boolean crawls =
           !hasBacklog && !tasks.isEmpty() && now - inspectedStep < 2 * MIN_TASKS_PER_INTERVAL;
       inspections = now % 2 == 1 && (now == inspectedStep || crawls) ? inspections + 1 : 0;
+      sameTask = now == inspectedStep ? sameTask + 1 : 0;
       inspectedStep = now;
       if (now % 2 == 0) {
         return;
@@ -243,7 +251,9 @@ final class ResultsPool {
             new RaftwireException(
                 MAX_BLOCKED + " subscribers block their results threads; add publishOn", stack));
       }
-      hasBacklog = true;
+      crawled = hasBacklog ? crawled : sameTask < MAX_INSPECTIONS - 1;
+      // Subscribers that block only briefly must not use up the threads and terminate the owner.
+      hasBacklog = !crawled || !isHalfExhausted();
       scheduled.set(false);
       wake();
     }
