@@ -49,7 +49,7 @@ public record NodeStatus(
     LAGGING("lagging"),
     /** It is a learner that is meant to vote. */
     AWAITING_PROMOTION("awaiting promotion"),
-    /** It no longer votes, and its removal is not complete. Remove it again, or promote it. */
+    /** It no longer votes, and its removal is not complete. Repeat the removal. */
     LEAVING("being removed");
 
     private final String label;

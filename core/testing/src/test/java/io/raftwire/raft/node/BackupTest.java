@@ -208,7 +208,7 @@ class BackupTest extends ClusterFixture {
     RaftFiles.backup(root.resolve("live-2"), file);
 
     assertWaits(restored(2, file, 1, 2));
-    // The URL tells a rehearsal from a repair, whatever id the archive has.
+    // The URL distinguishes a rehearsal from a repair, whatever id the archive has.
     assertWaits(build(2, "new-2", b -> b.initialMembers("1=" + url(1) + ",7=" + url(2))));
     restore(file, root.resolve("rehearsal"));
     RaftNode<Long, Long, Sum> rehearsal =

@@ -142,7 +142,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
     return members(group).anyMatch(member -> hostOf(member).equals(host));
   }
 
-  /** Returns whether a group was forced to go on from a member of a cluster that has ended. */
+  /** Returns whether a force has ended a cluster, and has kept the given member of it. */
   public static boolean forces(GroupRecord group, long cluster, MemberId member) {
     return cluster != 0
         && group.getReplaces() == cluster

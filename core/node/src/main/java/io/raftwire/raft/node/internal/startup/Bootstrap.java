@@ -270,7 +270,7 @@ public final class Bootstrap {
     // A cluster that was seen once may only be partitioned or restarting when it is silent.
     boolean contested = identity.stored().getContested();
     boolean allRespond = replies.size() + 1 >= origin.initialMembers().seeds().size();
-    // An archive keeps its id, whatever the initial members are. So there only the URL decides.
+    // An archive keeps its member id. So only its URL shows whether it is a rehearsal.
     boolean rehearsal =
         (identity.isAdmitted() || !isInitialMember())
             && origin.initialMembers().urls().stream()

@@ -187,7 +187,7 @@ public final class GroupStore {
             });
   }
 
-  /** Fails for a stopped replica that is empty or removed, and must not replace all others. */
+  /** Fails if a stopped replica is empty or removed, since it must not replace the others. */
   public Mono<Members> checkForce(long group) {
     MemberId self = Objects.requireNonNull(identity(group)).member();
     return writer.call(
