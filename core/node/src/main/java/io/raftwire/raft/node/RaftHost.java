@@ -232,7 +232,9 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
 
   /**
    * Writes one backup of some groups of any type, like {@link RaftNode#backup}. Each group is
-   * consistent by itself; they are captured one after the other.
+   * consistent by itself; they are captured one after the other. The file also names the groups
+   * that it omits. A cluster that is restored from it treats those as deleted, so only {@link
+   * #restoreGroup} founds them.
    *
    * @return also fails with an {@link IllegalArgumentException} if there is no group, or one does
    *     not run here

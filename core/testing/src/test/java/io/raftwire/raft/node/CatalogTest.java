@@ -46,7 +46,7 @@ class CatalogTest {
       lose 3; lose 4; create 0; voter 5 5          | 0: 1 2 +5.1 *
       lose 3; lose 4; create 0; learner 5 5        | 0: 1 2
       create 0; delete 0                           | 0: deleted
-      create 0; delete 0; create 0                 | group: 0 (expected: one that was created, and not deleted)
+      create 0; delete 0; create 0                 | group 0 was deleted, or the restored backup omits it (expected: another id, or a restore of this group)
       create 0; move 0 1 4; delete 0               | 0: deleted
       delete 0                                     | group: 0 (expected: one that was created)
       create 0; move 0 1 4                         | 0: 2 3 +4.1 -1 *

@@ -155,7 +155,7 @@ class FrozenFormatsTest extends HostFixture {
       assertThat(add(1, group, 1)).isEqualTo(31 + group);
     }
     assertThat(host(1).placements()).containsOnlyKeys(0L, 1L);
-    assertFails(host(1).createGroup(2)).hasMessageContaining("not deleted");
+    assertFails(host(1).createGroup(2)).hasMessageContaining("was deleted");
   }
 
   @Test

@@ -133,6 +133,32 @@ class RaftHostBackupTest extends HostFixture {
   }
 
   @Test
+  void aGroupThatABackupOmitsIsNotCreatedEmptyAfterTheRestore() {
+    start(1, 2);
+    get(host(1).createGroup(0, Set.of(host(1).id())));
+    get(host(2).createGroup(1, Set.of(host(2).id())));
+    add(2, 1, 5);
+    Path first = root.resolve("first");
+    Path second = root.resolve("second");
+    get(host(1).backup(first).then(host(2).backup(second)));
+
+    // The second round shows that the restored cluster's own backup omits the group too.
+    for (int id = 3; id <= 4; id++) {
+      ClusterFixture.restore(first, directory(id));
+      RaftHost<Long, Long, Sum> restored = builder(id).initialMembers(members(id)).build();
+      try {
+        get(restored.start().then(restored.createGroup(0)));
+        assertFails(restored.createGroup(1)).hasMessageContaining("backup omits it");
+        get(restored.backup(first));
+        Long sum = get(restored.restoreGroup(1, second).flatMap(node -> node.propose(1L)));
+        assertThat(sum).isEqualTo(6);
+      } finally {
+        get(restored.kill());
+      }
+    }
+  }
+
+  @Test
   void aHostWithoutGroupsDoesNotReplaceABackup() throws IOException {
     start(1, 2);
     create(1, 1);

@@ -17,14 +17,12 @@ import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftReplica;
 import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.internal.admin.AdminCalls;
-import io.raftwire.raft.node.internal.proto.AdminEvent;
+import io.raftwire.raft.node.internal.admin.BackupTask;
 import io.raftwire.raft.node.internal.proto.AdminRequest;
 import io.raftwire.raft.node.internal.proto.AdminResponse;
 import io.raftwire.raft.node.internal.proto.ClusterView;
 import io.raftwire.raft.node.internal.proto.GroupReport;
 import io.raftwire.raft.node.internal.proto.Places;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -324,19 +322,12 @@ public final class RaftAdmin {
     if (groups.isEmpty() && target.hasGroup()) {
       request.addSelected(target.getGroup());
     }
-    Flux<AdminEvent> events = calls.run(url, request.build());
-    return Mono.using(
-            () -> new BackupDownload(file, RANDOM.nextLong(1, Long.MAX_VALUE), progress),
-            download ->
-                events
-                    .publishOn(Schedulers.boundedElastic(), 1)
-                    .doOnNext(download::accept)
-                    .then(Mono.fromCallable(download::finish)),
-            BackupDownload::discard)
-        .onErrorMap(UncheckedIOException.class, e -> Objects.requireNonNull(e.getCause()))
-        .onErrorMap(
-            IOException.class,
-            e -> new RaftwireException("cannot write the backup " + file + ": " + e, e));
+    return BackupTask.write(
+        calls.run(url, request.build()).publishOn(Schedulers.boundedElastic(), 1),
+        file,
+        () -> RANDOM.nextLong(1, Long.MAX_VALUE),
+        progress,
+        /* readBack= */ true);
   }
 
   /** Moves a host's replicas to the others and removes it, like {@link RaftHost#removeHost}. */

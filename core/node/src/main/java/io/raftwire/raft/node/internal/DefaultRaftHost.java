@@ -24,6 +24,7 @@ import io.raftwire.raft.node.internal.cluster.Origin;
 import io.raftwire.raft.node.internal.control.MembershipService;
 import io.raftwire.raft.node.internal.host.LeaderBalancer;
 import io.raftwire.raft.node.internal.placement.Catalog;
+import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.CatalogCommand;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.Operation;
@@ -109,7 +110,7 @@ public final class DefaultRaftHost implements Host.Groups {
     controlHandler =
         host.newAdminService(
                 new View<Object, Object, StateMachine<Object, Object>>(null),
-                Mono.defer(reconciler::assignedGroups))
+                selected -> selected.isEmpty() ? fullBackup() : backupOf(selected))
             .around(this::control);
     timers = config.environment().scheduler(Environment.Pool.RAFT);
   }
@@ -349,6 +350,28 @@ public final class DefaultRaftHost implements Host.Groups {
         null);
   }
 
+  private Flux<AdminEvent> fullBackup() {
+    return reconciler.assignedGroups().flatMapMany(this::backupOf);
+  }
+
+  private Flux<AdminEvent> backupOf(Set<Long> selected) {
+    // An empty backup must not replace a good one.
+    Arguments.check(!selected.isEmpty(), "groups", "none", "at least one on " + config);
+    List<ManagedReplica> nodes = new ArrayList<>();
+    for (long group : new TreeSet<>(selected)) {
+      DefaultRaftNode<?, ?, ?> node = groups.running(group);
+      Arguments.check(node != null, "group", group, "one that runs on " + config);
+      nodes.add(Objects.requireNonNull(node).lifecycle.managed());
+    }
+    // Deleted groups are named too, or else the restored cluster would create them again.
+    return BackupTask.events(
+        nodes,
+        catalog.groups().stream()
+            .map(GroupRecord::getGroup)
+            .filter(group -> !selected.contains(group))
+            .toList());
+  }
+
   private static long hostId(String name, MemberId id) {
     long value = Objects.requireNonNull(id, name).value();
     Arguments.check(
@@ -554,26 +577,14 @@ public final class DefaultRaftHost implements Host.Groups {
     @Override
     public Mono<Void> backup(Path file) {
       Objects.requireNonNull(file, "file");
-      return operate(0, () -> reconciler.assignedGroups().flatMap(all -> backup(file, all)));
+      return operate(0, () -> BackupTask.run(config, file, fullBackup()));
     }
 
     @Override
     public Mono<Void> backup(Path file, Set<Long> selected) {
       Objects.requireNonNull(file, "file");
       Set<Long> ids = new TreeSet<>(Arguments.noNulls("groups", selected));
-      return operate(
-          0,
-          () -> {
-            // An empty backup must not replace a good one.
-            Arguments.check(!ids.isEmpty(), "groups", "none", "at least one on " + config);
-            Map<Long, ManagedReplica> nodes = new TreeMap<>();
-            for (long group : ids) {
-              DefaultRaftNode<?, ?, ?> node = groups.running(group);
-              Arguments.check(node != null, "group", group, "one that runs on " + config);
-              nodes.put(group, Objects.requireNonNull(node).lifecycle.managed());
-            }
-            return BackupTask.run(config, file, nodes);
-          });
+      return operate(0, () -> BackupTask.run(config, file, backupOf(ids)));
     }
 
     @Override

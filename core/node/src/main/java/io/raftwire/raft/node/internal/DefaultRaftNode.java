@@ -20,7 +20,7 @@ import io.raftwire.raft.node.internal.proposal.ProposalStream;
 import io.raftwire.raft.node.internal.support.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.support.SubscriptionSpan;
 import java.nio.file.Path;
-import java.util.Map;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -159,6 +159,7 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
   @Override
   public Mono<Void> backup(Path file) {
     Objects.requireNonNull(file, "file");
-    return BackupTask.run(node.settings(), file, Map.of(node.group(), lifecycle.managed()));
+    return BackupTask.run(
+        node.settings(), file, BackupTask.events(List.of(lifecycle.managed()), List.of()));
   }
 }

@@ -24,6 +24,7 @@ import io.raftwire.raft.node.internal.host.RunningClock;
 import io.raftwire.raft.node.internal.host.RunningGroups;
 import io.raftwire.raft.node.internal.host.SharedPool;
 import io.raftwire.raft.node.internal.host.Ticker;
+import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
 import io.raftwire.raft.node.internal.replica.SharedParts;
 import io.raftwire.raft.node.internal.startup.DirectoryCheck;
@@ -157,9 +158,10 @@ final class Host implements Service {
   }
 
   /** Returns the service for admin requests, given the API of a host of many groups. */
-  AdminService newAdminService(@Nullable RaftHost<?, ?, ?> api, Mono<Set<Long>> allGroups) {
+  AdminService newAdminService(
+      @Nullable RaftHost<?, ?, ?> api, Function<Set<Long>, Flux<AdminEvent>> backupOf) {
     return new AdminService(
-        config, log, shared.remoteLines(), this::managed, api, allGroups, terminating.asMono());
+        config, log, shared.remoteLines(), this::managed, api, backupOf, terminating.asMono());
   }
 
   private @Nullable ManagedReplica managed(long group) {

@@ -23,6 +23,7 @@ import io.raftwire.raft.node.internal.support.Arguments;
 import io.raftwire.raft.node.internal.support.HostConfig;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.storage.identity.Identity;
+import io.raftwire.raft.storage.snapshot.BackupFile;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
@@ -38,6 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
@@ -371,13 +373,33 @@ final class Reconciler implements Ticker.Target {
 
   // The file stays until all of its groups have started, so that a start after a crash continues.
   private Mono<Void> restorePlaced() {
-    return store
-        .placedGroups()
-        .flatMapIterable(ids -> ids)
+    return store.foundingBackup().flatMap(this::restoreAll).then(Mono.defer(store::deletePlaced));
+  }
+
+  private Mono<Void> restoreAll(BackupFile backup) {
+    log.info("{}: restoring {} groups from {}", config, backup.sections().size(), backup.path());
+    if (!backup.omitted().isEmpty()) {
+      log.warn(
+          "{}: the backup omits {} groups, which count as deleted until they are restored from another one; the first are {}",
+          config,
+          backup.omitted().size(),
+          backup.omitted().stream().limit(20).toList());
+    }
+    return Flux.fromIterable(backup.sections())
+        .map(BackupFile.Section::group)
         .flatMap(
             group -> groups.serially(group, () -> restorePlaced(group)).retryWhen(untilStopped()),
             Host.PACE)
-        .then(Mono.defer(store::deletePlaced));
+        .thenMany(Flux.fromIterable(backup.omitted()))
+        .flatMap(group -> omit(group).retryWhen(untilStopped()), Host.PACE)
+        .then();
+  }
+
+  // An application that creates its groups at each start would otherwise create this one empty.
+  private Mono<ByteString> omit(long group) {
+    return node()
+        .propose(
+            CatalogCommand.newBuilder().setKind(CatalogCommand.Kind.OMIT).setGroup(group).build());
   }
 
   private Mono<RaftNode<?, ?, ?>> restorePlaced(long group) {

@@ -7,7 +7,10 @@ import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.TransportFactory;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.raft.node.internal.admin.BackupTask;
+import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.startup.Recovery;
+import io.raftwire.raft.node.internal.support.Arguments;
 import io.raftwire.raft.node.internal.support.HostConfig;
 import io.raftwire.raft.node.internal.support.Termination;
 import io.raftwire.raft.node.internal.transport.HostTransport;
@@ -42,10 +45,7 @@ public final class SingleGroupHost<C, R extends @Nullable Object, S extends Stat
     host = new Host(config, this, 1, spec.node().remedy());
 
     Function<ByteString, Flux<ByteString>> control =
-        spec.discovers()
-            ? host.newAdminService(null, Mono.just(Set.of(DataDirectory.DEFAULT_GROUP)))
-                .around(host::control)
-            : null;
+        spec.discovers() ? host.newAdminService(null, this::backup).around(host::control) : null;
     transport = new MemberTransport(config, factory, control);
     replica = host.newReplica(spec, transport, why -> Mono.empty());
     replica.onTermination().subscribe(null, cause -> host.terminate(new Termination(cause, false)));
@@ -58,6 +58,17 @@ public final class SingleGroupHost<C, R extends @Nullable Object, S extends Stat
         .filter(opened -> spec.discovers())
         .flatMap(opened -> host.checkDirectory(DataDirectory.DEFAULT_GROUP, transport, peers))
         .then();
+  }
+
+  private Flux<AdminEvent> backup(Set<Long> groups) {
+    for (long group : groups) {
+      Arguments.check(
+          group == DataDirectory.DEFAULT_GROUP,
+          "group",
+          group,
+          "one that has a replica on " + host.config);
+    }
+    return BackupTask.events(List.of(replica.managed()), List.of());
   }
 
   private boolean openDirectory() throws IOException {

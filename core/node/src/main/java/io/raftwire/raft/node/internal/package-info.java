@@ -10,32 +10,33 @@
  * on the proposer, here a follower
  *   caller   AbstractReplica.propose   encodes the command, and returns a ProposalMono
  *            ProposalMono.subscribe    Mailbox.propose; Requests.admit charges the memory budget
- *   raft     Proposals.add             assigns the session's next sequence number
+ *   raft     ReadyLoop.propose         SpaceGuard may refuse; Proposals.add numbers and queues it
  *            Proposals.send            within Throttle's window: SessionCommand; RawNode.propose
- *            ReadyLoop.send            MsgProp (a); a leader that proposes skips this message
+ *            ReadyLoop.send            MsgProp (a); a leader skips this line and the next
  * on the leader
- *   raft     ReadyLoop.step            RawNode.step adds Timekeeper's timestamp, and appends
+ *   raft     ReadyLoop.step            RawNode.step stamps the batch with the time, and appends it
  *            ReadyLoop.process         MsgApp (a); meanwhile, LogAppender.append queues the entry
  *   log      LogWriter.write, commit   GroupLog.append; one fsync for the writes of all groups
  *   raft     ReadyLoop.appended        RawNode.stepLocal counts the leader's own copy
  * on each follower
  *   raft     ReadyLoop.step, process   RawNode.step; LogAppender and LogWriter as above
  *            ReadyLoop.appended        MsgAppResp (a)
- * on the leader
- *   raft     ReadyLoop.step            a quorum commits; a MsgApp or heartbeat (a) has the index
+ * on the leader, at a quorum
+ *   raft     ReadyLoop.step, appended  commits; a MsgApp or heartbeat (a) has the index
  * on each member, once the entry is committed and in its own log
  *   raft     ReadyLoop.dispatch        on the proposer, Proposals.committed finds the Proposal
  *   apply    Applier.applySlice        Sessions filters duplicates; StateMachine.apply, flush
- *            Watches.run               runs the queries of watch, after the results
- *   raft     ReadyLoop.applied         RawNode.applied; releases memory and waiting reads
- * on the proposer, after the flush
- *   apply    Proposal.applied          Request.finish
+ *            Proposal.applied          on the proposer, Request.finish
+ *            Watches.run               runs the queries of watch
+ * then, concurrently
  *   results  Request.run               releases the budget; ProposalMono.done signals the result
+ *   raft     ReadyLoop.applied         RawNode.applied; releases memory and waiting reads
  *
  * (a) from Peers.send on one member to ReadyLoop.step on another
  *            a single node                       a host of many groups
  *   raft     MemberTransport, RaftBinding.send   HostRouter.send, HostPeer.send
- *   netty    RaftTransport.deliveries            MultiplexTransport.inbound
+ *   netty    Lane, OutgoingStream or Pipeline    FairLane, OutgoingStream
+ *   netty    Inbox, RaftTransport.deliveries     InboundFrames, MultiplexTransport.inbound
  *            RaftBinding, Mailbox.process        FrameSubscriber splits a frame by worker
  *   raft     Mailbox.step                        HostRouter.deliver, Mailbox.receive
  * </pre>

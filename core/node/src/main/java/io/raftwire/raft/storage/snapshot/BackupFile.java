@@ -40,8 +40,10 @@ import java.util.zip.CRC32C;
  * no members and no cluster id, since the restored cluster has its own.
  *
  * @param id random and positive
+ * @param omitted the groups that the cluster had besides these. The table has them with zeros.
  */
-public record BackupFile(Path path, long id, List<BackupFile.Section> sections) {
+public record BackupFile(
+    Path path, long id, List<BackupFile.Section> sections, List<Long> omitted) {
   private static final int SECTION_BYTES = 36;
   private static final int BUFFER_BYTES = 64 << 10;
   // Bounds the dirty pages, whose fsync at the end would delay those of the log.
@@ -75,23 +77,27 @@ public record BackupFile(Path path, long id, List<BackupFile.Section> sections) 
       }
       long id = body.getLong();
       List<Section> sections = new ArrayList<>();
+      List<Long> omitted = new ArrayList<>();
       long end = frameBytes;
       while (body.hasRemaining()) {
         Section next =
             new Section(
                 body.getLong(), body.getLong(), body.getLong(), end, body.getLong(), body.getInt());
-        if (next.index() <= 0 || next.term() <= 0 || end + next.length() <= end) {
+        if (next.equals(new Section(next.group(), 0, 0, end, 0, 0))) {
+          omitted.add(next.group());
+        } else if (next.index() <= 0 || next.term() <= 0 || end + next.length() <= end) {
           throw new CorruptedDataException(path, next + " (expected: positive numbers)");
+        } else {
+          sections.add(next);
+          end += next.length();
         }
-        sections.add(next);
-        end += next.length();
       }
       requireSize(path, file, end);
       if (file.size() > end) {
         throw new CorruptedDataException(
             path, "it has trailing bytes, size: " + file.size() + " (expected: " + end + ")");
       }
-      return new BackupFile(path, id, List.copyOf(sections));
+      return new BackupFile(path, id, List.copyOf(sections), List.copyOf(omitted));
     }
   }
 
@@ -189,11 +195,17 @@ public record BackupFile(Path path, long id, List<BackupFile.Section> sections) 
       crc.reset();
     }
 
-    /** Makes the backup durable under its name. */
-    public synchronized void commit() throws IOException {
+    /** Makes the backup durable under its name, given whether to verify all its bytes before. */
+    public synchronized void commit(boolean readBack) throws IOException {
       DurableFiles.write(file, Envelope.seal(table), 0);
       file.force(true);
       file.close();
+      if (readBack) {
+        BackupFile written = open(temporary);
+        for (Section section : written.sections()) {
+          written.verify(section);
+        }
+      }
       DurableFiles.rename(temporary, path);
     }
 

@@ -17,7 +17,6 @@ import io.raftwire.raft.node.Membership;
 import io.raftwire.raft.node.Placement;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RequestException;
-import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.internal.control.MembershipService;
 import io.raftwire.raft.node.internal.host.LogWriter;
 import io.raftwire.raft.node.internal.placement.Catalog;
@@ -37,15 +36,13 @@ import io.raftwire.raft.storage.identity.Identity;
 import io.raftwire.raft.storage.wal.WriteAheadLog;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.util.Collection;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongFunction;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.slf4j.Logger;
@@ -74,7 +71,7 @@ public final class AdminService {
   private final LogLimiter remoteLines;
   private final LongFunction<@Nullable ManagedReplica> replicas;
   private final @Nullable RaftHost<?, ?, ?> host;
-  private final Mono<Set<Long>> allGroups;
+  private final Function<Set<Long>, Flux<AdminEvent>> backupOf;
   private final Mono<?> terminating;
   private final Semaphore tasks = new Semaphore(MAX_TASKS);
   private final Semaphore backups = new Semaphore(MAX_BACKUPS);
@@ -84,7 +81,8 @@ public final class AdminService {
    *
    * @param replicas returns a group's replica, or null if it is stopped
    * @param host null on a single node
-   * @param allGroups emits the groups of a full backup, also those that a host has yet to store
+   * @param backupOf returns the {@linkplain BackupTask#events events} of a backup of some groups,
+   *     or of all if it is given none
    * @param terminating fails all tasks with its first signal
    */
   public AdminService(
@@ -93,14 +91,14 @@ public final class AdminService {
       LogLimiter remoteLines,
       LongFunction<@Nullable ManagedReplica> replicas,
       @Nullable RaftHost<?, ?, ?> host,
-      Mono<Set<Long>> allGroups,
+      Function<Set<Long>, Flux<AdminEvent>> backupOf,
       Mono<?> terminating) {
     this.config = config;
     this.writer = writer;
     this.remoteLines = remoteLines;
     this.replicas = replicas;
     this.host = host;
-    this.allGroups = allGroups;
+    this.backupOf = backupOf;
     this.terminating = terminating;
   }
 
@@ -258,7 +256,9 @@ public final class AdminService {
     }
     boolean backup = kind == AdminRequest.Kind.BACKUP;
     Flux<AdminEvent> work =
-        backup ? backup(request) : change(request).ofType(AdminEvent.class).flux();
+        backup
+            ? backupOf.apply(new TreeSet<>(request.getSelectedList()))
+            : change(request).ofType(AdminEvent.class).flux();
     remoteLines.info(log, "{}: received the admin request {}", id(), kind);
     Semaphore permits = backup ? backups : tasks;
     return Flux.using(() -> acquire(permits, backup), held -> stream(work), Semaphore::release);
@@ -391,7 +391,7 @@ public final class AdminService {
       case UPDATE_URLS -> members.updateUrls(member, PeerUrls.parse(request.getUrls()));
       case TRANSFER_LEADERSHIP -> members.transferLeadership(member);
       case SNAPSHOT ->
-          replica.raft().snapshotCovering(Long.MAX_VALUE).map(taken -> taken(replica, taken, 0));
+          replica.raft().snapshotCovering(Long.MAX_VALUE).map(taken -> replica.taken(taken, 0));
       default -> throw unknown(request);
     };
   }
@@ -414,47 +414,5 @@ public final class AdminService {
                 .mapNotNull(status -> status.members().all().get(id))
                 .filter(member -> member.promoting() && member.urls().equals(urls))
                 .concatWith(Mono.never()));
-  }
-
-  private Flux<AdminEvent> backup(AdminRequest request) {
-    return request.getSelectedCount() > 0
-        ? backup(request.getSelectedList())
-        : allGroups.flatMapMany(this::backup);
-  }
-
-  private Flux<AdminEvent> backup(Collection<Long> groups) {
-    // An empty backup must not replace a good one.
-    Arguments.check(!groups.isEmpty(), "groups", "none", "at least one on " + config);
-    List<ManagedReplica> selected =
-        groups.stream().distinct().sorted().map(group -> running(requireStored(group))).toList();
-    return Flux.fromIterable(selected)
-        .concatMap(AdminService::archive)
-        .startWith(AdminEvent.newBuilder().setGroupCount(selected.size()).build());
-  }
-
-  private static Flux<AdminEvent> archive(ManagedReplica replica) {
-    CRC32C crc = new CRC32C();
-    return replica.archive(
-        replica.node().scheduler(Environment.Pool.IO),
-        chunk -> {
-          try {
-            crc.update(chunk.nioBuffer());
-            return AdminEvent.newBuilder().setChunk(ByteString.copyFrom(chunk.nioBuffer())).build();
-          } finally {
-            chunk.release();
-          }
-        },
-        snapshot -> Mono.just(taken(replica, snapshot, (int) crc.getValue())));
-  }
-
-  private static AdminEvent taken(ManagedReplica replica, SnapshotInfo snapshot, int checksum) {
-    return AdminEvent.newBuilder()
-        .setGroup(replica.node().group())
-        .setSnapshot(
-            AdminEvent.Taken.newBuilder()
-                .setIndex(snapshot.index())
-                .setTerm(snapshot.term())
-                .setChecksum(checksum))
-        .build();
   }
 }

@@ -2,18 +2,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.admin;
 
+import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
 import io.raftwire.raft.node.internal.control.MembershipService;
+import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.GroupReport;
 import io.raftwire.raft.node.internal.replica.Mailbox;
 import io.raftwire.raft.node.internal.support.NodeContext;
+import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
-import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.zip.CRC32C;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -26,32 +29,49 @@ public record ManagedReplica(
     Supplier<SnapshotDirectory> snapshots,
     Supplier<Mono<Void>> found) {
 
-  /**
-   * Reads the archive of a snapshot that covers everything committed before the subscription.
-   *
-   * @param chunk converts and releases a buffer, on the thread of {@code io}
-   * @param end follows the last chunk
-   */
-  <T> Flux<T> archive(
-      Scheduler io, Function<ByteBuf, T> chunk, Function<SnapshotInfo, Mono<T>> end) {
-    return raft.readIndex().flatMapMany(index -> archive(index, io, chunk, end));
+  /** Emits the archive of a snapshot that covers everything committed before the subscription. */
+  Flux<AdminEvent> archive() {
+    return raft.readIndex().flatMapMany(this::archive);
   }
 
-  private <T> Flux<T> archive(
-      long index, Scheduler io, Function<ByteBuf, T> chunk, Function<SnapshotInfo, Mono<T>> end) {
+  private Flux<AdminEvent> archive(long index) {
+    CRC32C crc = new CRC32C();
+    Scheduler io = node.scheduler(Environment.Pool.IO);
     return raft.snapshotCovering(index)
         .flatMapMany(
             snapshot ->
                 snapshots
                     .get()
                     .read(snapshot.index(), SnapshotDirectory.Encoding.ARCHIVE, io)
-                    .map(chunk)
+                    .map(chunk -> copyAndRelease(chunk, crc))
+                    .concatWith(Mono.fromSupplier(() -> taken(snapshot, (int) crc.getValue())))
                     .switchOnFirst(
                         // A later snapshot may replace this one before the read has pinned it.
                         (first, all) ->
                             first.isOnError() && !snapshots.get().hasData(snapshot.index())
-                                ? archive(index, io, chunk, end)
-                                : all.concatWith(Mono.defer(() -> end.apply(snapshot)))));
+                                ? archive(index)
+                                : all));
+  }
+
+  private static AdminEvent copyAndRelease(ByteBuf chunk, CRC32C crc) {
+    try {
+      crc.update(chunk.nioBuffer());
+      return AdminEvent.newBuilder().setChunk(ByteString.copyFrom(chunk.nioBuffer())).build();
+    } finally {
+      chunk.release();
+    }
+  }
+
+  /** Returns the event that reports a snapshot, given the checksum of the chunks that were sent. */
+  AdminEvent taken(SnapshotInfo snapshot, int checksum) {
+    return AdminEvent.newBuilder()
+        .setGroup(node.group())
+        .setSnapshot(
+            AdminEvent.Taken.newBuilder()
+                .setIndex(snapshot.index())
+                .setTerm(snapshot.term())
+                .setChecksum(checksum))
+        .build();
   }
 
   /** Adds the replica's state to a report, without waking the group. */

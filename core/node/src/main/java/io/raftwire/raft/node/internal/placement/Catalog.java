@@ -158,6 +158,9 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
       case CREATE -> create(command);
       case ADOPT -> adopt(command);
       case DELETE -> delete(command.getGroup());
+      case OMIT ->
+          groups.putIfAbsent(
+              command.getGroup(), GroupRecord.newBuilder().setGroup(command.getGroup()).build());
       case MOVE ->
           move(
               existing(command.getGroup()),
@@ -175,8 +178,12 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
   }
 
   private void create(CatalogCommand command) {
-    if (groups.containsKey(command.getGroup())) {
-      existing(command.getGroup());
+    GroupRecord known = groups.get(command.getGroup());
+    if (known != null) {
+      require(
+          known.getClusterId() != 0,
+          "group %d was deleted, or the restored backup omits it (expected: another id, or a restore of this group)",
+          known.getGroup());
       return;
     }
     GroupRecord.Builder group =

@@ -31,11 +31,10 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 /**
@@ -44,8 +43,6 @@ import reactor.core.publisher.Mono;
  * group.
  */
 public final class GroupStore {
-
-  private static final Logger log = LoggerFactory.getLogger(GroupStore.class);
 
   private final HostConfig config;
   private final LogWriter writer;
@@ -247,22 +244,16 @@ public final class GroupStore {
     return hasPlaced;
   }
 
-  /** Emits the backup's groups if this host has founded its cluster with it; otherwise empty. */
-  public Mono<List<Long>> placedGroups() {
+  /** Emits the backup if this host has founded its cluster with it. */
+  public Mono<BackupFile> foundingBackup() {
     return Blocking.call(
-        applyPool,
-        () -> {
-          if (stored(Catalog.GROUP).getBackupId() == 0
-              || DurableFiles.attributes(placedBackup()) == null) {
-            return List.of();
-          }
-          List<Long> ids =
-              BackupFile.open(placedBackup()).sections().stream()
-                  .map(BackupFile.Section::group)
-                  .toList();
-          log.info("{}: restoring {} groups from {}", config, ids.size(), placedBackup());
-          return ids;
-        });
+            applyPool,
+            () ->
+                stored(Catalog.GROUP).getBackupId() == 0
+                        || DurableFiles.attributes(placedBackup()) == null
+                    ? Optional.<BackupFile>empty()
+                    : Optional.of(BackupFile.open(placedBackup())))
+        .flatMap(Mono::justOrEmpty);
   }
 
   /** Returns whether a group's replica comes from the backup with which this host was founded. */
