@@ -100,8 +100,8 @@ class ReplicaHealth implements NodeRecorder {
   public void followerLag(long entries) {
     boolean wasKnown = followerLag >= 0;
     followerLag = leader ? entries : -1;
-    if (wasKnown != leader) {
-      common.addLeaders(leader ? 1 : -1);
+    if (wasKnown != (followerLag >= 0)) {
+      common.addLeaders(wasKnown ? -1 : 1);
     }
   }
 

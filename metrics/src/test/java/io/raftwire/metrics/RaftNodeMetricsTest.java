@@ -80,6 +80,8 @@ class RaftNodeMetricsTest {
     assertThat(timed.scrape()).doesNotContain("raftwire_node_disk");
     node.volumeMeasured(() -> 9000, () -> 1300);
     node.status(LEADER);
+    node.followerLag(-1);
+    assertThat(timed.scrape()).doesNotContain("follower_lag");
     node.followerLag(4);
     clock.addSeconds(5);
     System.gc(); // a registry refers to the state of a gauge weakly

@@ -37,8 +37,8 @@ import org.springframework.util.unit.DataSize;
  * @param snapshotCount Number of applied entries that triggers a snapshot. By default it is
  *     100,000.
  * @param maxLogSize Size above which the write-ahead log is compacted regardless of slow followers.
- *     The volume should have three times this size free. By default it is 2 GB, and for a host at
- *     most the maximum heap.
+ *     The volume should have three times this size free, and 256 MB. By default it is 2 GB, and for
+ *     a host at most the maximum heap.
  * @param groups Number of groups, with ids from 0, that the hosts create once their cluster is
  *     founded.
  * @param observations Whether proposals and reads are Micrometer observations, for tracing.

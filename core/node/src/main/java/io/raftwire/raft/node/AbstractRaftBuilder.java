@@ -215,8 +215,8 @@ public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B
    * readers, at least 4096. An eighth of it in applied entries triggers a snapshot. Default 2 GiB,
    * and for a host at most the maximum heap.
    *
-   * <p>The volume should have three times this size free. Otherwise the start logs a warning, and a
-   * third of the available space takes the place of this size.
+   * <p>The volume should have three times this size free, and 256 MiB. Otherwise the start logs a
+   * warning, and a third of the available space takes the place of this size.
    *
    * <p>On a host, this is the size of the shared log. From half of it on, the oldest segments are
    * reclaimed: groups with many entries there take a snapshot, and what remains is rewritten. The

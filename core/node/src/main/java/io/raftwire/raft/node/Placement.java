@@ -15,8 +15,9 @@ import java.util.TreeSet;
  * @param voters the hosts whose replicas vote and stay
  * @param joining the hosts whose replicas are not known to vote yet
  * @param leaving the hosts whose replicas are being removed
- * @param atRisk whether the group has no quorum, or would lose it if one more host failed. This is
- *     judged by the hosts from which the reporting host receives heartbeats.
+ * @param atRisk whether the group has no quorum, or would lose it if one more host failed. A
+ *     replica counts if its host sends heartbeats to the reporting host, and does not name it there
+ *     as stopped or failed. A heartbeat names up to 64 of them; the host itself knows all.
  */
 public record Placement(
     ClusterId cluster,

@@ -113,6 +113,8 @@ class NodeIdentityTest {
     start("dabce");
     awaitRounds("a");
     assertThat(node("a").status().members().all()).isEmpty();
+    await(() -> greeted.contains(urls("a")));
+    assertFails(node("a").found()).hasMessageContaining("no living cluster");
     stop("abce");
     initial = urls("abcd");
     start("abce");
@@ -163,6 +165,29 @@ class NodeIdentityTest {
     start("a");
     assertThat(read("a")).isEqualTo(120);
     awaitVoters("abc");
+  }
+
+  @Test
+  void aRestoreWaitsWhileALivingClusterMissesThisMember() throws IOException {
+    initial = urls("a");
+    found("a", 100);
+    Path backup = root.resolve("backup");
+    get(node("a").backup(backup));
+    start("bc");
+    awaitVoters("abc");
+    get(node("b").propose(20L));
+    stop("a");
+    wipe("a");
+    ClusterFixture.restore(backup, root.resolve("a"));
+
+    // The member listens for the cluster's hello, however slow the machine is.
+    settings =
+        builder ->
+            builder.electionTimeout(Duration.ofMinutes(1)).requestTimeout(Duration.ofHours(1));
+    start("a");
+
+    assertThat(clusters.get("a").value()).isZero();
+    assertThat(read("b")).isEqualTo(120);
   }
 
   @Test

@@ -41,6 +41,19 @@ class NodeLinksTest extends ClusterFixture {
   }
 
   @Test
+  void theMemberThatReachesAllLeadsAlthoughItsElectionTimeoutIsFarShorter() {
+    cluster.configure(
+        (id, builder) -> builder.electionTimeout(Duration.ofMillis(id == 2 ? 200 : 3000)));
+    cluster.start(3);
+    get(node(1).membership().transferLeadership(id(1)).retry(20));
+    read(3);
+
+    cut(1, 3);
+
+    assertThat(add(3, 1)).isEqualTo(1);
+  }
+
+  @Test
   void theOnlyMemberThatReachesAQuorumLeadsAlthoughItsLogIsTheShortest() {
     startWithPriorities(2, 1, 1, 1, 1);
     awaitLeader(1);

@@ -48,6 +48,48 @@ class RaftHostPlacementTest extends HostFixture {
   }
 
   @Test
+  void aGroupIsAtRiskWhileAReplicaOnALiveHostIsStopped() {
+    start(1, 2, 3);
+    create(2, 1, 2, 3);
+
+    get(host(3).stopGroup(1));
+    for (int id : new int[] {1, 3}) {
+      await(
+          () -> host(id).placements().get(1L).atRisk() && !host(id).placements().get(0L).atRisk());
+    }
+
+    get(host(3).startGroup(1));
+    await(() -> !host(1).placements().get(1L).atRisk());
+  }
+
+  @Test
+  void anEmptyHostWithACopiedIdDoesNotReplaceTheHostAtAnotherUrl() {
+    start(1, 2, 3);
+    create(1, 3);
+    add(3, 0, 5);
+    get(host(3).stop());
+    AtomicBoolean refused = new AtomicBoolean();
+    responses =
+        response ->
+            response.doOnNext(
+                bytes ->
+                    refused.compareAndSet(
+                        false, bytes.toStringUtf8().contains("host 3 exists at")));
+    RaftHost<Long, Long, Sum> copy =
+        builder(3).directory(directory(4)).url(url(4)).initialMembers(members(1, 2)).build();
+    try {
+      copy.start().subscribe();
+      await(() -> refused.get() || copy.isReady());
+      assertThat(refused).isTrue();
+    } finally {
+      get(copy.kill());
+    }
+
+    start(3);
+    assertThat(read(3, 0)).isEqualTo(5);
+  }
+
+  @Test
   void onlyTheCatalogChangesTheMembers() {
     start(1, 2);
     create(1, 1, 2);
@@ -234,7 +276,7 @@ class RaftHostPlacementTest extends HostFixture {
     await(() -> !host(3).storedGroups().contains(0L));
     await(() -> DurableFiles.list(directory(3).resolve("state")).size() == 1);
     assertThat(host(3).placements()).containsOnlyKeys(1L);
-    assertFails(host(3).createGroup(0)).hasMessageContaining("not deleted");
+    assertFails(host(3).createGroup(0)).hasMessageContaining("was deleted");
   }
 
   @Test

@@ -389,6 +389,19 @@ public final class AdminTool {
               description = "The cluster that this ends, as \"inspect\" shows it.")
           ClusterId ended)
       throws IOException {
+    Inspection found = RaftFiles.inspect(directory);
+    List<Long> empty =
+        found.groups().stream()
+            .filter(one -> !one.members().all().containsKey(one.member()))
+            .map(Inspection.StoredReplica::group)
+            .toList();
+    // The runbook deletes the other directories next, which may have the only data of these groups.
+    if (found.catalog().isPresent() && !empty.isEmpty()) {
+      terminal.err.println(
+          "warning: this host has yet to receive the groups "
+              + empty
+              + "; keep the other directories");
+    }
     terminal.confirm(
         "At its next start, the member of "
             + directory

@@ -47,7 +47,7 @@ final class HostCommands {
 
   private void remove(MemberId former, String successors, Mono<Void> work) throws IOException {
     terminal.confirm(
-        "This moves the replicas of host %s to %s, and removes it for good."
+        "This moves the replicas of host %s to %s, and removes it for good. A group that all other hosts have already keeps one replica less, until another host joins."
             .formatted(former, successors));
     terminal.await(GroupCommands.WAITING, work);
     terminal.done("Removed host " + former + ".", Terminal.object().put("host", former.toString()));

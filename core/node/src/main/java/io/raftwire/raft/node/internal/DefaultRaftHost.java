@@ -380,7 +380,7 @@ public final class DefaultRaftHost implements Host.Groups {
   }
 
   private boolean isReady() {
-    // The status of a quiescent group shows a shortage of space only at its next sweep.
+    // Thousands of quiescent groups take seconds to show a shortage of space in their status.
     return !host.running.isDraining() && !host.log.volume().isShort() && reconciler.isReady();
   }
 
@@ -402,7 +402,10 @@ public final class DefaultRaftHost implements Host.Groups {
         Stream.concat(group.getVotersList().stream(), group.getLeavingList().stream())
             .map(Catalog::hostOf)
             .toList();
-    long live = voters.stream().filter(id -> catalog.host(id) != null && host.isLive(id)).count();
+    long live =
+        voters.stream()
+            .filter(id -> catalog.host(id) != null && host.runs(id, group.getGroup()))
+            .count();
     return group.getClusterId() != 0 && live - 1 <= voters.size() / 2;
   }
 

@@ -250,10 +250,13 @@ final class GroupRegistry {
       recorder.groupFailed(group);
     }
     recorder.groupStopped(group);
+    host.running.setStopped(group, true);
   }
 
   Mono<Void> remove(long group) {
-    return stop(group).then(Mono.defer(() -> store.remove(group)));
+    return stop(group)
+        .then(Mono.defer(() -> store.remove(group)))
+        .doOnSuccess(done -> host.running.setStopped(group, false));
   }
 
   Mono<Void> stop(long group) {

@@ -264,8 +264,8 @@ final class Host implements Service {
   }
 
   /** Returns whether this host receives another one's heartbeats. */
-  boolean isLive(MemberId other) {
-    return other.equals(config.id()) || shared.monitor().status(other) != null;
+  boolean runs(MemberId other, long group) {
+    return shared.monitor().runs(other, group);
   }
 
   <T> Mono<T> onIoThread(Callable<T> work) {

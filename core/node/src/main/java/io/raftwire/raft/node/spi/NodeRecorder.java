@@ -42,7 +42,7 @@ public interface NodeRecorder {
 
   /**
    * Records, at each tick, the number of committed entries that the slowest member's log lacks. It
-   * is 0 unless this member is the leader.
+   * is 0 unless this member is the leader, and -1 while a new leader knows no follower's log.
    */
   default void followerLag(long entries) {}
 

@@ -16,7 +16,7 @@ import java.util.Map;
  */
 public final class RunSettings {
 
-  public static final int MAX_SPEEDUP = 4;
+  public static final int MAX_SPEEDUP = 10;
 
   public int size;
   public long heartbeat;
@@ -152,7 +152,7 @@ public final class RunSettings {
   public RunSettings vary(SimulationLoop loop) {
     if (loop.chance(0.3)) {
       pickLastingFaults(loop);
-      return this;
+      return mix(loop);
     }
     lowLimits = loop.pick(List.of(0.0, 0.25, 0.25, 0.7));
     return mix(loop);
@@ -238,7 +238,7 @@ public final class RunSettings {
       return this;
     }
     RunSettings own = new RunSettings(loop, true);
-    int speedup = loop.pick(List.of(1, 1, 2, MAX_SPEEDUP));
+    int speedup = loop.pick(List.of(1, 1, 1, 2, 2, 4, MAX_SPEEDUP));
     own.heartbeat = heartbeat / speedup;
     own.electionTimeout = electionTimeout / speedup;
     own.requestTimeout = requestTimeout;
@@ -249,7 +249,7 @@ public final class RunSettings {
     own.threads = threads;
     own.maxConcurrentSnapshots = (int) loop.between(1, 2);
     own.quiescence = quiescence || loop.chance(0.5);
-    own.balanceLeaders = balanceLeaders;
+    own.balanceLeaders = balanceLeaders && loop.chance(0.7);
     return own;
   }
 

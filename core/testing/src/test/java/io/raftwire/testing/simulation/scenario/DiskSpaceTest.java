@@ -213,6 +213,22 @@ class DiskSpaceTest {
   }
 
   @Test
+  void aQuiescentReplicaFollowsTheFreeSpaceOfItsHost() {
+    Group group = start(true);
+    requireNonNull(hosts).awaitSleep();
+    Machine full = followers(group).get(0);
+    NodeInstance replica = requireNonNull(group.node(full));
+
+    fillToTheLastByte(full);
+    loop.run(group.cluster.timeouts(2));
+    assertThat(replica.raft().status().ready()).isFalse();
+
+    full.disk.foreignBytes = 0;
+    loop.run(group.cluster.timeouts(2));
+    assertThat(replica.raft().status().ready()).isTrue();
+  }
+
+  @Test
   void hostsWithoutSpaceAreNotReadyButDeleteAGroup() {
     Group group = start(true);
     HostDriver driver = requireNonNull(hosts);

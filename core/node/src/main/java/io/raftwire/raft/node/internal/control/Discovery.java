@@ -25,6 +25,7 @@ import io.raftwire.raft.node.internal.transport.HostTransport;
 import io.raftwire.raft.node.spi.Environment;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -68,6 +69,7 @@ public final class Discovery {
   private boolean published;
   private boolean verifying;
   private boolean greetAtOnce;
+  private boolean forced;
 
   public Discovery(
       NodeContext node,
@@ -92,7 +94,7 @@ public final class Discovery {
   Mono<ControlResponse> hello(ClusterId caller, MemberRecord sender) {
     ControlResponse.Builder response = identity.describe();
     HelloResponse.Builder hello = response.getHelloBuilder();
-    if (response.getClusterId() == 0) {
+    if (response.getClusterId() == 0 || identity.stored().getFromArchive()) {
       bootstrap.greet(caller, sender, hello);
     }
     if (response.getClusterId() != caller.value() || !raft.isRunning()) {
@@ -157,10 +159,12 @@ public final class Discovery {
    *
    * @param founded whether the member has just entered its cluster, and others may wait for that
    *     news
+   * @param forced whether the member has just been forced
    * @param operate runs a membership operation
    */
-  public Mono<Void> run(boolean founded, Function<Operation, Mono<Void>> operate) {
+  public Mono<Void> run(boolean founded, boolean forced, Function<Operation, Mono<Void>> operate) {
     greetAtOnce = founded;
+    this.forced = forced;
     Flux<NodeStatus> statuses = raft.statuses().publishOn(worker, 1);
     return Mono.when(
         statuses.map(this::need).distinctUntilChanged().switchMap(this::search),
@@ -270,11 +274,15 @@ public final class Discovery {
   private Mono<Void> greetSilentMembers() {
     HelloCall hellos = hellos();
     return raft.delayWhileAsleep(node.settings().electionTimeout())
-        .thenMany(
-            Flux.defer(
-                () ->
-                    hellos.sendAll(raft.silentMembers().stream().map(Member::urls).toList(), true)))
+        .thenMany(Flux.defer(() -> hellos.sendAll(missingMembers(), true)))
         .repeat()
         .then();
+  }
+
+  // The emptied initial members do not know a forced member that joined later. Without its hello,
+  // they would let an operator found an empty cluster beside it.
+  private List<PeerUrls> missingMembers() {
+    forced &= raft.status().members().all().size() == 1;
+    return forced ? origin.urls() : raft.silentMembers().stream().map(Member::urls).toList();
   }
 }

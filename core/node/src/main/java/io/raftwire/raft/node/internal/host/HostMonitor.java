@@ -50,14 +50,19 @@ public final class HostMonitor {
   /** The reserved group of the heartbeats. */
   public static final long GROUP = -1;
 
+  // This keeps a heartbeat within one packet.
+  private static final int MAX_STOPPED = 64;
+
   /**
    * A live host, as of its last heartbeat.
    *
    * @param generation positive; changes after silence, a restart or a reconnect, that is, whenever
    *     the host may have lost state or messages
    * @param liveHosts the number of hosts that are live in its view
+   * @param stopped the first groups whose replicas it stores, but does not run
    */
-  public record Status(long generation, int leaders, boolean draining, int liveHosts) {}
+  public record Status(
+      long generation, int leaders, boolean draining, int liveHosts, List<Long> stopped) {}
 
   private static final class Remote {
     // The number of references by URLs, which differ while a host moves. Guarded by the monitor.
@@ -87,6 +92,7 @@ public final class HostMonitor {
   // Accessed on the first worker.
   private long generations;
   private boolean withholding;
+  private boolean shortOfSpace;
 
   /**
    * Creates a monitor that is not started.
@@ -166,6 +172,17 @@ public final class HostMonitor {
     return remote == null ? null : remote.status;
   }
 
+  /**
+   * Returns whether a host is live, and has not reported that its replica of a group is stopped.
+   */
+  public boolean runs(MemberId host, long group) {
+    if (host.equals(id.get())) {
+      return !groups.stopped().contains(group);
+    }
+    Status status = status(host);
+    return status != null && !status.stopped().contains(group);
+  }
+
   /** Returns the statuses of all live hosts. */
   public Map<MemberId, Status> liveHosts() {
     Map<MemberId, Status> live = new TreeMap<>();
@@ -202,13 +219,19 @@ public final class HostMonitor {
 
   private void tick(long epoch) {
     updateWithholding();
+    // The readiness of a quiescent group would otherwise be outdated until its next sweep.
+    if (shortOfSpace != writer.volume().isShort()) {
+      shortOfSpace = !shortOfSpace;
+      tickers.forEach(Ticker::hostsChanged);
+    }
     HostHeartbeat.Builder own =
         HostHeartbeat.newBuilder()
             .setEpoch(epoch)
             .setMaxSilenceNanos(Math.min(electionNanos, 3 * heartbeatNanos))
             .setLeaders(groups.leaders())
             .setDraining(groups.isDraining())
-            .setLiveHosts(liveHosts().size());
+            .setLiveHosts(liveHosts().size())
+            .addAllStopped(groups.stopped().stream().limit(MAX_STOPPED).toList());
     Message.Builder heartbeat =
         MessageExtensions.add(
             Message.newBuilder().setType(MessageType.MsgHeartbeat).setFrom(id.get().value()),
@@ -258,7 +281,8 @@ public final class HostMonitor {
               generation,
               heartbeat.getLeaders(),
               heartbeat.getDraining(),
-              heartbeat.getLiveHosts());
+              heartbeat.getLiveHosts(),
+              heartbeat.getStoppedList());
       if (before == null) {
         log.info("host {}: host {} is live", id, host);
       }

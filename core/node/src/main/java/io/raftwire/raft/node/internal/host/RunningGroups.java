@@ -2,10 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.host;
 
+import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,11 +18,27 @@ public final class RunningGroups {
 
   private final Map<Long, HostedGroup> running = new ConcurrentHashMap<>();
   private final NavigableMap<Long, HostedGroup> leading = new ConcurrentSkipListMap<>();
+  private final Set<Long> stopped = new ConcurrentSkipListSet<>();
   private volatile boolean started;
   private volatile boolean stopping;
 
   public void add(long group, HostedGroup replica) {
     running.put(group, replica);
+    stopped.remove(group);
+  }
+
+  /** Records whether this host stores a replica that has failed, or was stopped. */
+  public void setStopped(long group, boolean isStopped) {
+    if (isStopped) {
+      stopped.add(group);
+    } else {
+      stopped.remove(group);
+    }
+  }
+
+  /** Returns the groups that are {@linkplain #setStopped stopped}, in order. */
+  public Set<Long> stopped() {
+    return Collections.unmodifiableSet(stopped);
   }
 
   public void remove(long group, HostedGroup replica) {

@@ -287,8 +287,18 @@ public final class Reconfiguration {
             node.remedy());
         requireAddable(joiner, List.of());
       }
+      for (Member other : members.all().values()) {
+        // Dialling the joiner would not show that the host with this id is gone from its own URLs.
+        if (hostOf(other).equals(hostOf(joiner))
+            && !other.id().equals(joiner.id())
+            && !sharesUrl(other, joiner)) {
+          return waiting(
+              "host %s exists at %s (expected: that URL, an unused id, or that the host is removed first)"
+                  .formatted(hostOf(other), other.urls()));
+        }
+      }
       for (Member former : members.all().values()) {
-        if (!former.id().equals(joiner.id()) && collide(former, joiner)) {
+        if (!former.id().equals(joiner.id()) && sharesUrl(former, joiner)) {
           return retire(former, joiner, member != null);
         }
       }
@@ -321,12 +331,12 @@ public final class Reconfiguration {
           : joiner.id();
     }
 
-    private boolean collide(Member one, Member other) {
-      return !Collections.disjoint(one.urls().urls(), other.urls().urls())
-          || node.settings()
-              .addressing()
-              .hostOf(one.id())
-              .equals(node.settings().addressing().hostOf(other.id()));
+    private static boolean sharesUrl(Member one, Member other) {
+      return !Collections.disjoint(one.urls().urls(), other.urls().urls());
+    }
+
+    private MemberId hostOf(Member member) {
+      return node.settings().addressing().hostOf(member.id());
     }
 
     /**

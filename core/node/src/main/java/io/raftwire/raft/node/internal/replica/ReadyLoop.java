@@ -321,11 +321,12 @@ final class ReadyLoop {
   }
 
   private long maxLag() {
-    return state.raft.status().progress().values().stream()
-        .filter(ReadyLoop::isLagKnown)
-        .mapToLong(this::lag)
+    Map<Long, PeerProgress> members = state.raft.status().progress();
+    return members.entrySet().stream()
+        .filter(member -> member.getKey() != state.leader && isLagKnown(member.getValue()))
+        .mapToLong(member -> lag(member.getValue()))
         .max()
-        .orElse(0);
+        .orElse(members.size() > 1 ? -1 : 0);
   }
 
   // A new leader starts at match index 0, although a dead member may have nearly all entries.

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +66,8 @@ public final class Bootstrap {
 
   // In election timeouts. A cluster that misses a member calls it more often than this.
   private static final int CONTACT_LIFETIME = 30;
+  // In election timeouts. A leader calls a silent member once in each.
+  private static final int LISTEN = 2;
 
   /** A call of {@link #found}. */
   private record Founding(MonoSink<Void> caller, long deadline) {}
@@ -210,7 +213,7 @@ public final class Bootstrap {
               List<HelloCall.Reply> members =
                   replies.stream().filter(HelloCall.Reply::isAdmitted).toList();
               if (restore.backupId() != 0 || identity.stored().getFromArchive()) {
-                return restoreOrWait(replies, members);
+                return restore(replies, members);
               } else if (!members.isEmpty()) {
                 return enter(members);
               } else if (foundings.isEmpty()) {
@@ -242,14 +245,7 @@ public final class Bootstrap {
     if (founders.isEmpty() || !founders.equals(previous)) {
       return founders.isEmpty() || !previous.isEmpty() ? Mono.empty() : round(founders);
     }
-    // The initial members may all have lost their directories, while later members still run.
-    return Flux.concat(
-            Flux.just(recentContact()),
-            Flux.fromIterable(replies).map(reply -> reply.hello().getContact()))
-        .mapNotNull(urls -> OperationCall.redirect(node.urls(), node.urls(), urls))
-        .distinct()
-        .flatMap(urls -> hellos.send(urls, false).onErrorComplete())
-        .filter(reply -> reply.isAdmitted() && hasSameName(reply))
+    return livingContacts(replies)
         .doOnNext(
             living ->
                 finishFoundings(
@@ -260,34 +256,67 @@ public final class Bootstrap {
                 () -> foundings.isEmpty() ? Mono.empty() : found(clusterId(founders), founders)));
   }
 
+  /**
+   * Emits the members of other clusters that have contacted the initial members, and still respond.
+   * The initial members may all have lost their directories, while later members run.
+   */
+  private Flux<HelloCall.Reply> livingContacts(List<HelloCall.Reply> replies) {
+    return Flux.concat(
+            Mono.fromSupplier(this::recentContact),
+            Flux.fromIterable(replies).map(reply -> reply.hello().getContact()))
+        .mapNotNull(urls -> OperationCall.redirect(node.urls(), node.urls(), urls))
+        .distinct()
+        .flatMap(urls -> hellos.send(urls, false).onErrorComplete())
+        .filter(reply -> reply.isAdmitted() && hasSameName(reply));
+  }
+
   // A member that is not an initial one rehearses beside their cluster, and must never join it.
-  private Mono<Origin.Known> restoreOrWait(
-      List<HelloCall.Reply> replies, List<HelloCall.Reply> members) {
-    List<HelloCall.Reply> obstacles =
-        replies.stream()
-            .filter(reply -> reply.isAdmitted() || reply.hello().getBackupId() != 0)
-            .toList();
-    // A cluster that was seen once may only be partitioned or restarting when it is silent.
-    boolean contested = identity.stored().getContested();
-    boolean allRespond = replies.size() + 1 >= origin.initialMembers().seeds().size();
+  private Mono<Origin.Known> restore(List<HelloCall.Reply> replies, List<HelloCall.Reply> members) {
     // An archive keeps its member id. So only its URL shows whether it is a rehearsal.
     boolean rehearsal =
         (identity.isAdmitted() || !isInitialMember())
             && origin.initialMembers().urls().stream()
                 .allMatch(urls -> Collections.disjoint(urls.urls(), node.urls().urls()));
-    if (rehearsal || (obstacles.isEmpty() && (allRespond || !contested))) {
-      List<Member> self = List.of(NativeMemberFormat.toMember(identity.self()));
-      // An archive has its new cluster id already.
-      return identity.isAdmitted()
-          ? Mono.just(origin.known())
-          : admit(clusterId(self), self, restore.describe());
+    if (rehearsal) {
+      return foundAlone();
+    }
+    // A restore starts at once. A living cluster that misses this member has not called it by then.
+    long listen =
+        failures > 0 || contact != null || !members.isEmpty()
+            ? 0
+            : Math.min(
+                LISTEN * node.electionNanos(), node.settings().requestTimeout().toNanos() / 3);
+    return Mono.firstWithSignal(wakeUp.asMono(), Mono.delay(Duration.ofNanos(listen), worker))
+        .then(livingContacts(replies).collectList())
+        .flatMap(living -> restoreOrWait(replies, members, living));
+  }
+
+  private Mono<Origin.Known> foundAlone() {
+    List<Member> self = List.of(NativeMemberFormat.toMember(identity.self()));
+    // An archive has its new cluster id already.
+    return identity.isAdmitted()
+        ? Mono.just(origin.known())
+        : admit(clusterId(self), self, restore.describe());
+  }
+
+  private Mono<Origin.Known> restoreOrWait(
+      List<HelloCall.Reply> replies, List<HelloCall.Reply> members, List<HelloCall.Reply> living) {
+    List<HelloCall.Reply> obstacles =
+        Stream.concat(replies.stream(), living.stream())
+            .filter(reply -> reply.isAdmitted() || reply.hello().getBackupId() != 0)
+            .toList();
+    // A cluster that was seen once may only be partitioned or restarting when it is silent.
+    boolean contested = identity.stored().getContested();
+    boolean allRespond = replies.size() + 1 >= origin.initialMembers().seeds().size();
+    if (obstacles.isEmpty() && (allRespond || !contested)) {
+      return foundAlone();
     } else if (!identity.isAdmitted()
         && members.stream().anyMatch(reply -> reply.hello().getBackupId() == restore.backupId())) {
       restore.ignore();
       return enter(members);
     }
     awaited =
-        "to restore its backup, which needs all other initial members to run with empty directories";
+        "to restore its backup, which needs all other initial members to run with empty directories, and no member of a former cluster";
     obstacles.forEach(
         reply ->
             waiting.note(

@@ -223,7 +223,10 @@ public final class Links {
     // A complaint may not reach the leader, which then learns of the survey from the reports.
     if (state.isLeader() || (report.getComplaint() && state.leader != 0)) {
       // At least two rounds, because the first report precedes the return of the probes.
-      surveyTicks = node.electionTicks() + 1;
+      // The survey lasts until the sender's next report, whose timeout may be far longer.
+      long tickNanos = node.settings().heartbeatInterval().toNanos();
+      surveyTicks =
+          Math.max(node.electionTicks(), (int) (report.getElectionNanos() / tickNanos)) + 1;
     }
   }
 
@@ -263,7 +266,9 @@ public final class Links {
     if (ticksToRound == 0 && (surveyTicks > 0 || !links.isEmpty()) && !health.isDiskHung()) {
       ticksToRound = node.electionTicks() / ROUNDS_PER_ELECTION_TIMEOUT;
       asking = false;
-      sendRound(LinkReport.newBuilder().setComplaint(complaint), mayLead);
+      sendRound(
+          LinkReport.newBuilder().setComplaint(complaint).setElectionNanos(node.electionNanos()),
+          mayLead);
     }
   }
 
