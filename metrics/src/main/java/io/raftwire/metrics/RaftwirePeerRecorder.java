@@ -136,7 +136,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
 
   @Override
   public void queued(PeerChannel channel, long nanos) {
-    link.queued(nanos);
+    link.queued(channel, nanos);
     meters.timer(RaftwireMeter.QUEUE_TIME, channel.label()).record(nanos, TimeUnit.NANOSECONDS);
   }
 
@@ -146,7 +146,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   @Override
   public void lane(PeerChannel channel, Lane lane) {
     etcd.lane(channel, lane);
-    link.lane(lane);
+    link.lane(channel, lane);
     meters.gauge(RaftwireMeter.QUEUE_MESSAGES, lane::messages, channel.label());
     meters.gauge(RaftwireMeter.QUEUE_BYTES, lane::bytes, channel.label());
     meters.timer(RaftwireMeter.QUEUE_TIME, channel.label());

@@ -2,13 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.metrics.report;
 
+import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerRecorder.Direction;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +25,8 @@ public final class Link {
   private static final long CONTACT_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final LongSupplier nanoTime;
-  private final List<PeerRecorder.Lane> lanes = new CopyOnWriteArrayList<>();
-  private volatile boolean moved;
+  // Each lane is watched separately, because heartbeats would otherwise hide stalled appends.
+  private final Map<PeerChannel, WatchedLane> lanes = new ConcurrentHashMap<>();
 
   // Guarded by this.
   private long sent;
@@ -36,7 +36,6 @@ public final class Link {
   private long probedBalance;
   private int dialledStreams;
   private int acceptedStreams;
-  private @Nullable Long waitingSince;
   private @Nullable Long contactAt;
   private @Nullable Long longWaitAt;
   private @Nullable Duration roundTrip;
@@ -73,13 +72,20 @@ public final class Link {
   }
 
   /** See {@link PeerRecorder#lane}. */
-  public void lane(PeerRecorder.Lane lane) {
-    lanes.add(lane);
+  public void lane(PeerChannel channel, PeerRecorder.Lane lane) {
+    lanes.put(channel, new WatchedLane(lane));
   }
 
   /** See {@link PeerRecorder#queued}. */
-  public void queued(long nanos) {
-    moved = true;
+  public void queued(PeerChannel channel, long nanos) {
+    WatchedLane lane = lanes.get(channel);
+    if (lane != null) {
+      lane.moved = true;
+    }
+    waited(nanos);
+  }
+
+  private void waited(long nanos) {
     if (nanos >= MAX_DELAY_NANOS) {
       synchronized (this) {
         longWaitAt = nanoTime.getAsLong();
@@ -104,18 +110,21 @@ public final class Link {
 
   Map<String, Object> describe() {
     // Read without this lock, which a lane may need while it holds its own.
-    return describe(lanes.stream().anyMatch(lane -> lane.messages() > 0));
+    lanes.values().forEach(watched -> checkStall(watched, watched.lane.messages() > 0));
+    return figures();
   }
 
-  private synchronized Map<String, Object> describe(boolean waiting) {
-    // A lane that does not move reports no queue time.
-    if (moved || !waiting || waitingSince == null) {
-      moved = false;
-      waitingSince = waiting ? Long.valueOf(nanoTime.getAsLong()) : null;
+  // A lane that does not move reports no queue time.
+  private synchronized void checkStall(WatchedLane lane, boolean waiting) {
+    if (lane.moved || !waiting || lane.waitingSince == null) {
+      lane.moved = false;
+      lane.waitingSince = waiting ? Long.valueOf(nanoTime.getAsLong()) : null;
     } else {
-      queued(nanoTime.getAsLong() - waitingSince);
-      moved = false;
+      waited(nanoTime.getAsLong() - lane.waitingSince);
     }
+  }
+
+  private synchronized Map<String, Object> figures() {
     Map<String, Object> json =
         new TreeMap<>(Map.of("state", state(), "sent", sent, "received", received, "saved", saved));
     if (roundTrip != null && dialledStreams > 0) {
@@ -134,5 +143,16 @@ public final class Link {
 
   private boolean isWithin(@Nullable Long time, long nanos) {
     return time != null && nanoTime.getAsLong() - time < nanos;
+  }
+
+  private static final class WatchedLane {
+    private final PeerRecorder.Lane lane;
+    private volatile boolean moved;
+    // Guarded by the link.
+    private @Nullable Long waitingSince;
+
+    WatchedLane(PeerRecorder.Lane lane) {
+      this.lane = lane;
+    }
   }
 }

@@ -4,6 +4,7 @@ package io.raftwire.metrics.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerRecorder.Direction;
 import java.time.Duration;
@@ -27,6 +28,7 @@ class LinkTest {
   void aLaneThatDoesNotMoveIsSaturated() {
     link.streamChanged(Direction.RECEIVE, 1);
     link.lane(
+        PeerChannel.MSGAPP,
         new PeerRecorder.Lane() {
           @Override
           public long messages() {
@@ -39,11 +41,13 @@ class LinkTest {
           }
         });
     assertThat(stateAfter(0)).isEqualTo("connected");
-    link.queued(1000);
+    link.queued(PeerChannel.MSGAPP, 1000);
     assertThat(stateAfter(1000)).isEqualTo("connected");
     assertThat(stateAfter(1000)).isEqualTo("saturated");
     assertThat(stateAfter(60_000)).isEqualTo("saturated");
-    link.queued(1000);
+    link.queued(PeerChannel.MESSAGE, 1000);
+    assertThat(stateAfter(4000)).as("while heartbeats leave another lane").isEqualTo("saturated");
+    link.queued(PeerChannel.MSGAPP, 1000);
     assertThat(stateAfter(4000)).isEqualTo("connected");
   }
 
