@@ -67,7 +67,7 @@ public interface PeerRecorder {
   /** Records the start of a snapshot transfer. */
   default void snapshotStarted(Direction direction) {}
 
-  /** Records transferred bytes of a snapshot body. */
+  /** Records transferred bytes of a snapshot body, in their uncompressed size. */
   default void snapshotProgress(Direction direction, long bytes) {}
 
   /** Records the completion or failure of a snapshot transfer. */

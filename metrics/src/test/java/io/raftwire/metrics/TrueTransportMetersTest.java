@@ -43,6 +43,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.reactivestreams.Subscription;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -143,10 +145,13 @@ class TrueTransportMetersTest {
     one.assertAbsent("raftwire.stream.age");
   }
 
-  @Test
-  void snapshots() throws IOException {
-    RaftHttpTransport sender = start(1, one, urls.get(1), config -> {});
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void snapshots(boolean compressed) throws IOException {
+    RaftHttpTransport sender = start(1, one, urls.get(1), config -> config.compression(compressed));
     others.add(start(2, two, urls.get(0), config -> {}).inbound().subscribe());
+    // The sender compresses only after a stream has shown that the peer supports it.
+    eventually(() -> one.of("raftwire.opened.streams").isEqualTo(4));
     for (int n = 1; n <= 2; n++) {
       Sinks.Empty<ByteBuf> rest = Sinks.empty();
       Flux<ByteBuf> body =

@@ -283,7 +283,7 @@ public final class SnapshotHandler {
         caller.member().seen();
       }
       if (headRead) {
-        sink.next(new Part(null, counted(bytes).retain()));
+        sink.next(new Part(null, bytes.retain()));
         return;
       }
       Message head = decoder.decode(bytes, content::hold);
@@ -292,15 +292,17 @@ public final class SnapshotHandler {
       } else {
         content.streamRest();
         headRead = true;
-        first = new Part(head, counted(bytes).retain());
+        first = new Part(head, bytes.retain());
         sink.next(first);
       }
     }
 
-    // The message that precedes the body is not counted, as at the sender.
-    private ByteBuf counted(ByteBuf body) {
-      caller.recorder().snapshotProgress(Direction.RECEIVE, body.readableBytes());
-      return body;
+    // As at the sender, this counts the uncompressed body without the message that precedes it.
+    private synchronized void count(ByteBuf body) {
+      // The store's thread may still be decompressing, and would leave progress after the end.
+      if (!ended.get()) {
+        caller.recorder().snapshotProgress(Direction.RECEIVE, body.readableBytes());
+      }
     }
 
     private Mono<Void> save(Message head, Flux<ByteBuf> body) {
@@ -309,7 +311,7 @@ public final class SnapshotHandler {
       }
       return recipient
           .store()
-          .save(head, compressed ? decompress(body) : body)
+          .save(head, (compressed ? decompress(body) : body).doOnNext(this::count))
           .switchIfEmpty(Mono.error(() -> new IllegalStateException("the store emitted no length")))
           .doOnNext(bytes -> saved = true)
           .flatMap(
@@ -381,7 +383,7 @@ public final class SnapshotHandler {
     }
 
     /** Records the outcome and returns true, unless the transfer has already terminated. */
-    private boolean ended(@Nullable Reason reason) {
+    private synchronized boolean ended(@Nullable Reason reason) {
       if (!ended.compareAndSet(false, true)) {
         return false;
       }
