@@ -77,7 +77,8 @@ groups:
           summary: "{{ $labels.instance }} is not consuming inbound messages"
           description: "The subscriber of the inbound flux has no demand, so the transport stops reading and the peers' lanes fill up."
       - alert: RaftwireCertificateExpires
-        expr: raftwire_certificate_expiry_seconds < 7 * 86400
+        # Without the second condition, it would always fire for a short-lived certificate.
+        expr: raftwire_certificate_expiry_seconds < 7 * 86400 unless raftwire_certificate_expiry_seconds >= raftwire_certificate_validity_seconds / 4
         labels:
           severity: warning
         annotations:

@@ -69,8 +69,8 @@ final class SafeRecorder implements TransportRecorder {
   }
 
   @Override
-  public void certificateExpires(Instant notAfter) {
-    runSafely(() -> recorder.certificateExpires(notAfter));
+  public void certificateExpires(Instant notAfter, Duration validity) {
+    runSafely(() -> recorder.certificateExpires(notAfter, validity));
   }
 
   @Override

@@ -66,8 +66,10 @@ public interface TransportRecorder {
   /**
    * Records when the certificate that this member presents to its peers expires. Called when the
    * transport starts and after each check of its certificates, unless the expiry is unknown.
+   *
+   * @param validity the length of the certificate's whole validity period
    */
-  default void certificateExpires(Instant notAfter) {}
+  default void certificateExpires(Instant notAfter, Duration validity) {}
 
   /**
    * Returns this member's current figures for the dashboards of its peers, as a JSON text of at

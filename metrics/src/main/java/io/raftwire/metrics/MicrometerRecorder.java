@@ -162,8 +162,10 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
   }
 
   @Override
-  public void certificateExpires(Instant notAfter) {
+  public void certificateExpires(Instant notAfter, Duration validity) {
     // The conversion saturates, since some certificates are valid until the year 9999.
+    transport.gaugeIfKnown(
+        RaftwireMeter.CERTIFICATE_VALIDITY, () -> TimeUnit.NANOSECONDS.convert(validity), "peer");
     transport.gaugeIfKnown(
         RaftwireMeter.CERTIFICATE_EXPIRY,
         () -> TimeUnit.NANOSECONDS.convert(Duration.between(Instant.now(), notAfter)),

@@ -275,6 +275,13 @@ public enum RaftwireMeter implements DocumentedMeter {
       "seconds",
       "Time until the certificate expires; negative once it has expired",
       CERTIFICATE),
+  /** Whole validity period of a transport's certificate. */
+  CERTIFICATE_VALIDITY(
+      "raftwire.certificate.validity",
+      GAUGE,
+      "seconds",
+      "Length of the whole validity period of the transport's certificate",
+      CERTIFICATE),
   /** Certificate reloads. */
   CERTIFICATE_RELOADS(
       "raftwire.certificate.reloads",

@@ -56,11 +56,12 @@ class BindersTest {
   void aTransportsRecorderPublishesTheLatestExpiry() {
     MicrometerRecorder recorder = MicrometerRecorder.builder(registry).build();
     assertThat(registry.find("raftwire.certificate.expiry").gauge()).isNull();
-    recorder.certificateExpires(Instant.now().minus(Duration.ofDays(1)));
+    recorder.certificateExpires(Instant.now().minus(Duration.ofDays(1)), Duration.ofDays(1));
     assertThat(expiry()).isBetween(days(-1.1), days(-0.9));
-    recorder.certificateExpires(Instant.now().plus(Duration.ofDays(60)));
+    recorder.certificateExpires(Instant.now().plus(Duration.ofDays(60)), Duration.ofDays(90));
+    assertThat(registry.get("raftwire.certificate.validity").gauge().value()).isEqualTo(days(90));
     assertThat(expiry()).as("renewed").isBetween(days(59.9), days(60.1));
-    recorder.certificateExpires(Instant.parse("9999-12-31T23:59:59Z"));
+    recorder.certificateExpires(Instant.parse("9999-12-31T23:59:59Z"), Duration.ofDays(3_000_000));
     assertThat(expiry()).isGreaterThan(days(100_000));
     recorder.close();
     assertThat(registry.getMeters()).isEmpty();

@@ -58,7 +58,8 @@ class MicrometerRecorderTest {
     recorder.inboundStalled(Duration.ofMillis(5));
     if (names == MeterNames.RAFTWIRE) {
       PooledBufferMetrics.of(PooledByteBufAllocator.DEFAULT).bindTo(registry);
-      CertificateExpiryMetrics.of("peer", Instant::now).bindTo(registry);
+      CertificateExpiryMetrics.of("client", Instant::now).bindTo(registry);
+      recorder.certificateExpires(Instant.now(), Duration.ofDays(1));
     }
 
     Map<String, DocumentedMeter> documented =
@@ -99,6 +100,7 @@ class MicrometerRecorderTest {
       boolean lazy =
           meter == RaftwireMeter.BUFFER_MEMORY
               || meter == RaftwireMeter.CERTIFICATE_EXPIRY
+              || meter == RaftwireMeter.CERTIFICATE_VALIDITY
               || meter == RaftwireMeter.CLOCK_DIFFERENCE
               || meter == RaftwireMeter.COMPRESSION_SAVED_BYTES
               || meter == RaftwireMeter.PEER_ROUND_TRIP

@@ -170,6 +170,32 @@ class PrometheusInteropTest {
     }
   }
 
+  @Test
+  void theCertificateAlertAgreesWithTheWarning() throws Exception {
+    config();
+    // The validity periods are 1 day, 1 day, 90 days and unknown.
+    String test =
+        """
+        rule_files: [alerts.yml]
+        tests:
+          - input_series:
+              - {series: 'raftwire_certificate_expiry_seconds{certificate="fresh"}', values: 22000}
+              - {series: 'raftwire_certificate_validity_seconds{certificate="fresh"}', values: 86400}
+              - {series: 'raftwire_certificate_expiry_seconds{certificate="old"}', values: 21000}
+              - {series: 'raftwire_certificate_validity_seconds{certificate="old"}', values: 86400}
+              - {series: 'raftwire_certificate_expiry_seconds{certificate="long"}', values: 605000}
+              - {series: 'raftwire_certificate_validity_seconds{certificate="long"}', values: 7776000}
+              - {series: 'raftwire_certificate_expiry_seconds{certificate="web"}', values: 604000}
+            promql_expr_test:
+              - expr: count by (certificate) (ALERTS{alertname="RaftwireCertificateExpires"})
+                exp_samples:
+                  - {labels: '{certificate="old"}', value: 1}
+                  - {labels: '{certificate="web"}', value: 1}
+        """;
+    Path file = Files.writeString(directory.resolve("test.yml"), test);
+    assertThat(Program.run("promtool", "test", "rules", file.toString())).contains("SUCCESS");
+  }
+
   /** Returns the pending and firing alerts, except those that a slow machine justifies. */
   private static List<String> alerts(Prometheus prometheus) {
     return prometheus.query("ALERTS{alertname!~'.*Slow'}").stream()
@@ -288,7 +314,7 @@ class PrometheusInteropTest {
       this.id = MemberId.of(id);
       this.directory = directory.resolve("snapshots-" + id);
       PooledBufferMetrics.ofDefaultAllocator().bindTo(registry);
-      CertificateExpiryMetrics.of("peer", () -> Instant.now().plus(Duration.ofDays(30)))
+      CertificateExpiryMetrics.of("client", () -> Instant.now().plus(Duration.ofDays(30)))
           .bindTo(registry);
       node.status(
           new NodeStatus(
@@ -322,6 +348,7 @@ class PrometheusInteropTest {
                   MemberRole.FOLLOWER, OptionalLong.of(0), Optional.of(Duration.ZERO)));
       node.cluster(id, () -> new ClusterStatus(Optional.of(id), 1, 1, members));
       recorder = MicrometerRecorder.builder(registry).build();
+      recorder.certificateExpires(Instant.now().plus(Duration.ofHours(20)), Duration.ofDays(1));
       Files.createDirectories(directory);
       RaftHttpTransport next =
           RaftHttpTransport.create(

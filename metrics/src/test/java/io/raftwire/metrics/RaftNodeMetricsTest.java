@@ -196,7 +196,7 @@ class RaftNodeMetricsTest {
                 .filter(name -> !name.startsWith("raftwire_host_"))
                 .filter(
                     name -> !name.startsWith("raftwire_member_")) // only a running node has these
-                .filter(name -> !name.equals("raftwire_certificate_expiry_seconds"))
+                .filter(name -> !name.matches("raftwire_certificate_(expiry|validity)_seconds"))
                 .toList());
   }
 }

@@ -127,10 +127,10 @@ final class CertificateWatch {
     }
     Instant now = Instant.ofEpochMilli(clock.now(TimeUnit.MILLISECONDS));
     Instant notAfter = certificate.getNotAfter().toInstant();
-    recorder.certificateExpires(notAfter);
+    Duration validity = Duration.between(certificate.getNotBefore().toInstant(), notAfter);
+    recorder.certificateExpires(notAfter, validity);
     // A short-lived certificate is renewed after half or two thirds of its validity period.
-    Duration quarter =
-        Duration.between(certificate.getNotBefore().toInstant(), notAfter).dividedBy(4);
+    Duration quarter = validity.dividedBy(4);
     if (now.isAfter(notAfter.minus(quarter)) && now.isAfter(notAfter.minus(MAX_NOTICE))) {
       String warning =
           "its certificate %s %s at %s"

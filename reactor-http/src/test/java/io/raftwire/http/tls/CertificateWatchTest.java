@@ -216,6 +216,7 @@ class CertificateWatchTest {
     Reloads reloads = new Reloads();
     new CertificateWatch(MemberId.of(1), watched, reloads).start(clock, clock);
     assertThat(reloads.expiry).isEqualTo(expiry);
+    assertThat(reloads.validity).isEqualTo(validity);
 
     clock.advanceTimeTo(expiry.minus(notice).minus(INTERVAL));
     assertThat(logged()).isEmpty();
@@ -258,6 +259,7 @@ class CertificateWatchTest {
     int done;
     int failed;
     Instant expiry;
+    Duration validity;
 
     @Override
     public PeerRecorder peer(MemberId local, MemberId peer) {
@@ -280,7 +282,8 @@ class CertificateWatchTest {
     }
 
     @Override
-    public void certificateExpires(Instant notAfter) {
+    public void certificateExpires(Instant notAfter, Duration period) {
+      validity = period;
       expiry = notAfter;
     }
   }
