@@ -101,7 +101,8 @@ public interface PeerRecorder {
    *
    * @param urls returns the peer's current URLs, on any thread
    * @param report requests the peer's {@link TransportRecorder#report} at each subscription. It
-   *     fails if the peer has none or does not respond in time, and signals on an event loop.
+   *     fails if the peer has none, belongs to another cluster or does not respond in time, and
+   *     signals on an event loop.
    */
   default void reachableAt(Supplier<PeerUrls> urls, Mono<String> report) {}
 

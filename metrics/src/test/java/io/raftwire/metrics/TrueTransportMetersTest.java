@@ -21,6 +21,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.tls.PeerTls;
+import io.raftwire.metrics.report.Reports;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
@@ -278,6 +279,39 @@ class TrueTransportMetersTest {
       one.of(timer).isPositive();
       one.secondsOf(timer).isBetween(0.05 * one.value(timer), secondsSince(began));
     }
+  }
+
+  @Test
+  void theReportOfAnotherClusterIsDropped() throws IOException {
+    // The second member waits for a cluster, and the third one belongs to this cluster.
+    List<String> clusters = List.of("2", "0", "1");
+    AtomicInteger phase = new AtomicInteger();
+    AtomicInteger requests = new AtomicInteger();
+    String peer =
+        serve(
+            routes ->
+                routes.get(
+                    RaftHttpTransport.REPORT_PATH,
+                    (in, out) -> {
+                      String cluster = clusters.get(phase.get());
+                      requests.incrementAndGet();
+                      return out.header("X-Etcd-Cluster-ID", cluster)
+                          .sendString(Mono.just("of cluster " + cluster));
+                    }));
+    start(1, one, peer, config -> {});
+    Reports reports = Reports.of(one.registry);
+
+    // The second request follows the processing of the first response.
+    eventually(
+        () -> {
+          reports.cluster();
+          assertThat(requests).hasValueGreaterThan(1);
+        });
+    assertThat(reports.cluster()).doesNotContain("of cluster");
+    phase.set(1);
+    eventually(() -> assertThat(reports.cluster()).contains("of cluster 0"));
+    phase.set(2);
+    eventually(() -> assertThat(reports.cluster()).contains("of cluster 1"));
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.raftwire.TransportRecorder;
 import io.raftwire.http.client.HttpClients;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.exchange.LateSignals;
+import io.raftwire.http.exchange.PeerHeaders;
 import io.raftwire.http.member.RemoteMember;
 import io.raftwire.http.server.Endpoint;
 import io.raftwire.http.server.Refusal;
@@ -20,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
@@ -40,6 +42,9 @@ public final class Prober {
   private static final Logger log = LoggerFactory.getLogger(Prober.class);
 
   private static final int MAX_RESPONSE_CHARS = 1024;
+
+  // The cluster id of a member that still waits for a cluster.
+  private static final String NO_CLUSTER = "0";
 
   // The threshold is etcd's. Drift is only reported, because Raft does not rely on clocks.
   private static final Duration DRIFT_THRESHOLD = Duration.ofSeconds(1);
@@ -90,7 +95,11 @@ public final class Prober {
         .recorder()
         .reachableAt(
             member.urls()::urls,
-            get(Endpoint.REPORT, PeerChannel.CONTROL, TransportRecorder.MAX_REPORT_CHARS));
+            get(
+                Endpoint.REPORT,
+                PeerChannel.CONTROL,
+                TransportRecorder.MAX_REPORT_CHARS,
+                () -> {}));
     Duration interval = member.config().linkTimeout().multipliedBy(4).dividedBy(5);
     running.update(
         Flux.interval(interval.dividedBy(8), interval, TransportThreads.TIMER)
@@ -107,17 +116,20 @@ public final class Prober {
   private Mono<Void> probe() {
     return Mono.defer(
             () -> {
-              Instant startedAt = Instant.now();
-              long startNanos = System.nanoTime();
-              return get(Endpoint.PROBE, PeerChannel.PROBE, MAX_RESPONSE_CHARS)
+              // An earlier start would count the wait for a connection and its handshakes.
+              AtomicLong sentAt = new AtomicLong();
+              return get(
+                      Endpoint.PROBE,
+                      PeerChannel.PROBE,
+                      MAX_RESPONSE_CHARS,
+                      () -> sentAt.set(System.nanoTime()))
                   .flatMap(text -> Mono.fromCallable(() -> ProbeHealth.parse(text)))
                   .filter(ProbeHealth::ok)
                   .switchIfEmpty(
                       Mono.error(() -> new IOException("probe response: the peer is unhealthy")))
                   .doOnNext(
                       health ->
-                          onResponse(
-                              health, startedAt, Duration.ofNanos(System.nanoTime() - startNanos)));
+                          onResponse(health, Duration.ofNanos(System.nanoTime() - sentAt.get())));
             })
         .then()
         .onErrorResume(
@@ -129,18 +141,29 @@ public final class Prober {
             });
   }
 
-  private Mono<String> get(Endpoint endpoint, PeerChannel channel, int maxChars) {
+  private Mono<String> get(Endpoint endpoint, PeerChannel channel, int maxChars, Runnable onSent) {
     return Flux.defer(
             () ->
                 clients
                     .pooled(member.urls().pick(), channel)
+                    .doOnRequest((request, connection) -> onSent.run())
                     .get()
                     .uri(endpoint.path().pattern())
-                    .response((response, body) -> text(response, body, maxChars)))
+                    .response(
+                        (response, body) ->
+                            endpoint == Endpoint.REPORT && isForeign(response)
+                                ? Mono.error(new IOException("response: from another cluster"))
+                                : text(response, body, maxChars)))
         // next() would cancel the request, which a tracing agent reports as an error.
         .single()
         .timeout(member.config().linkTimeout(), TransportThreads.TIMER)
         .contextWrite(LateSignals.context());
+  }
+
+  // A member of another cluster that has taken over the URL would otherwise be shown as the peer.
+  private boolean isForeign(HttpClientResponse response) {
+    String cluster = PeerHeaders.clusterId(response.responseHeaders());
+    return !cluster.equals(member.config().clusterId().toString()) && !cluster.equals(NO_CLUSTER);
   }
 
   private static Mono<String> text(HttpClientResponse response, ByteBufFlux body, int maxChars) {
@@ -160,9 +183,10 @@ public final class Prober {
         .map(StringBuilder::toString);
   }
 
-  private void onResponse(ProbeHealth health, Instant startedAt, Duration roundTrip) {
+  private void onResponse(ProbeHealth health, Duration roundTrip) {
+    Duration difference =
+        Duration.between(Instant.now().minus(roundTrip.dividedBy(2)), health.now());
     member.seen();
-    Duration difference = Duration.between(startedAt.plus(roundTrip.dividedBy(2)), health.now());
     member.recorder().probed(PeerChannel.PIPELINE, roundTrip, difference);
     if (isDrift(difference, roundTrip) && driftLimiter.tryAcquire()) {
       log.info(

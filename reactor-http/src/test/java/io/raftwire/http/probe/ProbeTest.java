@@ -5,6 +5,12 @@ package io.raftwire.http.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
 import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerUrls;
@@ -13,6 +19,9 @@ import io.raftwire.http.server.testkit.Member;
 import io.raftwire.http.server.testkit.RawClient;
 import io.raftwire.http.server.testkit.RawServer;
 import io.raftwire.http.server.testkit.Recording;
+import io.raftwire.http.tls.PeerTls;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -24,6 +33,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Sinks;
+import reactor.netty.DisposableServer;
+import reactor.netty.http.server.HttpServer;
 
 @Timeout(value = 30, unit = TimeUnit.SECONDS)
 class ProbeTest {
@@ -90,6 +103,51 @@ class ProbeTest {
           .during(LINK_TIMEOUT.multipliedBy(2))
           .atMost(WAIT)
           .until(() -> probes().size() <= after + 1);
+    }
+  }
+
+  @Test
+  void theRoundTripExcludesTheHandshake(@TempDir Path directory) throws Exception {
+    X509Bundle own =
+        new CertificateBuilder()
+            .subject("CN=peer")
+            .setIsCertificateAuthority(true)
+            .ecp256()
+            .buildSelfSigned();
+    Path pem =
+        Files.writeString(
+            directory.resolve("peer.pem"), own.getCertificatePEM() + own.getPrivateKeyPEM());
+    PeerTls tls = PeerTls.fromPem(pem, pem).trustedCa(pem).build().verifyHostName(false);
+    SslContext context = SslContextBuilder.forServer(own.toKeyManagerFactory()).build();
+    Sinks.Empty<Void> released = Sinks.empty();
+    class HeldWrites extends ChannelOutboundHandlerAdapter {
+      @Override
+      public void flush(ChannelHandlerContext ctx) {
+        released.asMono().doOnTerminate(ctx::flush).subscribe();
+      }
+    }
+    DisposableServer peer =
+        HttpServer.create()
+            .host("127.0.0.1")
+            .doOnChannelInit(
+                (observer, channel, address) -> channel.pipeline().addFirst(new HeldWrites()))
+            .secure(spec -> spec.sslContext(context))
+            .route(routes -> routes.get("/raft/probing", (in, out) -> Prober.respond(out)))
+            .bindNow();
+    try (Member member =
+        Member.start(
+            1, config -> config.recorder(recording).tls(tls).linkTimeout(Duration.ofSeconds(5)))) {
+      member.transport().addPeer(TWO, PeerUrls.of("https://127.0.0.1:" + peer.port()));
+      // The first probe starts after 500 ms, and its handshake waits for the release.
+      await().during(Duration.ofMillis(1500)).atMost(WAIT).until(() -> probes().isEmpty());
+      long releasedAt = System.nanoTime();
+      released.tryEmitEmpty();
+
+      await().atMost(WAIT).until(() -> !probes().isEmpty());
+      assertThat(probes().get(0).roundTrip())
+          .isLessThan(Duration.ofNanos(System.nanoTime() - releasedAt));
+    } finally {
+      peer.disposeNow();
     }
   }
 
