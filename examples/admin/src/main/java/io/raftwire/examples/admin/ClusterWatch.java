@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftwire.ClusterId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
@@ -18,7 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -49,6 +50,11 @@ final class ClusterWatch {
   private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
   private static final ObjectMapper JSON = new ObjectMapper();
 
+  // The cluster id of a member that still waits for a cluster.
+  private static final String NO_CLUSTER = "0";
+
+  private record Response(PeerUrl url, String cluster, JsonNode report) {}
+
   private final Function<PeerUrl, HttpClient> clients;
   private final PeerUrls given;
   // All maps have member IDs as their keys.
@@ -56,6 +62,10 @@ final class ClusterWatch {
   private final Map<String, Long> reportedAt = new HashMap<>();
   private Map<String, JsonNode> reports = Map.of();
   private Map<String, JsonNode> previous = Map.of();
+  private final Set<String> ids = new TreeSet<>();
+
+  // The cluster of the first member that has reported one.
+  private volatile String cluster = NO_CLUSTER;
   // Why a report of the latest poll was refused. An event loop writes it.
   private volatile @Nullable String error;
 
@@ -83,20 +93,43 @@ final class ClusterWatch {
   }
 
   private void poll() {
-    Set<PeerUrl> all = new HashSet<>(given.urls());
+    Set<PeerUrl> all = new LinkedHashSet<>(given.urls());
     urls.values().forEach(member -> all.addAll(member.urls()));
     previous = reports;
     error = null;
     reports =
         Flux.fromIterable(all)
-            .flatMap(this::request)
+            .flatMapSequential(this::request)
+            .filter(this::accept)
+            .map(Response::report)
             .collectMap(report -> report.path("id").asText())
             .blockOptional()
             .orElseThrow();
     reports.keySet().forEach(id -> reportedAt.put(id, System.nanoTime()));
-    for (JsonNode report : reports.values()) {
-      urls.putAll(peersIn(report));
+    // The members would otherwise disappear from the output when none of them responds.
+    if (!reports.isEmpty()) {
+      ids.clear();
     }
+    ids.addAll(reports.keySet());
+    for (JsonNode report : reports.values()) {
+      Map<String, PeerUrls> peers = peersIn(report);
+      urls.putAll(peers);
+      ids.addAll(peers.keySet());
+    }
+  }
+
+  /** A member of another cluster that has taken over a URL would otherwise be shown in this one. */
+  private boolean accept(Response response) {
+    if (cluster.equals(NO_CLUSTER)) {
+      cluster = response.cluster();
+    }
+    if (response.cluster().equals(cluster) || response.cluster().equals(NO_CLUSTER)) {
+      return true;
+    }
+    error =
+        "the report of %s is from cluster %s (expected: %s)"
+            .formatted(response.url(), response.cluster(), cluster);
+    return false;
   }
 
   /** Throws if a URL is malformed. */
@@ -109,17 +142,26 @@ final class ClusterWatch {
                 Map.Entry::getKey, link -> PeerUrls.parse(link.getValue().path("urls").asText())));
   }
 
-  private Mono<JsonNode> request(PeerUrl url) {
+  private Mono<Response> request(PeerUrl url) {
     return clients
         .apply(url)
         .get()
         .uri(RaftHttpTransport.REPORT_PATH)
-        .response((response, body) -> body.asString())
-        .collect(StringBuilder::new, (text, more) -> requireBounded(url, text.append(more)))
-        .flatMap(text -> Mono.fromCallable(() -> JSON.readTree(text.toString())))
-        .filter(report -> report.has("links") && peersIn(report).size() <= MAX_LINKS)
+        .response(
+            (response, body) -> {
+              String id = response.responseHeaders().get("X-Etcd-Cluster-ID", NO_CLUSTER);
+              return read(url, body.asString())
+                  .map(report -> new Response(url, ClusterId.parse(id).toString(), report));
+            })
+        .singleOrEmpty()
         .timeout(TIMEOUT)
         .onErrorComplete();
+  }
+
+  private Mono<JsonNode> read(PeerUrl url, Flux<String> body) {
+    return body.collect(StringBuilder::new, (text, more) -> requireBounded(url, text.append(more)))
+        .flatMap(text -> Mono.fromCallable(() -> JSON.readTree(text.toString())))
+        .filter(report -> report.has("links") && peersIn(report).size() <= MAX_LINKS);
   }
 
   /** An endless response would otherwise fill the heap. */
@@ -132,10 +174,6 @@ final class ClusterWatch {
   }
 
   private ObjectNode describe() {
-    Set<String> ids = new TreeSet<>(reports.keySet());
-    reports
-        .values()
-        .forEach(report -> report.path("links").fieldNames().forEachRemaining(ids::add));
     ObjectNode result = Terminal.object().put("reporting", reports.size() + " of " + ids.size());
     if (error != null) {
       result.put("error", error);
@@ -205,27 +243,40 @@ final class ClusterWatch {
   }
 
   private boolean isDown(String id) {
-    return !reports.containsKey(id)
+    // Without any report, this tool may be the one that is cut off.
+    return !reports.isEmpty()
+        && !reports.containsKey(id)
         && reports.values().stream()
             .allMatch(report -> report.at("/links/" + id + "/state").asText("cut").equals("cut"));
   }
 
   private String link(String from, String to) {
-    JsonNode now = report(reports, from);
-    JsonNode link = now.path("links").path(to);
+    JsonNode link = report(reports, from).path("links").path(to);
+    JsonNode other = report(reports, to).path("links").path(from);
     String state = link.path("state").asText("unknown");
-    String back = report(reports, to).at("/links/" + from + "/state").asText();
+    String back = other.path("state").asText();
     if (isDown(from) || isDown(to)) {
       return "down";
+    } else if (link.isMissingNode() && !other.isMissingNode()) {
+      return back.equals("cut") ? "cut" : traffic(to, from, "received");
     } else if (!FLOWING.contains(state)) {
       return state.equals("cut") && FLOWING.contains(back) ? "one-way" : state;
     }
-    JsonNode before = report(previous, from);
-    JsonNode sentBefore = before.at("/links/" + to + "/sent");
-    long sent = link.path("sent").asLong() - sentBefore.asLong();
-    long millis = now.path("time").asLong() - before.path("time").asLong();
+    double saved = link.path("saved").asDouble();
     return (state.equals("saturated") ? "saturated, " : "")
-        + (sentBefore.isNumber() && sent >= 0 && millis > 0 ? bytes(1e3 * sent / millis) : "?")
+        + traffic(from, to, "sent")
+        + (saved > 0 ? ", " + bytes(saved) + " saved" : "");
+  }
+
+  /** Returns the rate of one of a member's byte counts for a peer, and the round-trip time. */
+  private String traffic(String id, String peer, String count) {
+    JsonNode now = report(reports, id);
+    JsonNode link = now.path("links").path(peer);
+    JsonNode before = report(previous, id);
+    JsonNode earlier = before.path("links").path(peer).path(count);
+    long added = link.path(count).asLong() - earlier.asLong();
+    long millis = now.path("time").asLong() - before.path("time").asLong();
+    return (earlier.isNumber() && added >= 0 && millis > 0 ? bytes(1e3 * added / millis) : "?")
         + "/s"
         + (link.has("rtt") ? format(", %.1f ms", 1e3 * link.path("rtt").asDouble()) : "");
   }

@@ -15,19 +15,29 @@ import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.netty.DisposableServer;
 import reactor.netty.http.server.HttpServer;
 
 class AdminWatchTest {
 
   private final StringWriter out = new StringWriter();
+  private final Disposable.Composite servers = Disposables.composite();
+  // The cluster id of each fake member that responds.
+  private final Map<Integer, String> clusters = new ConcurrentHashMap<>();
+  private final Map<Integer, String> urls = new ConcurrentHashMap<>();
   private Thread watch = new Thread(() -> {});
 
   @TempDir private Path root;
@@ -36,6 +46,7 @@ class AdminWatchTest {
   void stopWatching() throws InterruptedException {
     watch.interrupt();
     watch.join();
+    servers.dispose();
   }
 
   @Test
@@ -132,6 +143,66 @@ class AdminWatchTest {
     } finally {
       member.disposeNow();
     }
+  }
+
+  @Test
+  void dropsTheReportOfAnotherClusterButNotThatOfAWaitingMember() {
+    watchFakeMembers();
+    clusters.put(2, "b");
+    JsonNode foreign = await(now -> now.path("reporting").asText().equals("1 of 2"));
+    assertThat(foreign.path("error").asText())
+        .isEqualTo("the report of " + urls.get(2) + " is from cluster b (expected: a)");
+
+    clusters.put(2, "0");
+    await(now -> now.path("reporting").asText().equals("2 of 2"));
+  }
+
+  @Test
+  void keepsShowingMembersThatDoNotReport() {
+    watchFakeMembers();
+    clusters.remove(2);
+    JsonNode one = await(now -> now.path("reporting").asText().equals("1 of 2"));
+    assertThat(one.at("/links/0/to 2").asText()).isEqualTo("1000.0 B/s, 2.0 ms, 3.0 KiB saved");
+    assertThat(one.at("/links/1/to 1").asText()).isEqualTo("500.0 B/s, 2.0 ms");
+
+    clusters.remove(1);
+    JsonNode none = await(now -> now.path("reporting").asText().startsWith("0 of"));
+    assertThat(values(none, "state"))
+        .hasSize(2)
+        .allMatch(state -> state.matches("unknown, last report \\d+ s ago"));
+    assertThat(none.at("/links/0/to 2").asText()).isEqualTo("unknown");
+  }
+
+  private void watchFakeMembers() {
+    for (int id : List.of(1, 2)) {
+      AtomicLong seconds = new AtomicLong();
+      DisposableServer member =
+          HttpServer.create()
+              .host("127.0.0.1")
+              .handle(
+                  (request, response) -> {
+                    String cluster = clusters.get(id);
+                    return cluster == null
+                        ? response.sendNotFound()
+                        : response
+                            .header("X-Etcd-Cluster-ID", cluster)
+                            .sendString(Mono.just(fakeReport(id, seconds.incrementAndGet())));
+                  })
+              .bindNow();
+      servers.add(member);
+      clusters.put(id, "a");
+      urls.put(id, "http://127.0.0.1:" + member.port());
+    }
+    watch("--url=" + urls.get(1));
+    await(now -> now.path("reporting").asText().equals("2 of 2"));
+  }
+
+  private String fakeReport(int id, long seconds) {
+    return """
+        {"id": "%s", "time": %s, "links": {"%s": {"urls": "%s", "state": "connected",
+         "rtt": 0.002, "sent": %s, "received": %s, "saved": 3072}}}
+        """
+        .formatted(id, 1000 * seconds, 3 - id, urls.get(3 - id), 1000 * seconds, 500 * seconds);
   }
 
   private void watch(String... options) {
