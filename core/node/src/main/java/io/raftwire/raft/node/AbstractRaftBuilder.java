@@ -179,9 +179,11 @@ public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B
   /**
    * Sets the heap budget in bytes, at least 4096. A quarter each is for pending requests and the
    * log's cache, and an eighth each for unwritten entries, entries being applied, stored results
-   * and the transport; each admits one larger item. On a host, the budget is for all groups
-   * together, and one group can take only a part. Default: an eighth of the maximum heap up to 192
-   * MiB for a node, and a quarter up to 1 GiB for a host.
+   * and the transport; each admits one larger item. The commands that other members have forwarded
+   * count as pending requests while they wait at the leader; on a single node they have another
+   * quarter. On a host, the budget is for all groups together, and one group can take only a part.
+   * Default: an eighth of the maximum heap up to 192 MiB for a node, and a quarter up to 1 GiB for
+   * a host.
    */
   public B memoryBytes(long bytes) {
     this.memoryBytes = atLeast(4096, "memoryBytes", bytes);

@@ -122,6 +122,24 @@ class NodeLinksTest extends ClusterFixture {
   }
 
   @Test
+  void largeCommandsThroughAllMembersCrossTheirLinksOnce() {
+    cluster.configure((id, builder) -> builder.memoryBytes(32 << 20));
+    startLedByOne(3);
+    long term = node(1).status().term();
+    padding = 3 << 20;
+
+    // Two of these commands exceed the share of the entries that wait for the leader's disk.
+    get(
+        Flux.range(1, 3)
+            .flatMap(id -> Flux.range(0, 10).concatMap(each -> node(id).propose(1L)))
+            .then());
+
+    // A pause of the machine may cause elections.
+    assertThat((long) count(2, Event.PROPOSAL_RETRIED) + count(3, Event.PROPOSAL_RETRIED))
+        .isLessThanOrEqualTo(2 * (node(1).status().term() - term));
+  }
+
+  @Test
   void aSlowLinkCarriesACommandOnce() {
     startLedByOne(3);
     read(2);

@@ -12,9 +12,10 @@
  *            ProposalMono.subscribe    Mailbox.propose; Requests.admit charges the memory budget
  *   raft     ReadyLoop.propose         SpaceGuard may refuse; Proposals.add numbers and queues it
  *            Proposals.send            within Throttle's window: SessionCommand; RawNode.propose
- *            ReadyLoop.send            MsgProp (a); a leader skips this line and the next
+ *            ReadyLoop.send            MsgProp (a); a leader skips this line and the next two
  * on the leader
- *   raft     ReadyLoop.step            RawNode.step stamps the batch with the time, and appends it
+ *   raft     ReadyLoop.step            ForwardedProposals holds it while the log has no capacity
+ *            ReadyLoop.stepForwarded   RawNode.step stamps the batch with the time, and appends it
  *            ReadyLoop.process         MsgApp (a); meanwhile, LogAppender.append queues the entry
  *   log      LogWriter.write, commit   GroupLog.append; one fsync for the writes of all groups
  *   raft     ReadyLoop.appended        RawNode.stepLocal counts the leader's own copy

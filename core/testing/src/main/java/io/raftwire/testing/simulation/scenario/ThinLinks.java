@@ -106,9 +106,7 @@ final class ThinLinks {
           if (undisturbed
               && voterIds.contains(MemberId.of(message.getTo()))
               && voters.contains(sender)) {
-            // The drill's commands may fill the leader's memory, so that it drops those of others.
-            resends.check(
-                sender, message, sender.equals(via) || message.getType() != MessageType.MsgProp);
+            resends.check(sender, message, true);
             if (message.getType() == MessageType.MsgVote) {
               sender.violation("starts an election, although the links are only thin");
             }

@@ -14,6 +14,7 @@ import io.raftwire.raft.RaftEvent;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.RawNode;
 import io.raftwire.raft.Ready;
+import io.raftwire.raft.StepResult;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.NodeStatus;
@@ -36,6 +37,7 @@ import io.raftwire.raft.node.internal.leadership.Leadership;
 import io.raftwire.raft.node.internal.leadership.Quiescence;
 import io.raftwire.raft.node.internal.leadership.Timekeeper;
 import io.raftwire.raft.node.internal.membership.Reconfiguration;
+import io.raftwire.raft.node.internal.proposal.ForwardedProposals;
 import io.raftwire.raft.node.internal.proposal.Proposal;
 import io.raftwire.raft.node.internal.proposal.Proposals;
 import io.raftwire.raft.node.internal.proto.ClusterView;
@@ -98,6 +100,7 @@ final class ReadyLoop {
   private final RaftState state;
   private final Peers peers;
   private final Proposals proposals;
+  private final ForwardedProposals forwarded;
   private final Divergence divergence;
   private final Reads reads;
   private final LogReads logReads;
@@ -175,6 +178,7 @@ final class ReadyLoop {
     timekeeper = new Timekeeper(node, state, applier, clusterMode.hasTime());
     proposals =
         new Proposals(node, clusterMode, state, applier::appliedIndex, new ToLeader(), remoteLines);
+    forwarded = new ForwardedProposals(memory.requests().share(), this::stepForwarded);
     divergence =
         new Divergence(node, state, applier, storage::lastIndex, clusterMode.hasLeaderReports());
     reads = new Reads(node, state, lease, divergence, applier::appliedIndex);
@@ -355,6 +359,12 @@ final class ReadyLoop {
     if (!quiescence.admit(message)) {
       return;
     }
+    if (Links.isCommandOrQuery(message)) {
+      if (proposals.isValid(message) && !forwarded.offer(message)) {
+        memory.appendDropped(node);
+      }
+      return;
+    }
     if (links.receive(message)) {
       if (Links.isProbe(message) && message.getReject()) {
         proposals.probeReturned(message);
@@ -376,9 +386,8 @@ final class ReadyLoop {
     boolean accepted =
         lease.admit(message, now)
             && switch (message.getType()) {
-              case MsgApp -> admitEntries(message, !appender.isFull());
+              case MsgApp -> admitEntries(message);
               case MsgSnap -> snapshots.isUsable(message);
-              case MsgProp -> admitEntries(message, mayAppend()) && proposals.isValid(message);
               case MsgTimeoutNow -> !hostStopping.getAsBoolean();
               case MsgPreVoteResp ->
                   message.getReject()
@@ -392,7 +401,19 @@ final class ReadyLoop {
     }
   }
 
-  private boolean admitEntries(Message message, boolean hasMemory) {
+  /** Processes a forwarded proposal or a probe, or returns false if it has to wait. */
+  private boolean stepForwarded(Message message) {
+    if (links.receive(message)) {
+      return true;
+    } else if (!mayAppend()) {
+      return false;
+    }
+    StepResult result = space.admit(message) ? state.raft.step(message) : null;
+    return result != StepResult.UNCOMMITTED_LIMIT && result != StepResult.LEADER_TRANSFER;
+  }
+
+  private boolean admitEntries(Message message) {
+    boolean hasMemory = !appender.isFull();
     if (!hasMemory && message.getEntriesCount() > 0) {
       memory.appendDropped(node);
     }
@@ -432,7 +453,8 @@ final class ReadyLoop {
   void afterBurst() {
     process();
     do {
-      if (mayAppend() && !collectsProposals()) {
+      // The leader's own commands must not keep a large forwarded one waiting for ever.
+      if (forwarded.drain() && mayAppend() && !collectsProposals()) {
         // Followers without space would drop the entry, and nothing after it could be committed.
         if (!space.leaderRefuses()) {
           timekeeper.propose();
@@ -489,6 +511,7 @@ final class ReadyLoop {
       links.leaderChanged();
       onStatus.accept(status());
       proposals.leaderChanged();
+      forwarded.clear();
       reads.retry();
       leadership.leaderChanged();
     }
@@ -944,6 +967,7 @@ final class ReadyLoop {
     quiescence.close();
     peers.close();
     appender.release();
+    forwarded.clear();
     space.flushed();
     applying.close();
     snapshots.release();

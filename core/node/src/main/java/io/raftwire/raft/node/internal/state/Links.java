@@ -188,6 +188,15 @@ public final class Links {
     return message.getType() == MessageType.MsgProp && message.getEntriesCount() == 0;
   }
 
+  /**
+   * Returns whether a message has forwarded commands, or {@linkplain #probeLeader asks} for their
+   * fate. The question must not overtake the commands, or they would count as lost.
+   */
+  public static boolean isCommandOrQuery(Message message) {
+    return message.getType() == MessageType.MsgProp
+        && (!isProbe(message) || (!message.getReject() && message.getContext().isEmpty()));
+  }
+
   /** Processes a probe or a report, and returns false for any other message. */
   public boolean receive(Message message) {
     boolean isReport =
