@@ -222,6 +222,25 @@ class BackupTest extends ClusterFixture {
     assertThat(get(empty.read(Sum::value))).isEqualTo(6);
   }
 
+  @Test
+  void anArchiveIsRestoredOnceTheOtherInitialMemberIsEmptied() throws IOException {
+    RaftNode<Long, Long, Sum> one = started(member(1, 1, 2));
+    RaftNode<Long, Long, Sum> two =
+        started(build(2, "live-2", b -> b.initialMembers(members(1, 2))));
+    get(two.found().then(two.propose(5L)).then(two.stop()));
+    Path file = root.resolve("archive");
+    RaftFiles.backup(root.resolve("live-2"), file);
+    assertWaits(restored(2, file, 1, 2));
+    get(one.stop());
+    started(build(3, "empty-3", b -> b.initialMembers(members(2, 3))));
+    RaftNode<Long, Long, Sum> absent = started(member(2, 2, 3, 4));
+
+    // Meanwhile, the archive's own hellos have reached member 3.
+    started(build(4, "empty-4", b -> b.initialMembers(members(2, 4))));
+
+    assertThat(get(absent.propose(1L))).isEqualTo(6);
+  }
+
   // The start completes once the member has either entered a cluster or decided to wait.
   private static void assertWaits(RaftNode<?, ?, ?> node) {
     get(node.start());

@@ -110,6 +110,8 @@ class NodeIdentityTest {
     wipe("abce");
 
     ClusterFixture.force(root.resolve("d"));
+    start("d");
+    stop("d");
     start("dabce");
     awaitRounds("a");
     assertThat(node("a").status().members().all()).isEmpty();

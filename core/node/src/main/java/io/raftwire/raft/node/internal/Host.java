@@ -263,7 +263,9 @@ final class Host implements Service {
     return workers.get(0).ticker.register(target);
   }
 
-  /** Returns whether this host receives another one's heartbeats. */
+  /**
+   * Returns whether a host is live, and has not reported that its replica of a group is stopped.
+   */
   boolean runs(MemberId other, long group) {
     return shared.monitor().runs(other, group);
   }

@@ -218,7 +218,6 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
     private final @Nullable Discovery discovery;
     private final Recovery recovery;
     private final boolean restarted;
-    private final boolean forced;
 
     /** Reads the identity; blocks. */
     Startup(boolean created) throws IOException {
@@ -227,8 +226,6 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
       own = new LocalIdentity(node, spec.origin(), spec.clusterMode().fixedCluster(), writer);
       identity = own;
       restarted = own.isAdmitted() && !created;
-      // An archive may be a rehearsal, which must not lead the live members to itself.
-      forced = own.stored().getForcing() && !own.stored().getFromArchive();
       Bootstrap entry =
           spec.discovers() ? new Bootstrap(node, spec.origin(), transport, own, restore) : null;
       bootstrap = entry;
@@ -363,7 +360,7 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
 
     private void discover() {
       if (discovery != null) {
-        untilTerminating(discovery.run(!restarted, forced, control::run))
+        untilTerminating(discovery.run(!restarted, control::run))
             .subscribe(null, Lifecycle.this::fail);
       }
     }

@@ -69,7 +69,6 @@ public final class Discovery {
   private boolean published;
   private boolean verifying;
   private boolean greetAtOnce;
-  private boolean forced;
 
   public Discovery(
       NodeContext node,
@@ -159,12 +158,11 @@ public final class Discovery {
    *
    * @param founded whether the member has just entered its cluster, and others may wait for that
    *     news
-   * @param forced whether the member has just been forced
    * @param operate runs a membership operation
    */
-  public Mono<Void> run(boolean founded, boolean forced, Function<Operation, Mono<Void>> operate) {
+  public Mono<Void> run(boolean founded, Function<Operation, Mono<Void>> operate) {
     greetAtOnce = founded;
-    this.forced = forced;
+
     Flux<NodeStatus> statuses = raft.statuses().publishOn(worker, 1);
     return Mono.when(
         statuses.map(this::need).distinctUntilChanged().switchMap(this::search),
@@ -273,7 +271,7 @@ public final class Discovery {
 
   private Mono<Void> greetSilentMembers() {
     HelloCall hellos = hellos();
-    return raft.delayWhileAsleep(node.settings().electionTimeout())
+    return Mono.delay(node.settings().electionTimeout(), worker)
         .thenMany(Flux.defer(() -> hellos.sendAll(missingMembers(), true)))
         .repeat()
         .then();
@@ -282,7 +280,8 @@ public final class Discovery {
   // The emptied initial members do not know a forced member that joined later. Without its hello,
   // they would let an operator found an empty cluster beside it.
   private List<PeerUrls> missingMembers() {
-    forced &= raft.status().members().all().size() == 1;
-    return forced ? origin.urls() : raft.silentMembers().stream().map(Member::urls).toList();
+    return identity.stored().getForced() && raft.status().members().all().size() == 1
+        ? origin.urls()
+        : raft.silentMembers().stream().map(Member::urls).toList();
   }
 }

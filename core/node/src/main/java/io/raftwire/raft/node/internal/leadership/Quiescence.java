@@ -17,7 +17,6 @@ import io.raftwire.raft.node.internal.support.MessageExtensions;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -89,7 +88,7 @@ public final class Quiescence {
   private final Replica replica;
   // The members that this one relies on while asleep, with their hosts' generations.
   private final Map<Long, Long> agreed = new TreeMap<>();
-  private final List<Runnable> waiting = new ArrayList<>(0);
+
   private boolean asleep;
   private boolean offering;
   private long offeredAt;
@@ -297,7 +296,7 @@ public final class Quiescence {
       }
       idleTicks = 0;
       setAsleep(false);
-      resumeWaiting();
+      renewContacts();
     }
     agreed.clear();
   }
@@ -306,7 +305,7 @@ public final class Quiescence {
     agreed.clear();
     expireLeader();
     setAsleep(false);
-    resumeWaiting();
+    renewContacts();
   }
 
   // Forgets the leader and credits the ticks that were slept. Without that, this member would
@@ -337,22 +336,10 @@ public final class Quiescence {
           sendHeartbeat(id);
         }
       }
-      if (sweep) {
-        resumeWaiting();
-      }
     }
   }
 
-  /** Runs an action at once if awake, or else at the next wake-up or sweep. */
-  public void whenAwake(Runnable action) {
-    if (asleep) {
-      waiting.add(action);
-    } else {
-      action.run();
-    }
-  }
-
-  private void resumeWaiting() {
+  private void renewContacts() {
     // The hosts' heartbeats have stood in for those of the members that agreed. The contact is
     // dated just before now, or a membership operation that starts now would take it for a
     // response.
@@ -361,9 +348,6 @@ public final class Quiescence {
         peers.contact(member, node.now() - 1);
       }
     }
-    List<Runnable> actions = List.copyOf(waiting);
-    waiting.clear();
-    actions.forEach(Runnable::run);
   }
 
   /** Notifies the peers that this replica stops. It uses no state that an error may have broken. */

@@ -5,43 +5,63 @@ package io.raftwire.raft.node.internal.proposal;
 import io.raftwire.raft.node.internal.support.MemoryBudget;
 import io.raftwire.raftpb.Message;
 import java.util.ArrayDeque;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
  * The proposals of other members that wait at the leader, because its disk or its quorum has yet to
- * take the earlier entries. If the leader dropped them, they would cross the network again. Each
- * sender limits its bytes in flight, so the memory budget is only a last resort. Accessed on the
- * Raft thread.
+ * take the earlier entries. If the leader dropped them, they would cross the network again. A
+ * Raftwire sender limits its bytes in flight, so the memory budget is only a last resort.
+ *
+ * <p>They take turns with this member's own proposals. Otherwise, a stream of commands from one
+ * side could keep a large command of the other side waiting for ever. Accessed on the Raft thread.
  */
 public final class ForwardedProposals {
   private final MemoryBudget.Share memory;
-  private final Predicate<Message> process;
+  private final Predicate<Message> step;
+  private final BooleanSupplier sendOwn;
   private final ArrayDeque<Message> queue = new ArrayDeque<>(0);
+  // The number of messages before the next turn of this member's own proposals.
+  private int ahead;
+  private boolean ownWaits;
 
-  /** Creates an empty queue, given a step that returns false if a message has to wait. */
-  public ForwardedProposals(MemoryBudget.Share memory, Predicate<Message> process) {
+  /**
+   * Creates an empty queue.
+   *
+   * @param step passes a message to Raft, or returns false if it has to wait
+   * @param sendOwn passes this member's proposals to Raft, or returns false if all have to wait
+   */
+  public ForwardedProposals(
+      MemoryBudget.Share memory, Predicate<Message> step, BooleanSupplier sendOwn) {
     this.memory = memory;
-    this.process = process;
+    this.step = step;
+    this.sendOwn = sendOwn;
   }
 
-  /** Processes a message after the waiting ones, and returns false if it is dropped instead. */
+  /** Passes on a message or queues it, and returns false if it is dropped instead. */
   public boolean offer(Message message) {
-    return (queue.isEmpty() && process.test(message))
+    return (queue.isEmpty() && !ownWaits && step.test(message))
         || (memory.tryAdd(message.getSerializedSize()) && queue.add(message));
   }
 
-  /** Processes the waiting messages in order, and returns false if the first one still waits. */
-  public boolean drain() {
-    int before = queue.size();
-    while (!queue.isEmpty() && process.test(queue.element())) {
-      memory.release(queue.remove().getSerializedSize());
-    }
-    return queue.isEmpty() || queue.size() < before;
+  /** Passes on the waiting messages and this member's own proposals, as far as Raft takes them. */
+  public void send() {
+    do {
+      for (; ahead > 0; ahead--) {
+        if (!step.test(queue.element())) {
+          return;
+        }
+        memory.release(queue.remove().getSerializedSize());
+      }
+      ownWaits = !sendOwn.getAsBoolean();
+      ahead = ownWaits ? 0 : queue.size();
+    } while (ahead > 0);
   }
 
-  /** Drops the waiting messages, which their senders send to the next leader. */
+  /** Drops the waiting messages, after a change of the leader. */
   public void clear() {
     queue.clear();
+    ahead = 0;
     memory.release(memory.held());
   }
 }

@@ -247,21 +247,27 @@ public final class Proposals {
     return bytes < MAX_COLLECTED_BYTES;
   }
 
-  /** Passes the queued proposals to Raft, in batches, as long as it accepts them. */
-  public void send() {
+  /**
+   * Passes the queued proposals to Raft, in batches, as long as it accepts them.
+   *
+   * @return false if Raft has refused the first batch
+   */
+  public boolean send() {
+    boolean sent = false;
     // A new member knows no commit index yet, so its commands could look expired.
     while (!blocked && state.leader != 0 && state.commitIndex > 0 && !queue.isEmpty()) {
       List<Proposal> batch = nextBatch();
       if (batch.isEmpty()) {
-        return;
+        break;
       }
       blocked = propose(batch).isDropped();
       if (blocked) {
         for (int i = batch.size() - 1; i >= 0; i--) {
           queue.addFirst(batch.get(i));
         }
-        return;
+        break;
       }
+      sent = true;
       long now = node.now();
       for (Proposal proposal : batch) {
         proposal.queued = false;
@@ -275,6 +281,7 @@ public final class Proposals {
         proposal.sent();
       }
     }
+    return sent || !blocked;
   }
 
   private List<Proposal> nextBatch() {

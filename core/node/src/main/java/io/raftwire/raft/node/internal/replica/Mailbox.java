@@ -35,7 +35,6 @@ import io.raftwire.raft.node.spi.LogAccess;
 import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -195,12 +194,6 @@ public final class Mailbox
     if (running != null) {
       task.accept(running);
     }
-  }
-
-  /** Completes after a delay, or if the group sleeps by then, at its next wake-up or sweep. */
-  public Mono<Void> delayWhileAsleep(Duration delay) {
-    return Mono.delay(delay, node.scheduler(Environment.Pool.RAFT))
-        .then(Mono.create(sink -> inspect(running -> running.whenAwake(sink::success))));
   }
 
   /** Returns a caller's request, with the request timeout and subject to the memory budget. */

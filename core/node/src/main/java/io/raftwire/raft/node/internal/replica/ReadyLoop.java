@@ -178,7 +178,8 @@ final class ReadyLoop {
     timekeeper = new Timekeeper(node, state, applier, clusterMode.hasTime());
     proposals =
         new Proposals(node, clusterMode, state, applier::appliedIndex, new ToLeader(), remoteLines);
-    forwarded = new ForwardedProposals(memory.requests().share(), this::stepForwarded);
+    forwarded =
+        new ForwardedProposals(memory.requests().share(), this::stepForwarded, this::sendOwn);
     divergence =
         new Divergence(node, state, applier, storage::lastIndex, clusterMode.hasLeaderReports());
     reads = new Reads(node, state, lease, divergence, applier::appliedIndex);
@@ -453,19 +454,23 @@ final class ReadyLoop {
   void afterBurst() {
     process();
     do {
-      // The leader's own commands must not keep a large forwarded one waiting for ever.
-      if (forwarded.drain() && mayAppend() && !collectsProposals()) {
-        // Followers without space would drop the entry, and nothing after it could be committed.
-        if (!space.leaderRefuses()) {
-          timekeeper.propose();
-        }
-        proposals.send();
-      }
+      forwarded.send();
       reads.send();
     } while (process());
     logReads.serve(state.dispatchedIndex);
     storage.evict(state.raft.releasableIndex());
     node.recorder().pending(proposals.size());
+  }
+
+  private boolean sendOwn() {
+    if (!mayAppend() || collectsProposals()) {
+      return mayAppend();
+    }
+    // Followers without space would drop the entry, and nothing after it could be committed.
+    if (!space.leaderRefuses()) {
+      timekeeper.propose();
+    }
+    return proposals.send();
   }
 
   // On an overloaded host, one round per proposal would cost more than waiting for the round that
@@ -806,10 +811,6 @@ final class ReadyLoop {
     }
   }
 
-  void whenAwake(Runnable action) {
-    quiescence.whenAwake(action);
-  }
-
   void reportUnreachable(MemberId host) {
     for (MemberId id : peers.ids()) {
       if (node.settings().addressing().hostOf(id).equals(host)) {
@@ -852,12 +853,14 @@ final class ReadyLoop {
   List<Member> silentMembers() {
     // A follower receives messages only from its leader. The leader must be active, because a
     // learner never campaigns and so remembers one that is gone.
-    if (state.leader != 0 && !state.isLeader() && peers.isActive(MemberId.of(state.leader))) {
+    if (state.leader != 0 && !state.isLeader() && !isSilent(MemberId.of(state.leader))) {
       return List.of();
     }
-    return peers.members().all().values().stream()
-        .filter(member -> !peers.isActive(member.id()))
-        .toList();
+    return peers.members().all().values().stream().filter(member -> isSilent(member.id())).toList();
+  }
+
+  private boolean isSilent(MemberId id) {
+    return !peers.isActive(id) && !quiescence.reliesOn(id.value());
   }
 
   /** Returns the last index that was written to the log; from any thread. */

@@ -265,6 +265,8 @@ public final class Bootstrap {
             Mono.fromSupplier(this::recentContact),
             Flux.fromIterable(replies).map(reply -> reply.hello().getContact()))
         .mapNotNull(urls -> OperationCall.redirect(node.urls(), node.urls(), urls))
+        // A restored archive has a cluster id, so the others take it for such a contact.
+        .filter(urls -> Collections.disjoint(urls.urls(), node.urls().urls()))
         .distinct()
         .flatMap(urls -> hellos.send(urls, false).onErrorComplete())
         .filter(reply -> reply.isAdmitted() && hasSameName(reply));

@@ -139,10 +139,13 @@ public final class Recovery {
    * former peers never receive these entries. From any thread.
    */
   public Mono<Void> forceNewCluster(LogWriter writer, Recovered recovered) {
+    // An archive may be a rehearsal, which must not lead the live members to itself.
+    StoredGroup.Builder forced =
+        StoredGroup.newBuilder().setForced(!identity.stored().getFromArchive());
     return writer
         .call(() -> membersToForce(recovered.log(), clusterMode.memberFormat(), node.id()))
         .flatMap(members -> writer.writeAndSync(() -> removeOthers(recovered.log(), members)))
-        .then(Mono.defer(() -> identity.admit(identity.cluster(), StoredGroup.newBuilder())));
+        .then(Mono.defer(() -> identity.admit(identity.cluster(), forced)));
   }
 
   /** Returns the last members of a log, or throws unless the one to force is among them. */
