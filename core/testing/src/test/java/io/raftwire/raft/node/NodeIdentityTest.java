@@ -169,8 +169,9 @@ class NodeIdentityTest {
     awaitVoters("abc");
   }
 
-  @Test
-  void aRestoreWaitsWhileALivingClusterMissesThisMember() throws IOException {
+  @ParameterizedTest(name = "from an archive: {0}")
+  @ValueSource(booleans = {false, true})
+  void aRestoreWaitsWhileALivingClusterMissesThisMember(boolean archive) throws IOException {
     initial = urls("a");
     found("a", 100);
     Path backup = root.resolve("backup");
@@ -179,6 +180,9 @@ class NodeIdentityTest {
     awaitVoters("abc");
     get(node("b").propose(20L));
     stop("a");
+    if (archive) {
+      RaftFiles.backup(root.resolve("a"), backup);
+    }
     wipe("a");
     ClusterFixture.restore(backup, root.resolve("a"));
 
@@ -188,7 +192,7 @@ class NodeIdentityTest {
             builder.electionTimeout(Duration.ofMinutes(1)).requestTimeout(Duration.ofHours(1));
     start("a");
 
-    assertThat(clusters.get("a").value()).isZero();
+    assertThat(node("a")).asString().contains("last index unknown");
     assertThat(read("b")).isEqualTo(120);
   }
 

@@ -86,6 +86,7 @@ public final class Bootstrap {
   private final long initialMembersHash;
   private final List<Founding> foundings = new ArrayList<>();
 
+  private final Sinks.Empty<Void> contacted = Sinks.empty();
   private Sinks.Empty<Void> wakeUp = Sinks.empty();
   private String awaited = "";
   private int failures;
@@ -123,6 +124,7 @@ public final class Bootstrap {
         .switchIfEmpty(Mono.defer(() -> pause(onWaiting)))
         .repeatWhenEmpty(repeats -> repeats)
         .doOnNext(known -> finishFoundings(null))
+        .delaySubscription(Mono.defer(this::listen))
         .subscribeOn(worker);
   }
 
@@ -185,9 +187,13 @@ public final class Bootstrap {
     if (!caller.equals(LocalIdentity.NO_CLUSTER)) {
       if (!sender.getUrls().isEmpty()) {
         contact = new Contact(PeerUrls.parse(sender.getUrls()).toString(), node.now());
+        contacted.tryEmitEmpty();
       }
-      // The caller may have founded the cluster that this replica waits for.
-      worker.schedule(() -> wakeUp.tryEmitEmpty());
+      // The caller may have founded the cluster that this replica waits for. An archive waits for
+      // none, and two of them would wake each other without a pause.
+      if (!identity.isAdmitted()) {
+        worker.schedule(() -> wakeUp.tryEmitEmpty());
+      }
     }
   }
 
@@ -204,16 +210,22 @@ public final class Bootstrap {
 
   /** Takes one round, given the founders of the previous one; empty unless it has succeeded. */
   private Mono<Origin.Known> round(List<Member> previous) {
+    // An archive has a cluster id. If it gave its URLs, it would displace a living cluster's
+    // contact.
     return hellos
-        .sendAll(origin.urls(), true)
+        .sendAll(origin.urls(), !identity.isAdmitted())
         .filter(this::hasSameName)
         .collectList()
         .flatMap(
             replies -> {
               List<HelloCall.Reply> members =
                   replies.stream().filter(HelloCall.Reply::isAdmitted).toList();
-              if (restore.backupId() != 0 || identity.stored().getFromArchive()) {
-                return restore(replies, members);
+              if (isRestoring()) {
+                return isRehearsal()
+                    ? foundAlone()
+                    : livingContacts(replies)
+                        .collectList()
+                        .flatMap(living -> restoreOrWait(replies, members, living));
               } else if (!members.isEmpty()) {
                 return enter(members);
               } else if (foundings.isEmpty()) {
@@ -265,32 +277,34 @@ public final class Bootstrap {
             Mono.fromSupplier(this::recentContact),
             Flux.fromIterable(replies).map(reply -> reply.hello().getContact()))
         .mapNotNull(urls -> OperationCall.redirect(node.urls(), node.urls(), urls))
-        // A restored archive has a cluster id, so the others take it for such a contact.
+        // The contact may be this member in its former cluster, and an archive would wait for
+        // itself.
         .filter(urls -> Collections.disjoint(urls.urls(), node.urls().urls()))
         .distinct()
         .flatMap(urls -> hellos.send(urls, false).onErrorComplete())
         .filter(reply -> reply.isAdmitted() && hasSameName(reply));
   }
 
+  private boolean isRestoring() {
+    return restore.backupId() != 0 || identity.stored().getFromArchive();
+  }
+
   // A member that is not an initial one rehearses beside their cluster, and must never join it.
-  private Mono<Origin.Known> restore(List<HelloCall.Reply> replies, List<HelloCall.Reply> members) {
-    // An archive keeps its member id. So only its URL shows whether it is a rehearsal.
-    boolean rehearsal =
-        (identity.isAdmitted() || !isInitialMember())
-            && origin.initialMembers().urls().stream()
-                .allMatch(urls -> Collections.disjoint(urls.urls(), node.urls().urls()));
-    if (rehearsal) {
-      return foundAlone();
-    }
-    // A restore starts at once. A living cluster that misses this member has not called it by then.
-    long listen =
-        failures > 0 || contact != null || !members.isEmpty()
-            ? 0
-            : Math.min(
-                LISTEN * node.electionNanos(), node.settings().requestTimeout().toNanos() / 3);
-    return Mono.firstWithSignal(wakeUp.asMono(), Mono.delay(Duration.ofNanos(listen), worker))
-        .then(livingContacts(replies).collectList())
-        .flatMap(living -> restoreOrWait(replies, members, living));
+  // An archive keeps its member id. So only its URL shows whether it is a rehearsal.
+  private boolean isRehearsal() {
+    return (identity.isAdmitted() || !isInitialMember())
+        && origin.initialMembers().urls().stream()
+            .allMatch(urls -> Collections.disjoint(urls.urls(), node.urls().urls()));
+  }
+
+  // A restore would otherwise found before a living cluster that misses this member has called it.
+  private Mono<?> listen() {
+    long nanos =
+        Math.min(LISTEN * node.electionNanos(), node.settings().requestTimeout().toNanos() / 3);
+    return isRestoring() && !isRehearsal()
+        ? Mono.firstWithSignal(contacted.asMono(), Mono.delay(Duration.ofNanos(nanos), worker))
+            .publishOn(worker)
+        : Mono.empty();
   }
 
   private Mono<Origin.Known> foundAlone() {
