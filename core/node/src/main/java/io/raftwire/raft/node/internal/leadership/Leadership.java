@@ -401,8 +401,12 @@ public final class Leadership implements Reconfiguration.Succession {
     outreachedTicks = 0;
     lastAttempt = node.now();
     postponePriorities();
-    tried.clear();
+    if (state.isLeader()) {
+      // The transfer has failed. Without a new report, this member would repeat it for ever.
+      tried.forEach(links::discardReach);
+    }
     if (state.leader != 0) {
+      tried.clear();
       blockingTicks = -1;
     }
     transfers.removeIf(this::advance);

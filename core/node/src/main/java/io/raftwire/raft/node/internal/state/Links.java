@@ -174,6 +174,15 @@ public final class Links {
     }
   }
 
+  /** Counts a member's reach as 0, so that {@link #checkReach} asks for a new report. */
+  public void discardReach(MemberId id) {
+    if (enabled) {
+      Link link = link(id);
+      link.report = LinkReport.getDefaultInstance();
+      link.reportedAt = node.now();
+    }
+  }
+
   /** Forgets the losses and complaints, which concern the previous leader. */
   public void leaderChanged() {
     for (Link link : links.values()) {
