@@ -245,7 +245,7 @@ public final class Leadership implements Reconfiguration.Succession {
       return false;
     }
     // The members notice a change of the links at different times.
-    int patience = node.electionTicks() / 2;
+    int patience = links.maxElectionTicks() / 2;
     if (++outreachedTicks <= patience) {
       return true;
     }

@@ -156,7 +156,21 @@ public final class Links {
   }
 
   private boolean isRecent(@Nullable Long time) {
-    return time != null && node.now() - time <= node.electionNanos();
+    return time != null && node.now() - time <= maxElectionNanos();
+  }
+
+  /**
+   * Returns the longest election timeout that the members have reported, in this member's ticks.
+   * The slowest member needs that long to notice a change of its links, and to report it.
+   */
+  public int maxElectionTicks() {
+    return (int) (maxElectionNanos() / node.settings().heartbeatInterval().toNanos());
+  }
+
+  private long maxElectionNanos() {
+    return links.values().stream()
+        .mapToLong(link -> link.report.getElectionNanos())
+        .reduce(node.electionNanos(), Math::max);
   }
 
   // ---- events
@@ -178,7 +192,7 @@ public final class Links {
   public void discardReach(MemberId id) {
     if (enabled) {
       Link link = link(id);
-      link.report = LinkReport.getDefaultInstance();
+      link.report = link.report.toBuilder().clearReach().build();
       link.reportedAt = node.now();
     }
   }
@@ -241,10 +255,7 @@ public final class Links {
     // A complaint may not reach the leader, which then learns of the survey from the reports.
     if (state.isLeader() || (report.getComplaint() && state.leader != 0)) {
       // At least two rounds, because the first report precedes the return of the probes.
-      // The survey lasts until the sender's next report, whose timeout may be far longer.
-      long tickNanos = node.settings().heartbeatInterval().toNanos();
-      surveyTicks =
-          Math.max(node.electionTicks(), (int) (report.getElectionNanos() / tickNanos)) + 1;
+      surveyTicks = maxElectionTicks() + 1;
     }
   }
 
@@ -279,7 +290,7 @@ public final class Links {
       complaint |= links.keySet().stream().anyMatch(this::isBroken);
       updateCutOff();
     }
-    surveyTicks = complaint ? node.electionTicks() : Math.max(0, surveyTicks - 1);
+    surveyTicks = complaint ? maxElectionTicks() : Math.max(0, surveyTicks - 1);
     ticksToRound = Math.max(0, ticksToRound - 1);
     if (ticksToRound == 0 && (surveyTicks > 0 || !links.isEmpty()) && !health.isDiskHung()) {
       ticksToRound = node.electionTicks() / ROUNDS_PER_ELECTION_TIMEOUT;
