@@ -249,7 +249,7 @@ public final class RunSettings {
     own.threads = threads;
     own.maxConcurrentSnapshots = (int) loop.between(1, 2);
     own.quiescence = quiescence || loop.chance(0.5);
-    own.balanceLeaders = balanceLeaders && loop.chance(0.7);
+    own.balanceLeaders = balanceLeaders;
     return own;
   }
 
