@@ -222,7 +222,9 @@ final class ServiceChecker {
     // Once service is restored, the leadership may still move for the sake of priority or balance.
     int allowed = prefersOtherLeaders() ? 2 : 1;
     long changes = group.consensus.ledTerms(settledTerm, term());
-    if (changes > allowed) {
+    // If no member can serve, the one with the shortest timeout may try again and again.
+    boolean hopeless = voters.stream().allMatch(node -> reach(node) <= voterIds.size() / 2);
+    if (changes > allowed && !(hopeless && cluster.settings.mixed)) {
       fail("the leadership flaps: it has changed " + changes + " more times");
     }
   }

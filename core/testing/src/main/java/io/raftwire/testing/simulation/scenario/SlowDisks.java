@@ -32,9 +32,10 @@ final class SlowDisks {
       return;
     }
     loop.count(Statistic.DRILL_SLOW_DISKS);
-    // The guarantee ends at eight of a member's own election timeouts, which may be four times
+    // The guarantee ends at eight of a member's own election timeouts, which may be ten times
     // shorter.
-    long delay = cluster.timeouts(loop.pick(List.of(12, cluster.settings.mixed ? 17 : 30))) / 10;
+    long delay =
+        cluster.timeouts(loop.pick(cluster.settings.mixed ? List.of(4, 7) : List.of(12, 30))) / 10;
     loop.note("all disks take " + delay / 1_000_000 + " ms");
     cluster.up().forEach(each -> each.process.scheduler(Pool.LOG).slowDown(delay));
     Machine dead = loop.pick(leaders).host;

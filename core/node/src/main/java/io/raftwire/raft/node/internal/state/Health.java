@@ -113,9 +113,12 @@ public final class Health {
     return stall;
   }
 
-  /** Returns whether nothing has stalled, including a disk that has stalled since the last tick. */
+  /**
+   * Returns whether nothing has stalled, including a disk that has stalled since the last tick. A
+   * delay counts too, because a replica that fell asleep with one would never become ready again.
+   */
   public boolean isHealthy() {
-    return stall == Stall.NONE && !resources.disk().isStalled();
+    return stall == Stall.NONE && !isApplyDelayed() && !resources.disk().isStalled();
   }
 
   /** Returns whether the disk has stalled for too long to be a slowdown that all members share. */

@@ -83,6 +83,7 @@ class HealthTest {
 
     assertThat(health.stall()).isEqualTo(finding);
     assertThat(health.isApplyDelayed()).isEqualTo(delayed);
+    assertThat(health.isHealthy()).isEqualTo(!delayed);
   }
 
   @ParameterizedTest
