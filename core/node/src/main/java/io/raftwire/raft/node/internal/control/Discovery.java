@@ -162,7 +162,6 @@ public final class Discovery {
    */
   public Mono<Void> run(boolean founded, Function<Operation, Mono<Void>> operate) {
     greetAtOnce = founded;
-
     Flux<NodeStatus> statuses = raft.statuses().publishOn(worker, 1);
     return Mono.when(
         statuses.map(this::need).distinctUntilChanged().switchMap(this::search),

@@ -88,7 +88,6 @@ public final class Quiescence {
   private final Replica replica;
   // The members that this one relies on while asleep, with their hosts' generations.
   private final Map<Long, Long> agreed = new TreeMap<>();
-
   private boolean asleep;
   private boolean offering;
   private long offeredAt;

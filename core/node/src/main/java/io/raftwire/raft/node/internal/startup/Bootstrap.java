@@ -210,8 +210,7 @@ public final class Bootstrap {
 
   /** Takes one round, given the founders of the previous one; empty unless it has succeeded. */
   private Mono<Origin.Known> round(List<Member> previous) {
-    // An archive has a cluster id. If it gave its URLs, it would displace a living cluster's
-    // contact.
+    // An archive has a cluster id. Its URLs would displace those of a living cluster's contact.
     return hellos
         .sendAll(origin.urls(), !identity.isAdmitted())
         .filter(this::hasSameName)
@@ -277,8 +276,7 @@ public final class Bootstrap {
             Mono.fromSupplier(this::recentContact),
             Flux.fromIterable(replies).map(reply -> reply.hello().getContact()))
         .mapNotNull(urls -> OperationCall.redirect(node.urls(), node.urls(), urls))
-        // The contact may be this member in its former cluster, and an archive would wait for
-        // itself.
+        // An archive would wait for itself, if the contact was this member in its former cluster.
         .filter(urls -> Collections.disjoint(urls.urls(), node.urls().urls()))
         .distinct()
         .flatMap(urls -> hellos.send(urls, false).onErrorComplete())
