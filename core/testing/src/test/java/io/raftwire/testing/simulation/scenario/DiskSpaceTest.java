@@ -147,6 +147,8 @@ class DiskSpaceTest {
     Group group = start(false);
     NodeInstance leader = group.leaders().get(0);
     Machine full = followers(group).get(0);
+    // Otherwise the leader could compact its log, and send a snapshot instead of the commands.
+    leader.host.disk.capacity = 100L * CAPACITY;
     fillToTheLastByte(full);
     loop.run(group.cluster.timeouts(3));
     for (int i = 0; i < 10; i++) {
