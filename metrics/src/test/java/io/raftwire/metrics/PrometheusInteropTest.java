@@ -138,7 +138,8 @@ class PrometheusInteropTest {
         load.dispose();
       }
 
-      // The other replicas keep sending to the failed one, which must not raise a second alert.
+      // The other replicas keep sending to the failed one, which must not raise an alert of the
+      // transport.
       one.raft.group(FAILING).orElseThrow().propose("fail 3").block(TIMEOUT);
       eventually(
           () -> {
@@ -146,7 +147,9 @@ class PrometheusInteropTest {
             assertThat(cluster.values("Failed groups")).containsExactly(0L, 0L, 1L);
             assertThat(cluster.values("Groups")).containsExactly(30L, 30L, 29L);
             assertThat(prometheus.query(UNKNOWN_GROUP_DROPS)).isNotEmpty();
-            assertThat(alerts(prometheus)).containsExactly("RaftwireGroupsFailed");
+            assertThat(cluster.values("Groups at risk")).containsExactly(1L, 1L, 1L);
+            assertThat(alerts(prometheus))
+                .containsOnly("RaftwireGroupsFailed", "RaftwireGroupsAtRisk");
           });
 
       two.kill();
