@@ -5,7 +5,7 @@ package io.raftwire.raft.node;
 import static io.raftwire.raft.node.RequestException.Reason.REJECTED;
 import static io.raftwire.raft.node.RequestException.Reason.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -61,12 +62,15 @@ class NodeMembershipTest extends ClusterFixture {
             .remove(id(3))
             .takeUntilOther(
                 node(1).statuses().filter(status -> status.members().learners().contains(id(3)))));
-    assumeTrue(
-        get(node(1).propose(1L).map(sum -> node(1).status())).members().all().containsKey(id(3)));
+    // On a busy machine, that request can precede the cancellation, and take effect at any time.
+    BooleanSupplier removed = () -> node(1).status().members().removed().contains(id(3));
 
-    await(() -> node(3).status().condition() == NodeStatus.Condition.LEAVING);
+    await(
+        () ->
+            node(3).status().condition() == NodeStatus.Condition.LEAVING || removed.getAsBoolean());
 
-    get(change(node(1).membership().promote(id(3))));
+    get(change(node(1).membership().promote(id(3))).onErrorComplete(e -> removed.getAsBoolean()));
+    assumeFalse(removed.getAsBoolean());
     await(() -> node(3).status().ready());
     assertThat(node(3).status().members().voters()).isEqualTo(ids(1, 2, 3));
   }
