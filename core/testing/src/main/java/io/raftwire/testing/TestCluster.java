@@ -138,17 +138,25 @@ public final class TestCluster<C, R extends @Nullable Object, S extends StateMac
     return this;
   }
 
-  /** Starts a new member, waits until it is a voter, and returns its number. */
+  /**
+   * Starts a new member, waits until its own status and the leader's show it as a voter, and
+   * returns its number.
+   */
   public int join() {
     int id = nodes.keySet().stream().max(Comparator.naturalOrder()).orElse(0) + 1;
     restart(id);
-    node(id)
-        .statuses()
+    awaitVoter(node(id), id);
+    // The joiner can apply its promotion before the leader does.
+    awaitVoter(node(leader()), id);
+    return id;
+  }
+
+  private static void awaitVoter(RaftNode<?, ?, ?> node, int id) {
+    node.statuses()
         .filter(status -> status.members().voters().contains(MemberId.of(id)))
         .next()
-        .switchIfEmpty(node(id).onTermination().then(Mono.empty()))
+        .switchIfEmpty(node.onTermination().then(Mono.empty()))
         .block(TIMEOUT);
-    return id;
   }
 
   /** Stops a member if it runs, and starts it on its directory. Does not wait for a leader. */
