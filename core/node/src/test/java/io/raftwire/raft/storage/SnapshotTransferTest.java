@@ -8,6 +8,7 @@ import static io.raftwire.raft.storage.Fixtures.snapshot;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
@@ -22,6 +23,7 @@ import io.raftwire.raftpb.Message;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -107,12 +109,25 @@ class SnapshotTransferTest {
   }
 
   @Test
-  void aManifestWithTooManyFilesIsRejected() throws IOException {
-    Manifest.Item[] items = new Manifest.Item[200_001];
-    Arrays.fill(items, file("a", 0));
+  void aManifestMayListMoreThanTwoHundredThousandFiles() throws IOException {
+    assumeTrue(received.toFile().getUsableSpace() > 2L << 30, "needs space for the listed files");
+    Manifest.Item[] items = new Manifest.Item[250_000];
+    Arrays.setAll(items, i -> file("data/" + i, 1));
+    items[0] = file("header", 0);
+    items[1] = file("data", Manifest.Item.DIRECTORY);
 
+    // The files themselves are missing, because each would take an fsync.
     assertThatThrownBy(receive(Encoding.ARCHIVE, split(archive(INDEX, items), 1 << 20))::join)
-        .hasMessageContaining("at most 200000");
+        .hasMessageContaining("truncated");
+  }
+
+  @Test
+  void aManifestThatIsLargerThanTheHeapIsNotHeldThere() {
+    byte[] prefix = ByteBuffer.allocate(64).putInt(0x5257534e).putInt(1).putInt(1 << 30).array();
+
+    assertThatThrownBy(receive(Encoding.ARCHIVE, split(prefix, 12))::join)
+        .hasMessageContaining("truncated");
+    assertThat(received).isEmptyDirectory();
   }
 
   @Test

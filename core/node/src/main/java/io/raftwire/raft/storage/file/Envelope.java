@@ -23,7 +23,7 @@ import java.util.zip.CRC32C;
  */
 public enum Envelope {
   IDENTITY(0x52574944, 2, 16 << 20), // RWID
-  MANIFEST(0x5257534e, 1, 16 << 20), // RWSN
+  MANIFEST(0x5257534e, 1, 1 << 30), // RWSN
   CHECKPOINT(0x52574350, 1, 1 << 30), // RWCP
   SKIPS(0x5257534b, 1, 16 << 20), // RWSK
   BACKUP(0x5257424b, 1, 64 << 20); // RWBK
@@ -76,8 +76,13 @@ public enum Envelope {
   public ByteBuffer body(Path file, ByteBuffer frame) throws IOException {
     int end = frame.capacity() - Integer.BYTES;
     expect(file, "checksum at offset " + end, frame.getInt(end), checksum(frame, 0, end));
-    expectVersion(file, frame.getInt(4), version);
+    checkVersion(file, frame);
     return frame.slice(PREFIX_BYTES, end - PREFIX_BYTES);
+  }
+
+  /** Checks the version of a frame whose checksum is correct, given at least its prefix. */
+  public void checkVersion(Path file, ByteBuffer prefix) throws IOException {
+    expectVersion(file, prefix.getInt(4), version);
   }
 
   /** Refuses an intact file of another format, but not as damage, whose remedy is to discard it. */

@@ -118,7 +118,10 @@ public record BackupFile(
     try (FileChannel file = FileChannel.open(path, READ)) {
       ByteBuffer prefix = ByteBuffer.allocate(Envelope.PREFIX_BYTES);
       DurableFiles.read(file, prefix, section.offset());
-      ByteBuffer frame = ByteBuffer.allocate(Envelope.MANIFEST.frameBytes(path, prefix));
+      // A damaged length fails the checksum, and must not fill the heap before that.
+      long bytes =
+          Math.min(Envelope.MANIFEST.frameBytes(path, prefix), Math.max(section.length(), 16));
+      ByteBuffer frame = ByteBuffer.allocate((int) bytes);
       DurableFiles.read(file, frame, section.offset());
       return Manifest.parse(path, Envelope.MANIFEST.body(path, frame), section.index());
     }

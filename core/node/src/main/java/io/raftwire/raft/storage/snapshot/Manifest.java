@@ -47,8 +47,6 @@ public record Manifest(long index, List<Manifest.Item> items) {
   static final String DATA = "data";
   static final int MAX_HEADER_BYTES = 1 << 29;
 
-  // With the size limit of the envelope, this bounds the heap that a received manifest takes.
-  private static final int MAX_ITEMS = 200_000;
   private static final int MAX_PATH_BYTES = 1024;
 
   // The limit of the common file systems.
@@ -105,7 +103,8 @@ public record Manifest(long index, List<Manifest.Item> items) {
         try (FileChannel file =
             FileChannel.open(path, Files.isWritable(path) ? Set.of(READ, WRITE) : Set.of(READ))) {
           file.force(true);
-          items.add(new Item(item.path(), item.size(), (int) checksum(file, item).getValue()));
+          items.add(
+              new Item(item.path(), item.size(), (int) checksum(file, item.size()).getValue()));
         }
       }
     }
@@ -119,23 +118,33 @@ public record Manifest(long index, List<Manifest.Item> items) {
   }
 
   static Manifest parse(Path root, ByteBuffer in, long index) throws CorruptedDataException {
+    parseIndex(root, in, index);
     List<Item> items = new ArrayList<>();
-    try {
-      checkIndex(root, in.getLong(), index);
-      while (in.hasRemaining()) {
-        checkCount(root, items.size() + 1);
-        long size = in.getLong();
-        int checksum = in.getInt();
-        byte[] path = new byte[in.getChar()];
-        in.get(path);
-        items.add(new Item(new String(path, UTF_8), size, checksum));
-      }
-    } catch (BufferUnderflowException e) {
-      throw new CorruptedDataException(root, "the manifest ends within an item");
+    while (in.hasRemaining()) {
+      items.add(parseItem(root, in));
     }
     Manifest manifest = new Manifest(index, items);
     manifest.validate(root);
     return manifest;
+  }
+
+  static void parseIndex(Path root, ByteBuffer in, long expected) throws CorruptedDataException {
+    if (in.remaining() < Long.BYTES) {
+      throw new CorruptedDataException(root, "the manifest ends within its index");
+    }
+    checkIndex(root, in.getLong(), expected);
+  }
+
+  static Item parseItem(Path root, ByteBuffer in) throws CorruptedDataException {
+    try {
+      long size = in.getLong();
+      int checksum = in.getInt();
+      byte[] path = new byte[in.getChar()];
+      in.get(path);
+      return new Item(new String(path, UTF_8), size, checksum);
+    } catch (BufferUnderflowException e) {
+      throw new CorruptedDataException(root, "the manifest ends within an item");
+    }
   }
 
   static void checkIndex(Path file, long found, long expected) throws CorruptedDataException {
@@ -196,47 +205,52 @@ public record Manifest(long index, List<Manifest.Item> items) {
     for (Item item : items) {
       if (!item.isDirectory()) {
         try (FileChannel file = FileChannel.open(item.in(root), READ)) {
-          item.check(root, checksum(file, item));
+          item.check(root, checksum(file, item.size()));
         }
       }
     }
   }
 
-  private static void checkCount(Path root, int count) throws CorruptedDataException {
-    if (count > MAX_ITEMS) {
-      throw new CorruptedDataException(
-          root,
-          "files and directories: at least " + count + " (expected: at most " + MAX_ITEMS + ")");
-    }
-  }
-
   private void validate(Path root) throws CorruptedDataException {
-    checkCount(root, items.size());
-    if (items.size() < 2
-        || !items.get(0).path().equals(HEADER)
-        || items.get(0).isDirectory()
-        || !items.get(1).path().equals(DATA)) {
-      throw new CorruptedDataException(root, "the manifest does not start with header and data");
+    if (items.size() < 2) {
+      throw noHeaderAndData(root);
     }
     Map<String, Item> seen = new HashMap<>();
     for (Item item : items) {
+      validate(root, item, seen.size());
       String path = item.path();
-      long max = seen.isEmpty() ? MAX_HEADER_BYTES : Long.MAX_VALUE;
-      if (item.size() < Item.DIRECTORY || item.size() > max) {
-        throw new CorruptedDataException(
-            root, "size of " + path + ": " + item.size() + " (expected: 0 to " + max + ")");
-      }
-      if (path.getBytes(UTF_8).length > MAX_PATH_BYTES) {
-        throw new CorruptedDataException(root, "a path has more than " + MAX_PATH_BYTES + " bytes");
-      }
       Item parent = seen.get(path.substring(0, Math.max(0, path.lastIndexOf('/'))));
       if ((seen.size() >= 2 && (parent == null || !parent.isDirectory()))
           || seen.put(path, item) != null) {
-        throw new CorruptedDataException(
-            item.in(root), "it is listed twice, or not after its directory");
+        throw misplaced(item.in(root));
       }
-      item.in(root);
     }
+  }
+
+  /** Checks what does not depend on the other items, given the item's position in the list. */
+  static void validate(Path root, Item item, long position) throws CorruptedDataException {
+    String path = item.path();
+    if ((position == 0 && (!path.equals(HEADER) || item.isDirectory()))
+        || (position == 1 && !path.equals(DATA))) {
+      throw noHeaderAndData(root);
+    }
+    long max = position == 0 ? MAX_HEADER_BYTES : Long.MAX_VALUE;
+    if (item.size() < Item.DIRECTORY || item.size() > max) {
+      throw new CorruptedDataException(
+          root, "size of " + path + ": " + item.size() + " (expected: 0 to " + max + ")");
+    }
+    if (path.getBytes(UTF_8).length > MAX_PATH_BYTES) {
+      throw new CorruptedDataException(root, "a path has more than " + MAX_PATH_BYTES + " bytes");
+    }
+    item.in(root);
+  }
+
+  private static CorruptedDataException noHeaderAndData(Path root) {
+    return new CorruptedDataException(root, "the manifest does not start with header and data");
+  }
+
+  static CorruptedDataException misplaced(Path file) {
+    return new CorruptedDataException(file, "it is listed twice, or not after its directory");
   }
 
   /** Lists the header and the data, without checksums. */
@@ -264,11 +278,11 @@ public record Manifest(long index, List<Manifest.Item> items) {
     }
   }
 
-  private static CRC32C checksum(FileChannel file, Item item) throws IOException {
+  static CRC32C checksum(FileChannel file, long size) throws IOException {
     CRC32C crc = new CRC32C();
-    ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(item.size(), BUFFER_BYTES));
-    for (long at = 0; at < item.size(); at += buffer.capacity()) {
-      DurableFiles.read(file, buffer.clear(), at);
+    ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(size, BUFFER_BYTES));
+    for (long at = 0; at < size; at += buffer.capacity()) {
+      DurableFiles.read(file, buffer.clear().limit((int) Math.min(size - at, BUFFER_BYTES)), at);
       crc.update(buffer.flip());
     }
     return crc;

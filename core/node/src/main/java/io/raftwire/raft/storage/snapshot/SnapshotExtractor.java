@@ -4,6 +4,7 @@ package io.raftwire.raft.storage.snapshot;
 
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
+import static java.util.Objects.requireNonNull;
 
 import io.raftwire.internal.CorruptedDataException;
 import io.raftwire.internal.DurableFiles;
@@ -13,6 +14,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -31,18 +33,21 @@ final class SnapshotExtractor implements Closeable {
   // Installing a snapshot holds its header twice, besides the sessions that it replaces.
   private static final long MAX_HEADER_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
+  private static final Manifest.Item RAW_HEADER = new Manifest.Item(Manifest.HEADER, 0, 0);
+
   private final Path root;
   private final FreeSpace space;
   private final long index;
   private final boolean raw;
   private final CRC32C crc = new CRC32C();
 
-  // The manifest's frame until it is complete. It grows with the bytes that actually arrive.
-  private ByteBuffer frame = ByteBuffer.allocate(Envelope.PREFIX_BYTES);
-  private int frameBytes = Envelope.PREFIX_BYTES;
+  // The start of the manifest, which is saved like a file once its size is known.
+  private final ByteBuffer prefix;
+  // Null until the manifest is complete.
+  private @Nullable ManifestReader items;
 
-  private List<Manifest.Item> items = List.of();
-  private int current;
+  // The item that is being received; null before the first and after the last.
+  private Manifest.@Nullable Item item;
   private @Nullable FileChannel file;
   private long offset;
   private long unsynced;
@@ -52,12 +57,8 @@ final class SnapshotExtractor implements Closeable {
     this.space = new FreeSpace(root);
     this.index = index;
     this.raw = encoding == SnapshotDirectory.Encoding.RAW;
-    if (raw) {
-      items =
-          List.of(
-              new Manifest.Item(Manifest.HEADER, 0, 0),
-              new Manifest.Item(Manifest.DATA, Long.MAX_VALUE, 0));
-    }
+    this.prefix = ByteBuffer.allocate(raw ? 0 : Envelope.PREFIX_BYTES);
+    this.item = raw ? RAW_HEADER : null;
   }
 
   Path root() {
@@ -66,15 +67,15 @@ final class SnapshotExtractor implements Closeable {
 
   void write(ByteBuffer bytes) throws IOException {
     while (bytes.hasRemaining()) {
-      if (items.isEmpty()) {
-        readManifest(bytes);
+      if (prefix.hasRemaining()) {
+        readPrefix(bytes);
         continue;
       }
       FileChannel target = advance();
       if (target == null) {
         throw new CorruptedDataException(root, "the archive has bytes after its last file");
       }
-      ByteBuffer part = take(bytes, items.get(current).size() - offset);
+      ByteBuffer part = take(bytes, requireNonNull(item).size() - offset);
       int length = part.remaining();
       space.take(length);
       crc.update(part.duplicate());
@@ -86,73 +87,107 @@ final class SnapshotExtractor implements Closeable {
         unsynced = 0;
       }
     }
+    // A manifest is checked as soon as it is complete, without waiting for the next bytes.
+    if (!raw && items == null) {
+      advance();
+    }
   }
 
   /** Checks that the body is complete, makes the files durable, and returns their manifest. */
   Manifest finish() throws IOException {
-    FileChannel incomplete = advance();
+    boolean incomplete = advance() != null;
     if (raw) {
-      items = List.of(items.get(0), new Manifest.Item(Manifest.DATA, offset, (int) crc.getValue()));
+      Manifest.Item data = new Manifest.Item(Manifest.DATA, offset, (int) crc.getValue());
+      item = data;
       advance();
-    } else if (items.isEmpty() || incomplete != null) {
+      return new Manifest(index, List.of(RAW_HEADER, data));
+    } else if (incomplete || items == null) {
       throw new CorruptedDataException(root, "the archive is truncated");
     }
-    for (Manifest.Item item : items) {
-      if (item.isDirectory()) {
-        DurableFiles.syncDirectory(item.in(root));
+    close();
+    Manifest manifest = Manifest.read(root, index);
+    Files.delete(root.resolve(Manifest.FILE));
+    for (Manifest.Item each : manifest.items()) {
+      if (each.isDirectory()) {
+        DurableFiles.syncDirectory(each.in(root));
       }
     }
-    return new Manifest(index, items);
+    return manifest;
   }
 
-  private void readManifest(ByteBuffer bytes) throws IOException {
-    if (!frame.hasRemaining()) {
-      frame = ByteBuffer.allocate(Math.min(frameBytes, 2 * frame.capacity())).put(frame.flip());
+  private void readPrefix(ByteBuffer bytes) throws IOException {
+    if (!prefix.put(take(bytes, prefix.remaining())).hasRemaining()) {
+      item = new Manifest.Item(Manifest.FILE, Envelope.MANIFEST.frameBytes(root, prefix), 0);
+      write(prefix.duplicate().flip());
     }
-    frame.put(take(bytes, frame.remaining()));
-    if (frame.position() == Envelope.PREFIX_BYTES) {
-      frameBytes = Envelope.MANIFEST.frameBytes(root, frame);
-    } else if (frame.position() == frameBytes) {
-      items = Manifest.parse(root, Envelope.MANIFEST.body(root, frame), index).items();
-      frame = ByteBuffer.allocate(0);
-      if (items.get(0).size() > MAX_HEADER_BYTES) {
+  }
+
+  /** Refuses a snapshot that does not fit before its files arrive, and returns its first item. */
+  private Manifest.@Nullable Item openManifest(long frameBytes) throws IOException {
+    ManifestReader reader = new ManifestReader(root, frameBytes);
+    items = reader;
+    reader.verify(prefix);
+    reader.rewind(index);
+    long announced = 0;
+    for (Manifest.Item next; (next = reader.next()) != null; ) {
+      if (announced == 0 && next.size() > MAX_HEADER_BYTES) {
         throw new IOException(
             "the snapshot's sessions and request ids: %d bytes (expected: at most %d, a quarter of the heap); raise this member's heap"
-                .formatted(items.get(0).size(), MAX_HEADER_BYTES));
+                .formatted(next.size(), MAX_HEADER_BYTES));
       }
-      long announced = frameBytes;
-      for (Manifest.Item item : items) {
-        announced = Operators.addCap(announced, Math.max(0, item.size()));
-        announced = Operators.addCap(announced, BLOCK_BYTES);
-      }
-      space.require(announced);
+      announced = Operators.addCap(announced, Math.max(0, next.size()));
+      announced = Operators.addCap(announced, BLOCK_BYTES);
     }
+    space.require(announced);
+    reader.rewind(index);
+    return reader.next();
   }
 
   /** Completes items until one needs more bytes, and returns its file; null after the last. */
   private @Nullable FileChannel advance() throws IOException {
-    for (; current < items.size(); current++) {
-      Manifest.Item item = items.get(current);
-      if (item.isDirectory()) {
-        space.take(BLOCK_BYTES);
-        DurableFiles.createDirectory(item.in(root));
-        continue;
-      }
+    for (Manifest.Item current; (current = item) != null; ) {
       if (file == null) {
-        space.take(BLOCK_BYTES);
-        file = DurableFiles.open(item.in(root), CREATE_NEW, WRITE);
-        offset = 0;
-        crc.reset();
+        create(current);
       }
-      if (offset < item.size()) {
+      if (offset < current.size()) {
         return file;
       }
-      item.check(root, crc);
-      file.force(true);
-      unsynced = 0;
-      close();
+      item = complete(current);
     }
     return null;
+  }
+
+  private void create(Manifest.Item next) throws IOException {
+    Path path = next.in(root);
+    if (!Files.isDirectory(requireNonNull(path.getParent()))
+        || DurableFiles.attributes(path) != null) {
+      throw Manifest.misplaced(path);
+    }
+    space.take(BLOCK_BYTES);
+    if (next.isDirectory()) {
+      DurableFiles.createDirectory(path);
+    } else {
+      file = DurableFiles.open(path, CREATE_NEW, WRITE);
+    }
+    offset = 0;
+    crc.reset();
+  }
+
+  /** Closes an item that has all its bytes, and returns the next one. */
+  private Manifest.@Nullable Item complete(Manifest.Item done) throws IOException {
+    boolean isManifest = !raw && items == null;
+    try (FileChannel written = file) {
+      file = null;
+      if (written != null && !isManifest) {
+        done.check(root, crc);
+        written.force(true);
+        unsynced = 0;
+      }
+    }
+    if (raw) {
+      return done.equals(RAW_HEADER) ? new Manifest.Item(Manifest.DATA, Long.MAX_VALUE, 0) : null;
+    }
+    return items == null ? openManifest(done.size()) : items.next();
   }
 
   private static ByteBuffer take(ByteBuffer bytes, long max) {
@@ -164,10 +199,10 @@ final class SnapshotExtractor implements Closeable {
 
   @Override
   public void close() throws IOException {
-    FileChannel open = file;
-    file = null;
-    if (open != null) {
-      open.close();
+    try (FileChannel open = file;
+        ManifestReader reader = items) {
+      file = null;
+      items = null;
     }
   }
 }
