@@ -76,7 +76,7 @@ public final class DataDirectory {
    * snapshots that removed replicas have left.
    *
    * @param segmentBytes the size of a log segment, at least 1024
-   * @param cacheBytes the heap for cached log entries
+   * @param cacheBytes the heap for the log's index and cached entries
    * @throws CorruptedDataException if data is damaged or lost, such as a missing log or one that is
    *     shorter than at the last clean shutdown; the files are then unchanged
    * @throws IOException also if this or another process has the directory open

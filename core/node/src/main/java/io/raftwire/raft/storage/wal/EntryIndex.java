@@ -35,6 +35,11 @@ final class EntryIndex {
     return bytes;
   }
 
+  /** Returns the heap that the positions take, beyond the one that an idle group has too. */
+  long heapBytes() {
+    return (long) Runs.HEAP_BYTES * Math.max(0, positions.size() - 1);
+  }
+
   /** Returns the oldest segment with one of the entries, or {@link Integer#MAX_VALUE}. */
   int oldestSegment() {
     return oldestSegment;

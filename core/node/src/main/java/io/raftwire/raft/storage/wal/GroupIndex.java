@@ -96,6 +96,10 @@ public final class GroupIndex {
     return stateBytes + (stored.bytes() == 0 ? 0 : 2 * Segment.HEADER_BYTES + stored.bytes());
   }
 
+  synchronized long indexBytes() {
+    return stored.heapBytes();
+  }
+
   synchronized long entryBytes() {
     return stored.bytes();
   }

@@ -19,6 +19,7 @@ final class LiveData {
     final GroupLog group;
     private int oldestSegment;
     private long bytes;
+    private long indexBytes;
 
     Share(GroupLog group) {
       this.group = group;
@@ -30,6 +31,7 @@ final class LiveData {
           Comparator.<Share>comparingInt(share -> share.oldestSegment)
               .thenComparingLong(share -> share.group.id()));
   private long bytes;
+  private long indexBytes;
 
   /** Takes note of a group's write. */
   void update(GroupLog group) {
@@ -37,6 +39,9 @@ final class LiveData {
     long needed = group.index().liveBytes();
     bytes += needed - share.bytes;
     share.bytes = needed;
+    long index = group.index().indexBytes();
+    indexBytes += index - share.indexBytes;
+    share.indexBytes = index;
     int oldest = group.index().oldestSegment();
     if (oldest != share.oldestSegment) {
       byAge.remove(share);
@@ -48,6 +53,11 @@ final class LiveData {
   /** Returns about the size that the log would have if it were rewritten. */
   long bytes() {
     return bytes;
+  }
+
+  /** Returns the heap that the indexes of all groups take. */
+  long indexBytes() {
+    return indexBytes;
   }
 
   /** Returns the oldest segment that any group needs, or {@link Integer#MAX_VALUE}. */

@@ -12,6 +12,9 @@ import java.util.Arrays;
  */
 final class Runs {
 
+  /** The heap of a run, with the spare capacity that the arrays have after they have grown. */
+  static final int HEAP_BYTES = 30;
+
   private long[] starts = new long[1];
   private long[] values = new long[1];
   private float[] weights = new float[1];

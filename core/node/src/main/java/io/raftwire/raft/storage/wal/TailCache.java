@@ -26,12 +26,7 @@ final class TailCache {
   }
 
   private final Queue<Write> writes = new ArrayDeque<>();
-  private final long maxBytes;
   private long bytes;
-
-  TailCache(long maxBytes) {
-    this.maxBytes = maxBytes;
-  }
 
   void add(GroupIndex group, List<Entry> entries) {
     if (entries.isEmpty()) {
@@ -45,9 +40,9 @@ final class TailCache {
     bytes += weight;
   }
 
-  /** Enforces the budget, and forgets evicted writes. Every cached entry must be in its file. */
-  void trim() {
-    while (bytes > maxBytes || (!writes.isEmpty() && writes.element().isEvicted())) {
+  /** Enforces a budget, and forgets evicted writes. Every cached entry must be in its file. */
+  void trim(long maxBytes) {
+    while (!writes.isEmpty() && (bytes > maxBytes || writes.element().isEvicted())) {
       Write oldest = writes.remove();
       oldest.group().evict(oldest.lastIndex());
       bytes -= oldest.bytes();

@@ -43,7 +43,9 @@ public final class WriteAheadLog {
 
   private final Path directory;
   private final IdentityFile identityFile;
-  private final TailCache cache;
+  private final TailCache cache = new TailCache();
+  // For the cached entries and the indexes together.
+  private final long heapBytes;
   private final Map<Long, GroupLog> groups = new ConcurrentSkipListMap<>();
 
   // Guarded by this, which readers never lock.
@@ -57,13 +59,14 @@ public final class WriteAheadLog {
   private boolean closed;
 
   private volatile long bytes;
+  private volatile long indexableBytes = Long.MAX_VALUE;
 
   public WriteAheadLog(
-      Path directory, IdentityFile identityFile, int segmentBytes, long cacheBytes) {
+      Path directory, IdentityFile identityFile, int segmentBytes, long heapBytes) {
     this.directory = directory;
     this.identityFile = identityFile;
     this.segmentBytes = Math.min(segmentBytes, MAX_SEGMENT_BYTES);
-    this.cache = new TailCache(cacheBytes);
+    this.heapBytes = heapBytes;
   }
 
   /** Returns a group's identity, or null if it has none. Keeps no memory for an unknown group. */
@@ -177,6 +180,15 @@ public final class WriteAheadLog {
    */
   public long bytes() {
     return bytes;
+  }
+
+  /**
+   * Returns the size at which the log's index would take all the heap that it shares with the
+   * cache. The small writes of many groups take the most, about a tenth of their size. From any
+   * thread, without blocking.
+   */
+  public long indexableBytes() {
+    return indexableBytes;
   }
 
   /** Reads a log that another process may be writing. Changes no file, and refuses writes. */
@@ -386,8 +398,10 @@ public final class WriteAheadLog {
       throw e;
     }
     bytes = sealedBytes + writer.size();
+    long index = live.indexBytes();
+    indexableBytes = index == 0 ? Long.MAX_VALUE : (long) ((double) bytes * heapBytes / index);
     if (writer.bufferedBytes() == 0) {
-      cache.trim();
+      cache.trim(heapBytes - index);
     }
   }
 

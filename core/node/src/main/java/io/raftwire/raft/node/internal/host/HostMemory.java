@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Divides {@code memoryBytes} among its uses. A quarter is for requests and a quarter for the log's
- * cache. An eighth each is for entries that are not written yet, entries that are being applied,
- * stored results and the transport. Thread-safe.
+ * index and cache. An eighth each is for entries that are not written yet, entries that are being
+ * applied, stored results and the transport. Thread-safe.
  */
 public final class HostMemory {
 

@@ -122,7 +122,7 @@ public final class LogWriter {
         lock == null
             ? DataDirectory.open(config.directory(), segmentBytes, cacheBytes)
             : DataDirectory.open(lock.directory(), lock.borrow(), segmentBytes, cacheBytes);
-    volume.opened(directory().log()::bytes);
+    volume.opened(directory().log());
   }
 
   private int segmentBytes() {

@@ -8,6 +8,7 @@ import io.raftwire.internal.DurableFiles;
 import io.raftwire.internal.FreeSpace;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.node.internal.support.HostConfig;
+import io.raftwire.raft.storage.wal.WriteAheadLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -51,6 +52,7 @@ public final class Volume {
   private final AtomicLong admittedBytes = new AtomicLong();
 
   private volatile LongSupplier logBytes = () -> 0;
+  private volatile LongSupplier indexableBytes = () -> Long.MAX_VALUE;
   // The sum of the free space and the log's size, which only other files change. So the log's own
   // writes count at once. A volume that reports no size keeps the initial values.
   private volatile long freeAndLogBytes = Long.MAX_VALUE / 2;
@@ -78,10 +80,11 @@ public final class Volume {
   }
 
   /** Starts to account for the recovered log, and warns if the volume is too small for it. */
-  void opened(LongSupplier bytes) throws IOException {
-    logBytes = bytes;
+  void opened(WriteAheadLog opened) throws IOException {
+    logBytes = opened::bytes;
+    indexableBytes = opened::indexableBytes;
     measure();
-    if (logLimit() < config.maxLogBytes()) {
+    if (logShare() < config.maxLogBytes()) {
       log.warn(
           "The volume of {} is too small for maxLogBytes: {} MiB are free (expected: {} MiB);"
               + " limiting the log to {} MiB, so snapshots are more frequent; enlarge the volume,"
@@ -89,7 +92,7 @@ public final class Volume {
           config.directory(),
           freeBytes() >> 20,
           3 * (config.maxLogBytes() >> 20) + ((reserveBytes - logBytes.getAsLong()) >> 20),
-          logLimit() >> 20);
+          logShare() >> 20);
     }
   }
 
@@ -192,13 +195,21 @@ public final class Volume {
 
   /** Returns the size above which the log keeps no entries for slow followers. */
   public long logLimit() {
+    return Math.min(config.maxLogBytes(), Math.min(logShare(), indexableBytes.getAsLong()));
+  }
+
+  private long logShare() {
     // Below the floor, the snapshots of many groups would take more space than they free.
-    long share = Math.max((freeAndLogBytes - reserveBytes) / 3, reserveBytes / 4);
-    return Math.min(config.maxLogBytes(), share);
+    return Math.max((freeAndLogBytes - reserveBytes) / 3, reserveBytes / 4);
   }
 
   public boolean isLogWithinLimit() {
     return logBytes.getAsLong() <= logLimit();
+  }
+
+  /** Returns whether the log exceeds its limit by half. */
+  public boolean isLogFarBeyondLimit() {
+    return logBytes.getAsLong() / 3 * 2 > logLimit();
   }
 
   /**
