@@ -38,7 +38,7 @@ public interface Environment {
    * uses a fixed number of workers per pool, and more of {@code APPLY}, {@code SNAPSHOT} and {@code
    * RESULTS} while some are blocked; they may be the same scheduler.
    *
-   * @param worker 0 to 255
+   * @param worker at least 0
    */
   default Scheduler scheduler(Pool pool, int worker) {
     return scheduler(pool);

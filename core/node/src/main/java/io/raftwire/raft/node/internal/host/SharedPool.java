@@ -16,14 +16,16 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>While tasks wait, a worker that has been in the same task for half an election timeout no
  * longer counts towards the size, and a spare one takes its place. Since the waiting tasks may
- * block too, a few more are started for each, so that the time to get past them is logarithmic.
+ * block too, a few more are started for each, so that the first hundreds are passed in a few
+ * election timeouts.
  */
 public final class SharedPool implements Executor {
 
-  /** The limit of {@link Environment#scheduler(Environment.Pool, int)}. */
-  static final int MAX_WORKERS = 256;
-
   private static final int PROBES_PER_BLOCKED = 3;
+
+  // Beyond this, workers are only replaced one by one. A slow disk makes every task look blocked,
+  // and would otherwise start a thread for each of thousands of groups.
+  private static final int MAX_PROBED = 256;
 
   private final HostConfig config;
   private final Environment.Pool pool;
@@ -44,7 +46,7 @@ public final class SharedPool implements Executor {
     this.config = config;
     this.pool = pool;
     this.size = size;
-    this.maxSize = Math.max(size, Math.min(MAX_WORKERS, maxGroups));
+    this.maxSize = Math.max(size, maxGroups);
   }
 
   /** Runs a task. An error that it throws terminates the host. */
@@ -101,7 +103,8 @@ public final class SharedPool implements Executor {
     inspecting = false;
     int before = blocked.cardinality();
     blocked.or(suspects);
-    probes = PROBES_PER_BLOCKED * (blocked.cardinality() - before);
+    int after = blocked.cardinality();
+    probes = Math.min(Math.max(0, MAX_PROBED - after), PROBES_PER_BLOCKED * (after - before));
     dispatch();
     suspects.or(busy);
   }

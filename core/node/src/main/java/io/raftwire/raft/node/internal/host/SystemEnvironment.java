@@ -13,14 +13,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -41,8 +41,7 @@ public final class SystemEnvironment implements Environment {
 
   private final String owner;
   private final ThreadFactory threads = ContextFreeScheduler.threads("raftwire");
-  private final AtomicReferenceArray<@Nullable Scheduler> schedulers =
-      new AtomicReferenceArray<>(POOLS * SharedPool.MAX_WORKERS);
+  private final Map<Integer, Scheduler> schedulers = new ConcurrentHashMap<>();
 
   // Guarded by this.
   private final List<ScheduledThreadPoolExecutor> executors = new ArrayList<>();
@@ -96,7 +95,7 @@ public final class SystemEnvironment implements Environment {
   }
 
   @Override
-  @SuppressWarnings("EnumOrdinal") // Only an index into this object's own array.
+  @SuppressWarnings("EnumOrdinal") // Only a key of this object's own map.
   public Scheduler scheduler(Pool pool, int worker) {
     int slot = worker * POOLS + pool.ordinal();
     Scheduler scheduler = schedulers.get(slot);
@@ -131,7 +130,7 @@ public final class SystemEnvironment implements Environment {
     executor.allowCoreThreadTimeOut(released || pool != Pool.APPLY || worker > 0);
     executors.add(executor);
     scheduler = new ContextFreeScheduler(executor);
-    schedulers.set(slot, scheduler);
+    schedulers.put(slot, scheduler);
     return scheduler;
   }
 

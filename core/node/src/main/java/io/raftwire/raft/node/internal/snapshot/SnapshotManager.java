@@ -86,6 +86,9 @@ public final class SnapshotManager {
   private long warnAt;
   // Whether the snapshot in progress waits for the state machine. The apply thread clears it.
   private volatile boolean capturing;
+  // Whether the application's writer runs, and the size of its files at the last check, or -1.
+  private volatile boolean writing;
+  private volatile long writtenBytes;
   private Snapshot latest;
   private long bytesSince;
 
@@ -212,6 +215,9 @@ public final class SnapshotManager {
             log,
             "{}: a snapshot is still in progress; the log grows until its writer returns",
             node);
+        if (writing && takePermit != null && permits.hasWaiting()) {
+          passIfHung(takePermit);
+        }
       }
       return;
     }
@@ -234,6 +240,19 @@ public final class SnapshotManager {
       return;
     }
     releaseTakePermit();
+  }
+
+  // Writers that hang must not keep the other groups from their snapshots for ever.
+  private void passIfHung(Permits.Permit permit) {
+    node.scheduler(Environment.Pool.IO)
+        .schedule(
+            () -> {
+              long before = writtenBytes;
+              writtenBytes = directory.temporaryBytes();
+              if (writing && writtenBytes >= 0 && writtenBytes == before) {
+                permit.pass();
+              }
+            });
   }
 
   private void warnLater() {
@@ -324,8 +343,11 @@ public final class SnapshotManager {
               ? null
               : target -> {
                 try {
+                  writtenBytes = -1;
+                  writing = true;
                   writer.write(target);
                 } finally {
+                  writing = false;
                   Isolation.clearInterrupt();
                 }
               });
@@ -419,6 +441,11 @@ public final class SnapshotManager {
   }
 
   // ---- installing
+
+  /** Returns whether the state machine has yet to restore a received snapshot. */
+  public boolean isInstalling() {
+    return !installing.isEmpty();
+  }
 
   /** Returns whether a received MsgSnap can be installed, or is one that Raft ignores. */
   public boolean isUsable(Message message) {

@@ -33,6 +33,10 @@ public final class Permits {
     return permit;
   }
 
+  public synchronized boolean hasWaiting() {
+    return !waiting.isEmpty();
+  }
+
   private synchronized @Nullable Permit passOn(Permit permit) {
     if (waiting.remove(permit) || !permit.granted) {
       return null;

@@ -39,7 +39,7 @@ final class ResultsPool {
 
   private static final Logger log = LoggerFactory.getLogger(RaftNode.class);
 
-  // The environment has 256 threads per pool. Those after the queues' first ones are spares. The
+  // The pool uses up to 256 threads. Those after the queues' first ones are spares. The
   // owner terminates while some are left, because they have to signal that termination.
   private static final int MAX_QUEUES = 64;
   private static final int MAX_BLOCKED = 128;
