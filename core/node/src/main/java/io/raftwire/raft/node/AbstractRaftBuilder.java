@@ -130,9 +130,9 @@ public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B
 
   /**
    * Sets the version of the application, at least 0. Raise it with each release that can apply a
-   * new kind of command, and propose such commands once {@link Members#minApplicationVersion} has
-   * reached it. If the log has another version for this member, the member publishes this one with
-   * one entry, as soon as there is a leader. A host does so in each group that it runs. Default 0.
+   * new kind of command, and let {@link Codec#applicationVersion} name it for those commands. If
+   * the log has another version for this member, the member publishes this one with one entry, as
+   * soon as there is a leader. A host does so in each group that it runs. Default 0.
    */
   public B applicationVersion(int version) {
     this.applicationVersion = (int) atLeast(0, "applicationVersion", version);
@@ -167,23 +167,30 @@ public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B
   }
 
   /**
-   * Sets the maximum size of an encoded command that this member proposes, up to 512 MiB. From its
-   * peers, a member also accepts commands of about a sixteenth of its maximum heap, and of at least
-   * 14 MiB. Default 4 MiB.
+   * Sets the maximum size of an encoded command that this member proposes. Default 4 MiB. It may be
+   * up to 14 MiB, which every member accepts from its peers, whatever its own settings and heap.
+   *
+   * <p>A member of a foreign cluster may have up to 512 MiB. It accepts the larger of that value
+   * and about a sixteenth of its heap.
    */
   public B maxCommandBytes(int bytes) {
-    this.maxCommandBytes = Arguments.checkCommandBytes(bytes);
+    this.maxCommandBytes = Arguments.checkCommandBytes(bytes, 512 << 20);
     return self();
+  }
+
+  /** Refuses a size at which a member with other settings or less heap would stop replicating. */
+  final void checkNativeCommandBytes() {
+    Arguments.checkCommandBytes(maxCommandBytes, HostConfig.ALWAYS_ACCEPTED_BYTES);
   }
 
   /**
    * Sets the heap budget in bytes, at least 4096. A quarter each is for pending requests and the
-   * log's cache, and an eighth each for unwritten entries, entries being applied, stored results
-   * and the transport; each admits one larger item. The commands that other members have forwarded
-   * count as pending requests while they wait at the leader; on a single node they have another
-   * quarter. On a host, the budget is for all groups together, and one group can take only a part.
-   * Default: an eighth of the maximum heap up to 192 MiB for a node, and a quarter up to 1 GiB for
-   * a host.
+   * log's index and cache, and an eighth each for unwritten entries, entries being applied, stored
+   * results and the transport; each admits one larger item. The commands that other members have
+   * forwarded count as pending requests while they wait at the leader; on a single node they have
+   * another quarter. On a host, the budget is for all groups together, and one group can take only
+   * a part. Default: an eighth of the maximum heap up to 192 MiB for a node, and a quarter up to 1
+   * GiB for a host.
    */
   public B memoryBytes(long bytes) {
     this.memoryBytes = atLeast(4096, "memoryBytes", bytes);
@@ -215,7 +222,9 @@ public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B
   /**
    * Sets the size in bytes above which the log is compacted regardless of slow followers and
    * readers, at least 4096. An eighth of it in applied entries triggers a snapshot. Default 2 GiB,
-   * and for a host at most the maximum heap.
+   * and for a host at most the maximum heap. A lower size applies if the log's index would exceed
+   * its share of {@link #memoryBytes}. Above it, a replica whose state machine hangs refuses
+   * commands.
    *
    * <p>The volume should have three times this size free, and 256 MiB. Otherwise the start logs a
    * warning, and a third of the available space takes the place of this size.
@@ -223,7 +232,7 @@ public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B
    * <p>On a host, this is the size of the shared log. From half of it on, the oldest segments are
    * reclaimed: groups with many entries there take a snapshot, and what remains is rewritten. The
    * entries of stopped groups stay. If many groups write small commands, the log's index takes
-   * about a tenth of this on the heap, besides {@link #memoryBytes}.
+   * about a tenth of the log's size.
    */
   public B maxLogBytes(long bytes) {
     this.maxLogBytes = atLeast(4096, "maxLogBytes", bytes);

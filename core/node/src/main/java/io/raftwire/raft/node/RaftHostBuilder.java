@@ -93,7 +93,8 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
 
   /**
    * Sets how many snapshots this host takes at a time, and also how many it sends and receives, 1
-   * to 256. Default 4. A snapshot writer that hangs counts until it returns.
+   * to 256. Default 4. A snapshot writer no longer counts once its files have kept their size for
+   * 60 to 120 election timeouts.
    */
   public RaftHostBuilder<C, R, S> maxConcurrentSnapshots(int count) {
     check(count >= 1 && count <= 256, "maxConcurrentSnapshots", count, "1 to 256");
@@ -135,6 +136,7 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
 
   /** Builds a host that is not started. Opens nothing and does not block. */
   public RaftHost<C, R, S> build() {
+    checkNativeCommandBytes();
     Duration heartbeat =
         heartbeatInterval != null
             ? heartbeatInterval

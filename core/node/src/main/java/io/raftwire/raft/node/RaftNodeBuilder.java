@@ -131,6 +131,7 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
         "forceNewCluster",
         true,
         "false; a cluster of Raftwire nodes is forced with RaftFiles.forceNewCluster");
+    checkNativeCommandBytes();
     return new DefaultRaftNode<>(host(ClusterMode.NATIVE, Origin.Known.NONE, null));
   }
 

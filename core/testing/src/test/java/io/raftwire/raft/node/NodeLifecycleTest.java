@@ -230,6 +230,8 @@ class NodeLifecycleTest extends ClusterFixture {
     assertInvalid(builder -> builder.priority(-1), "priority: -1");
     assertInvalid(builder -> builder.applicationVersion(-1), "applicationVersion: -1");
     assertInvalid(builder -> builder.maxCommandBytes(0), "maxCommandBytes: 0");
+    // A member with a small heap would stop replicating at such a command.
+    assertInvalid(builder -> builder.maxCommandBytes((14 << 20) + 1), "maxCommandBytes: 14680065");
   }
 
   private void assertInvalid(Consumer<RaftNodeBuilder<Long, Long, Sum>> change, String message) {

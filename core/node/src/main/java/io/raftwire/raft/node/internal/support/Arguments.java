@@ -23,8 +23,8 @@ public final class Arguments {
         "a multiple of the heartbeat interval " + heartbeatInterval + ", at least twice");
   }
 
-  public static int checkCommandBytes(int bytes) {
-    check(bytes >= 1 && bytes <= 512 << 20, "maxCommandBytes", bytes, "1 to " + (512 << 20));
+  public static int checkCommandBytes(int bytes, int max) {
+    check(bytes >= 1 && bytes <= max, "maxCommandBytes", bytes, "1 to " + max);
     return bytes;
   }
 

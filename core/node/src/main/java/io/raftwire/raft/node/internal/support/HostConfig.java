@@ -58,6 +58,9 @@ public record HostConfig(
     @Nullable InstantSource clock,
     SupervisedEnvironment environment) {
 
+  /** The size of a command that fits into the transport's smallest default message of 16 MiB. */
+  public static final int ALWAYS_ACCEPTED_BYTES = 14 << 20;
+
   public MemberId id() {
     return ownId.get();
   }
@@ -99,8 +102,8 @@ public record HostConfig(
    * the transport's default.
    */
   public static long acceptedBytes(int maxCommandBytes) {
-    long message = Math.max(16 << 20, Math.min(512 << 20, Runtime.getRuntime().maxMemory() / 16));
-    return Math.max(maxCommandBytes, message - (2 << 20));
+    long message = Math.min(512 << 20, Runtime.getRuntime().maxMemory() / 16);
+    return Math.max(Math.max(maxCommandBytes, ALWAYS_ACCEPTED_BYTES), message - (2 << 20));
   }
 
   /** Returns for how long a follower promises not to vote. Its election timer expires later. */
