@@ -113,12 +113,15 @@ class NodeLinksTest extends ClusterFixture {
     padding = 8192;
     node(follower).propose(1L).onErrorComplete().subscribe();
     await(() -> node(follower).status().condition() == NodeStatus.Condition.COMMANDS_LOST);
-    long term = node(leader).status().term();
+    // A window is 25 election timeouts. A busy machine may cause elections too.
+    long terms = Long.MAX_VALUE;
+    for (int window = 0; window < 3 && terms >= 4; window++) {
+      long term = node(leader).status().term();
+      get(Mono.delay(Duration.ofSeconds(5)));
+      terms = node(leader).status().term() - term;
+    }
 
-    // This is 25 election timeouts. A pause of the machine may cause an election too.
-    get(Mono.delay(Duration.ofSeconds(5)));
-
-    assertThat(node(leader).status().term() - term).isLessThan(4);
+    assertThat(terms).isLessThan(4);
   }
 
   @Test

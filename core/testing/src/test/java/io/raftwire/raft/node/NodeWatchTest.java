@@ -49,9 +49,12 @@ class NodeWatchTest extends ClusterFixture {
                   return sum.value();
                 });
 
+    // A slow fsync during the start counts as a stall too.
+    int before = count(1, NodeRecorder.Event.STALLED);
+
     get(Flux.range(0, 90).flatMap(i -> slow.next()).then());
 
-    assertThat(count(1, NodeRecorder.Event.STALLED)).isZero();
+    assertThat(count(1, NodeRecorder.Event.STALLED)).isEqualTo(before);
   }
 
   @Test

@@ -361,8 +361,9 @@ class RaftHostPlacementTest extends HostFixture {
         new HostRecorder() {
           @Override
           public void groupStopped(long group) {
-            if (armed.getAndSet(false)) {
+            if (armed.get()) {
               network.partition(id(1));
+              armed.set(false);
             }
           }
         };
