@@ -36,6 +36,16 @@ public interface Codec<T> {
   /** Decodes what {@link #encode} has returned. */
   T decode(ByteString bytes) throws IOException;
 
+  /**
+   * Returns the lowest {@linkplain AbstractRaftBuilder#applicationVersion application version} that
+   * can apply a command; by default 0. The command waits until the proposing member has caught up,
+   * and its {@link Members#minApplicationVersion} has reached that version. If that takes more than
+   * half of the request timeout, it fails with {@code REJECTED}. Not called for results.
+   */
+  default int applicationVersion(T command) {
+    return 0;
+  }
+
   /** Returns a codec of two functions. */
   static <T> Codec<T> of(Conversion<T, ByteString> encoder, Conversion<ByteString, T> decoder) {
     Objects.requireNonNull(encoder, "encoder");

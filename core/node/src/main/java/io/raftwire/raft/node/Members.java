@@ -43,8 +43,9 @@ public record Members(Map<MemberId, Member> all, Set<MemberId> removed) {
 
   /**
    * Returns the lowest {@linkplain AbstractRaftBuilder#applicationVersion application version} of
-   * all voters and learners, whether or not they run. Use it to propose a new kind of command only
-   * when all members can apply it:
+   * all voters and learners, whether or not they run. A command is sent only once this has reached
+   * its {@linkplain Codec#applicationVersion version}. Use it to choose between an old and a new
+   * kind of command:
    *
    * <pre>{@code
    * boolean upgraded = node.status().members().minApplicationVersion() >= 2;
@@ -52,7 +53,7 @@ public record Members(Map<MemberId, Member> all, Set<MemberId> removed) {
    *
    * <p>A result of at least v guarantees that each member of this configuration has been started
    * with at least v, and had published no lower version since, up to this point of the log. It does
-   * not prevent a later decrease, and the node checks no command against it:
+   * not prevent a later decrease:
    *
    * <ul>
    *   <li>A member counts as 0 until it has published its version. That applies to the founders of

@@ -24,7 +24,10 @@ public final class RequestException extends RaftwireException {
     LEADER_CHANGED,
     /** The request did not complete within the request timeout. */
     TIMEOUT,
-    /** The membership operation is invalid or unsafe, or the stream was fenced. */
+    /**
+     * The membership operation is invalid or unsafe, the stream was fenced, or a member lacks the
+     * command's {@linkplain Codec#applicationVersion application version}.
+     */
     REJECTED,
     /**
      * The command may have been applied or rejected earlier, and that outcome is lost. A retry does

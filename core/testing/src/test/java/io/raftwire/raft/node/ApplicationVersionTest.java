@@ -2,15 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
+import static io.raftwire.raft.node.RequestException.Reason.REJECTED;
+import static io.raftwire.raft.node.RequestException.Reason.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** Members publish the application's version, and see the lowest one. */
 class ApplicationVersionTest extends ClusterFixture {
@@ -41,6 +46,55 @@ class ApplicationVersionTest extends ClusterFixture {
     version = 0;
     cluster.restart(2);
     assertAllSee(0, List.of(2, 0, 2));
+  }
+
+  @Test
+  void aNewCommandIsRefusedUntilEveryMemberCanApplyIt() {
+    version = 2;
+    startWithoutElections(1, 0, 0);
+    version = 1;
+    cluster.restart(2);
+    version = 2;
+    get(cluster.create(3, builder -> builder.requestTimeout(Duration.ofSeconds(4))).start());
+    assertAllSee(1, List.of(2, 1, 2));
+    Mono<Long> command = node(3).propose(NEEDS_VERSION_2);
+
+    RequestException refusal = assertFails(command, REJECTED, TIMEOUT);
+
+    assertThat(refusal.isIndeterminate()).isFalse();
+    assertThat(read(1)).isZero();
+    cluster.restart(2);
+    assertThat(get(command.retry(10))).isEqualTo(NEEDS_VERSION_2);
+  }
+
+  @Test
+  @Tag("long")
+  void aStreamStopsBeforeANewCommandAndNamesTheVersion() {
+    version = 1;
+    startWithoutElections(1);
+
+    RequestException refusal =
+        assertFails(node(1).proposeAll(Flux.just(1L, NEEDS_VERSION_2, 1L)).then(), REJECTED);
+
+    assertThat(refusal).hasMessageContaining("version: 2 (expected: at most 1");
+    assertThat(read(1)).isEqualTo(1);
+  }
+
+  @Test
+  void aNewCommandWaitsForTheUpgradeAndDelaysOnlyItsOwnStream() {
+    version = 2;
+    startWithoutElections(1, 0);
+    version = 1;
+    cluster.restart(2);
+    assertAllSee(1, List.of(2, 1));
+
+    CompletableFuture<List<Long>> stream =
+        node(1).proposeAll(Flux.just(NEEDS_VERSION_2, 1L)).collectList().toFuture();
+    assertThat(add(1, 10)).isEqualTo(10);
+    version = 2;
+    cluster.restart(2);
+
+    assertThat(stream.join()).containsExactly(NEEDS_VERSION_2 + 10, NEEDS_VERSION_2 + 11);
   }
 
   @Test

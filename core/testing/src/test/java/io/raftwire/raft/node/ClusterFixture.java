@@ -44,6 +44,7 @@ abstract class ClusterFixture {
 
   static final long UNENCODABLE = -2;
   static final long UNDECODABLE = -3;
+  static final long NEEDS_VERSION_2 = 2_000_002;
 
   /** The kind of the state machines that are created from now on. */
   Sum.Kind kind = Sum.Kind.MEMORY;
@@ -60,7 +61,7 @@ abstract class ClusterFixture {
   private final Map<Integer, List<NodeRecorder.Event>> events = new ConcurrentHashMap<>();
 
   final TestCluster<Long, Long, Sum> cluster =
-      new TestCluster<>(() -> Sum.of(kind), Codec.of(this::encode, this::decode), Codec.LONG)
+      new TestCluster<>(() -> Sum.of(kind), new Commands(), Codec.LONG)
           .configure((id, builder) -> builder.recorder(recorder(id)));
 
   @AfterEach
@@ -193,19 +194,28 @@ abstract class ClusterFixture {
     return Arrays.stream(ids).mapToObj(MemberId::of).toList();
   }
 
-  private ByteString encode(Long number) throws IOException {
-    if (number == UNENCODABLE) {
-      throw new IOException("cannot encode");
+  private final class Commands implements Codec<Long> {
+    @Override
+    public ByteString encode(Long number) throws IOException {
+      if (number == UNENCODABLE) {
+        throw new IOException("cannot encode");
+      }
+      return Codec.LONG.encode(number).concat(ByteString.copyFrom(new byte[padding]));
     }
-    return Codec.LONG.encode(number).concat(ByteString.copyFrom(new byte[padding]));
-  }
 
-  private Long decode(ByteString bytes) throws IOException {
-    long number = Codec.LONG.decode(bytes.substring(0, Long.BYTES));
-    if (number == UNDECODABLE || Thread.currentThread().getName().equals(cannotDecodeOn)) {
-      throw new IOException("cannot decode");
+    @Override
+    public Long decode(ByteString bytes) throws IOException {
+      long number = Codec.LONG.decode(bytes.substring(0, Long.BYTES));
+      if (number == UNDECODABLE || Thread.currentThread().getName().equals(cannotDecodeOn)) {
+        throw new IOException("cannot decode");
+      }
+      return number;
     }
-    return number;
+
+    @Override
+    public int applicationVersion(Long number) {
+      return number == NEEDS_VERSION_2 ? 2 : 0;
+    }
   }
 
   private NodeRecorder recorder(int id) {

@@ -8,6 +8,7 @@ import io.raftwire.raft.node.ClusterStatus.MemberRole;
 import io.raftwire.raft.node.ClusterStatus.MemberStatus;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
@@ -168,6 +169,28 @@ class NodeHealthTest extends ClusterFixture {
     for (int id : new int[] {2, 3}) {
       assertThat(get(node(id).clusterStatus()).members().get(id(1)).lag()).isEmpty();
     }
+  }
+
+  @Test
+  void theLagOfAMemberThatAwaitsANewLeadersSnapshotIsNotTheWholeLog() {
+    kind = Sum.Kind.DURABLE;
+    cluster.configure((id, builder) -> builder.snapshotCount(5).snapshotCatchUpEntries(0));
+    startLedByOne(3);
+    increment(1, 200);
+    read(3);
+    cluster.kill(3);
+    increment(1, 30);
+    cluster.restart(1);
+    CountDownLatch writing = new CountDownLatch(1);
+    cluster.stateMachine(1).beforeWrite =
+        () -> {
+          writing.countDown();
+          gate.await();
+        };
+    cluster.restart(3);
+    await(() -> writing.getCount() == 0 || node(3).status().ready());
+
+    assertThat(get(node(1).clusterStatus()).members().get(id(3)).lag().orElse(0)).isLessThan(200);
   }
 
   private void awaitReady(int id) {

@@ -14,6 +14,7 @@ import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.apply.SessionCommand;
 import io.raftwire.raft.node.internal.cluster.ClusterMode;
+import io.raftwire.raft.node.internal.proposal.EncodedCommand;
 import io.raftwire.raft.node.internal.proposal.Proposal;
 import io.raftwire.raft.node.internal.proposal.ProposalMono;
 import io.raftwire.raft.node.internal.replica.Mailbox;
@@ -114,13 +115,15 @@ abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMac
   @SuppressWarnings("unchecked") // The applier completes it with the state machine's result.
   final Mono<R> propose(ByteString requestId, C command, ProposalMono.@Nullable Lookup lookup) {
     try {
+      EncodedCommand encoded = encode(command);
+      int version = encoded.applicationVersion();
       return trace(
           (Mono<R>)
               new ProposalMono(
                   node,
                   raft,
-                  () -> Proposal.unordered(requestId),
-                  encode(command),
+                  () -> Proposal.unordered(requestId, version),
+                  encoded.data(),
                   lookup,
                   tracer != null));
     } catch (IllegalArgumentException e) {
@@ -137,9 +140,11 @@ abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMac
             span -> proposal.contextWrite(context -> context.put(SubscriptionSpan.class, span)));
   }
 
-  final ByteString encode(C command) {
+  final EncodedCommand encode(C command) {
     ByteString data;
+    int version;
     try {
+      version = commands.applicationVersion(command);
       data = Objects.requireNonNull(commands.encode(command), "encode returned null");
       if (data.size() <= node.settings().maxCommandBytes()) {
         // A committed command that cannot be decoded would stop every member.
@@ -154,7 +159,7 @@ abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMac
           "command: %d bytes (expected: at most maxCommandBytes, %d)"
               .formatted(data.size(), node.settings().maxCommandBytes()));
     }
-    return data;
+    return new EncodedCommand(data, version);
   }
 
   @Override

@@ -324,10 +324,15 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
     }
 
     private Mono<Void> connect(Recovery.Recovered recovered, Origin.Known known) {
-      SnapshotStore store =
+      SnapshotStore files =
           recovered
               .snapshots()
               .receiver(spec.clusterMode().snapshotEncoding(), node.scheduler(Environment.Pool.IO));
+      SnapshotStore store =
+          (message, body) ->
+              raft.refusesSnapshots()
+                  ? Mono.error(new RaftwireException("the state machine of " + node + " hangs"))
+                  : files.save(message, body);
       ReplicaEndpoint endpoint = endpoint(store, node.recorder().transport());
       ReplicaParts parts =
           new ReplicaParts(

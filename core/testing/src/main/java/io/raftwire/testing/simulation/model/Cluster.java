@@ -2,8 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.model;
 
+import com.google.protobuf.ByteString;
 import io.raftwire.GroupMessage;
 import io.raftwire.MemberId;
+import io.raftwire.raft.node.Codec;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raftpb.Message;
@@ -51,6 +53,27 @@ public final class Cluster {
   final RealFiles realFiles = new RealFiles();
   public final Map<Long, Group> groups = new TreeMap<>();
   public final List<Machine> hosts = new ArrayList<>();
+
+  /** The commands that only version 1 of the application and later ones can apply. */
+  public final Set<ByteString> newCommands = new HashSet<>();
+
+  final Codec<ByteString> commands =
+      new Codec<>() {
+        @Override
+        public ByteString encode(ByteString command) {
+          return command;
+        }
+
+        @Override
+        public ByteString decode(ByteString bytes) {
+          return bytes;
+        }
+
+        @Override
+        public int applicationVersion(ByteString command) {
+          return newCommands.contains(command) ? 1 : 0;
+        }
+      };
 
   /** The first hosts are the initial members; this is their number. */
   public int initialCount;

@@ -45,8 +45,8 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
     LongFunction<CheckedStateMachine<?, ?, ?>> replicas = id -> open(id).replica;
     RaftHostBuilder<ByteString, @Nullable ByteString, CheckedStateMachine<?, ?, ?>> builder =
         cluster.settings.generatedIds
-            ? RaftHost.builder(replicas, Codec.BYTES, Codec.BYTES)
-            : RaftHost.builder(host.id, replicas, Codec.BYTES, Codec.BYTES);
+            ? RaftHost.builder(replicas, cluster.commands, Codec.BYTES)
+            : RaftHost.builder(host.id, replicas, cluster.commands, Codec.BYTES);
     settings.configureHost(builder);
     this.raft =
         configure(builder)
@@ -173,10 +173,12 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
   @Override
   void onSnapshot() {
     // A group that stops interrupts its writer, and returns the permit without waiting for it.
-    int writers =
+    // A writer that hangs passes its permit on after 60 election timeouts at the earliest.
+    long since = loop.now() - 60 * settings.electionTimeout;
+    long writers =
         open.values().stream()
             .filter(node -> raft.group(node.group.id).isPresent())
-            .mapToInt(node -> node.replica.openWriters())
+            .mapToLong(node -> node.replica.writersSince(since))
             .sum();
     if (writers > settings.maxConcurrentSnapshots) {
       process.violation("takes " + writers + " snapshots at a time, which exceeds its limit");

@@ -25,6 +25,9 @@ public final class Machine {
   /** The application version of the latest start. */
   int version;
 
+  /** Whether any start had a version above 0. */
+  public boolean wasUpgraded;
+
   public Disk disk;
   public @Nullable Incarnation current;
 
@@ -103,6 +106,7 @@ public final class Machine {
     if (current == null && !retired && downUntil <= cluster.loop.now()) {
       if (cluster.settings.versions && (starts == 0 || cluster.loop.chance(0.3))) {
         version = (int) cluster.loop.between(0, 3);
+        wasUpgraded |= version > 0;
       }
       String name = id + "." + ++starts;
       current = cluster.hosted ? new HostIncarnation(this, name) : new NodeIncarnation(this, name);

@@ -117,7 +117,7 @@ final class Workload {
         propose(target, newCommand(false, SimulatedFileSystem.LARGE_WRITE_BYTES), () -> {});
       }
     } else if (kind < 55) {
-      propose(target, () -> {});
+      propose(target, sometimesNew(newCommand(loop.chance(0.4), 0)), () -> {});
     } else if (kind < 65 && !retriable.isEmpty()) {
       loop.count(Statistic.REQUEST_ID_REPEATED);
       int age = (int) loop.skewed(retriable.size() - 1);
@@ -292,11 +292,19 @@ final class Workload {
     return command;
   }
 
+  /** Makes some commands wait, or fail, while a member has version 0 of the application. */
+  private Command sometimesNew(Command command) {
+    if (cluster.settings.versions && command.operation.number % 4 == 0) {
+      cluster.newCommands.add(command.bytes);
+    }
+    return command;
+  }
+
   /** Proposes a stream, and cancels it after a while, since it has no deadline of its own. */
   private void proposeAll(NodeInstance target) {
     List<Command> commands = new ArrayList<>();
     for (long i = loop.between(2, 12); i > 0; i--) {
-      Command command = newCommand(false, 0);
+      Command command = sometimesNew(newCommand(false, 0));
       history.proposed(command.operation);
       if (!commands.isEmpty()) {
         history.ordered(commands.get(commands.size() - 1).operation, command.operation);
@@ -570,6 +578,9 @@ final class Workload {
         outcome -> {
           loop.count(
               outcome.rejected() ? Statistic.PROPOSAL_REJECTED : Statistic.PROPOSAL_SUCCEEDED);
+          if (cluster.newCommands.contains(command.bytes) && !target.host.wasUpgraded) {
+            target.violation("a member proposed a command that its own version cannot apply");
+          }
           history.succeeded(operation, outcome, target.replica.position());
           onSuccess.run();
         },

@@ -26,6 +26,7 @@ public final class Proposal implements LocalCommand {
   final ByteString requestId;
   final @Nullable StreamTag stream;
   final boolean ordered;
+  final int applicationVersion;
 
   // Accessed by Proposals, on the Raft thread.
   @Nullable Proposal previous;
@@ -64,7 +65,9 @@ public final class Proposal implements LocalCommand {
       ByteString requestId,
       @Nullable StreamTag stream,
       boolean ordered,
-      @Nullable Proposal previous) {
+      @Nullable Proposal previous,
+      int applicationVersion) {
+    this.applicationVersion = applicationVersion;
     this.stream = stream;
     this.requestId = requestId;
     this.ordered = ordered;
@@ -72,18 +75,19 @@ public final class Proposal implements LocalCommand {
   }
 
   /** Returns a proposal that may be applied in any order; the request id may be empty. */
-  public static Proposal unordered(ByteString requestId) {
-    return new Proposal(requestId, null, false, null);
+  public static Proposal unordered(ByteString requestId, int applicationVersion) {
+    return new Proposal(requestId, null, false, null, applicationVersion);
   }
 
   /** Returns the proposal of a stream's fence, whose result is the stream's position. */
   public static Proposal fence(ByteString streamId, long token) {
-    return new Proposal(ByteString.EMPTY, new StreamTag(streamId, token, true), false, null);
+    return new Proposal(ByteString.EMPTY, new StreamTag(streamId, token, true), false, null, 0);
   }
 
   /** Returns a proposal of a stream, which is skipped unless the previous one was applied. */
-  public static Proposal after(@Nullable Proposal previous, @Nullable StreamTag stream) {
-    return new Proposal(ByteString.EMPTY, stream, true, previous);
+  public static Proposal after(
+      @Nullable Proposal previous, @Nullable StreamTag stream, int applicationVersion) {
+    return new Proposal(ByteString.EMPTY, stream, true, previous, applicationVersion);
   }
 
   long oldestNeeded() {

@@ -48,6 +48,7 @@ public final class ProposalStream<C> extends BaseSubscriber<C> {
 
   private static final class Item {
     final ByteString command;
+    final int applicationVersion;
     // Null while the command waits to be sent.
     @Nullable Proposal proposal;
     long position;
@@ -55,15 +56,16 @@ public final class ProposalStream<C> extends BaseSubscriber<C> {
     @Nullable Object result;
     @Nullable Throwable failure;
 
-    Item(ByteString command) {
-      this.command = command;
+    Item(EncodedCommand encoded) {
+      this.command = encoded.data();
+      this.applicationVersion = encoded.applicationVersion();
     }
   }
 
   private final NodeContext node;
   private final Proposer raft;
   private final Mono<Void> terminated;
-  private final Function<C, ByteString> encoder;
+  private final Function<C, EncodedCommand> encoder;
   private final FluxSink<Object> sink;
   // Null unless the stream has an id.
   private final @Nullable StreamTag tag;
@@ -100,7 +102,7 @@ public final class ProposalStream<C> extends BaseSubscriber<C> {
       NodeContext node,
       Proposer raft,
       Mono<Void> terminated,
-      Function<C, ByteString> encoder,
+      Function<C, EncodedCommand> encoder,
       @Nullable StreamTag tag,
       long position,
       FluxSink<Object> sink) {
@@ -238,7 +240,7 @@ public final class ProposalStream<C> extends BaseSubscriber<C> {
     }
     while (!goingBack && !unsent.isEmpty()) {
       Item item = unsent.remove();
-      lastSent = Proposal.after(lastSent, tag);
+      lastSent = Proposal.after(lastSent, tag, item.applicationVersion);
       item.proposal = lastSent;
       inFlight++;
       attempt(item);

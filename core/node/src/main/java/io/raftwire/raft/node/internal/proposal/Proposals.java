@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -78,7 +79,12 @@ public final class Proposals {
   private static final int MAX_COLLECTED = 64;
   private static final int MAX_COLLECTED_BYTES = 64 << 10;
 
+  /** A command that waits until all members have its application version. */
+  private record Held(Proposal proposal, ByteString command, long deadline) {}
+
   private final NodeContext node;
+  // The lowest application version among the members, or -1 while this member may not know it.
+  private final IntSupplier minVersion;
   private final ClusterMode clusterMode;
   private final ProposalDelivery delivery;
   private final RaftState state;
@@ -94,6 +100,7 @@ public final class Proposals {
   private final PriorityQueue<Proposal> ordered =
       new PriorityQueue<>(1, Comparator.comparingLong(Proposal::oldestNeeded));
   private final ArrayDeque<Proposal> queue = new ArrayDeque<>(0);
+  private final List<Held> held = new ArrayList<>();
   private long lastSequence;
   // The highest sequence number and the highest floor among this session's committed entries.
   private long committedSequence;
@@ -115,9 +122,11 @@ public final class Proposals {
       ClusterMode clusterMode,
       RaftState state,
       LongSupplier appliedIndex,
+      IntSupplier minVersion,
       LeaderLink leader,
       LogLimiter warnings) {
     this.leader = leader;
+    this.minVersion = minVersion;
     this.warnings = warnings;
     this.probedAt = node.now();
     this.throttledSince = probedAt;
@@ -139,6 +148,11 @@ public final class Proposals {
       // A stream has back-pressure, and a change of the members may be the remedy.
       if (spareBytes < command.size() && !proposal.ordered && proposal.change == null) {
         refuse(request);
+      } else if (proposal.applicationVersion > 0
+          && proposal.applicationVersion > minVersion.getAsInt()) {
+        // Members that have just started may be about to publish the version.
+        long patience = node.settings().requestTimeout().toNanos() / 2;
+        held.add(new Held(proposal, command, node.now() + patience));
       } else {
         spareBytes -= command.size();
         start(proposal, command);
@@ -155,7 +169,7 @@ public final class Proposals {
   }
 
   public void add(Request<Object> request, ConfChange change) {
-    Proposal proposal = Proposal.unordered(ByteString.EMPTY);
+    Proposal proposal = Proposal.unordered(ByteString.EMPTY, 0);
     proposal.change = change.toBuilder().setId(session + lastSequence + 1).build();
     add(request, proposal, ByteString.EMPTY);
   }
@@ -420,6 +434,10 @@ public final class Proposals {
     long now = node.now();
     throttle.tick();
     shedLoad(now);
+    if (!held.isEmpty()) {
+      int version = minVersion.getAsInt();
+      held.removeIf(one -> release(one, version, now));
+    }
     for (Proposal proposal : pending.values()) {
       if (!proposal.isAwaited()) {
         pending.remove(proposal.sequence);
@@ -432,6 +450,21 @@ public final class Proposals {
     trimOrdered();
     checkProbe();
     probeIfLate(now);
+  }
+
+  /** Starts or refuses a held command, and returns false if it has to wait further. */
+  private boolean release(Held one, int version, long now) {
+    Proposal proposal = one.proposal();
+    if (proposal.isAwaited() && proposal.applicationVersion <= version) {
+      start(proposal, one.command());
+      return true;
+    } else if (version >= 0 && now - one.deadline() >= 0) {
+      proposal.failAttempt(
+          RequestException.Reason.REJECTED,
+          "the command's application version: %d (expected: at most %d, the lowest that a member has published)"
+              .formatted(proposal.applicationVersion, version));
+    }
+    return !proposal.isAwaited();
   }
 
   // A command that is sent after half of its timeout would only time out, with an indeterminate

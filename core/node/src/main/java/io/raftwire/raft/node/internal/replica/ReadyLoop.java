@@ -135,6 +135,9 @@ final class ReadyLoop {
   private final NonBlockingLog raftLog;
   private final MemoryBudget.Share applying;
 
+  // Read by the transport's threads.
+  volatile boolean refusesSnapshots;
+
   private boolean dispatching = true;
   private int ticksSinceRemoval;
   // For how many more ticks this member tries to be the first leader.
@@ -177,7 +180,14 @@ final class ReadyLoop {
     elections = new ElectionPacer(node, state);
     timekeeper = new Timekeeper(node, state, applier, clusterMode.hasTime());
     proposals =
-        new Proposals(node, clusterMode, state, applier::appliedIndex, new ToLeader(), remoteLines);
+        new Proposals(
+            node,
+            clusterMode,
+            state,
+            applier::appliedIndex,
+            this::minVersion,
+            new ToLeader(),
+            remoteLines);
     forwarded =
         new ForwardedProposals(memory.requests().share(), this::stepForwarded, this::sendOwn);
     divergence =
@@ -194,6 +204,7 @@ final class ReadyLoop {
             state,
             parts.recovered().snapshots(),
             () -> raftThread.execute(this::serveSnapshots));
+    health = new Health(node, state, new Observed(sender));
     space =
         new SpaceGuard(
             node,
@@ -202,8 +213,9 @@ final class ReadyLoop {
             shared.monitor(),
             state,
             peers,
+            health,
+            remoteLines,
             clusterMode.hasLeaderReports());
-    health = new Health(node, state, new Observed(sender));
     links = new Links(node, state, peers, health, remoteLines, clusterMode.hasLeaderReports());
     snapshots =
         new SnapshotManager(
@@ -306,6 +318,9 @@ final class ReadyLoop {
     }
     process();
     health.tick();
+    space.tick();
+    // The snapshots would fill the volume, since none is deleted before it has been restored.
+    refusesSnapshots = space.isStuck() || (health.isApplyDelayed() && snapshots.isInstalling());
     links.tick(readiness.isServed(), leadership.isAvailable() && !writer.volume().isShort());
     leadership.tick();
     reconfiguration.tick();
@@ -325,6 +340,13 @@ final class ReadyLoop {
     requests.expire(state.leader != 0, state.commitIndex - applier.appliedIndex());
   }
 
+  // The members of a replica that replays its log may have had other versions.
+  private int minVersion() {
+    return state.leader != 0 && readiness.isCaughtUp()
+        ? peers.members().minApplicationVersion()
+        : -1;
+  }
+
   private long maxLag() {
     Map<Long, PeerProgress> members = state.raft.status().progress();
     return members.entrySet().stream()
@@ -334,9 +356,10 @@ final class ReadyLoop {
         .orElse(members.size() > 1 ? -1 : 0);
   }
 
-  // A new leader starts at match index 0, although a dead member may have nearly all entries.
+  // A new leader starts at match index 0, although a member that is dead or is receiving a snapshot
+  // may have nearly all entries.
   private static boolean isLagKnown(PeerProgress member) {
-    return member.match() > 0 || member.pendingSnapshot() > 0;
+    return member.match() > 0;
   }
 
   private long lag(PeerProgress member) {
@@ -940,7 +963,7 @@ final class ReadyLoop {
       return Condition.NO_LEADER;
     } else if (links.isCutOff()) {
       return Condition.COMMANDS_LOST;
-    } else if (space.refuses()) {
+    } else if (space.refuses() && !space.isStuck()) {
       return Condition.NO_DISK_SPACE;
     } else if (!caughtUp) {
       return Condition.LAGGING;

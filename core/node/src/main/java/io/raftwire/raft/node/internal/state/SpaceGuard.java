@@ -3,6 +3,7 @@
 package io.raftwire.raft.node.internal.state;
 
 import io.raftwire.MemberId;
+import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.node.internal.host.HostMemory;
 import io.raftwire.raft.node.internal.host.HostMonitor;
 import io.raftwire.raft.node.internal.host.Volume;
@@ -17,10 +18,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Refuses a group's commands while this member, its leader, or its leader's quorum is short of
- * space on its {@link Volume}.
+ * space on its {@link Volume}. A replica whose state machine hangs is also short of space once the
+ * log has reached its limit, because it cannot compact what it has not applied.
  *
  * <p>The member that is asked to propose a command refuses it before it is sent, so the failure is
  * definite. For that, a follower that is short of space marks its responses, and a leader that
@@ -28,6 +32,10 @@ import org.jspecify.annotations.Nullable;
  * Accessed on the Raft thread.
  */
 public final class SpaceGuard {
+  private static final Logger log = LoggerFactory.getLogger(SpaceGuard.class);
+  private static final String STUCK =
+      "the log has reached its limit, and cannot be compacted while the state machine hangs";
+
   // In election timeouts.
   private static final int RESEND_PAUSE = 3;
 
@@ -37,10 +45,13 @@ public final class SpaceGuard {
   private final HostMonitor monitor;
   private final RaftState state;
   private final Peers peers;
+  private final Health health;
+  private final LogLimiter lines;
   private final boolean exempt;
   private final boolean hasReports;
   // The members whose last message was marked.
   private final Set<Long> marked = new HashSet<>();
+  private boolean stuck;
   private long admittedBytes;
   private long ignoresGapsUntil;
 
@@ -51,6 +62,8 @@ public final class SpaceGuard {
       HostMonitor monitor,
       RaftState state,
       Peers peers,
+      Health health,
+      LogLimiter lines,
       boolean hasReports) {
     this.node = node;
     this.ignoresGapsUntil = node.now();
@@ -59,6 +72,8 @@ public final class SpaceGuard {
     this.monitor = monitor;
     this.state = state;
     this.peers = peers;
+    this.health = health;
+    this.lines = lines;
     // The catalog's commands move and delete groups, which is how an operator frees space.
     this.exempt = node.group() < 0;
     this.hasReports = hasReports;
@@ -70,8 +85,11 @@ public final class SpaceGuard {
     if (!exempt && !volume.hasSpaceFor(pendingBytes)) {
       return volume.describe();
     }
+    if (stuck) {
+      return STUCK;
+    }
     return leaderRefuses()
-        ? "the leader or its quorum is short of disk space; free some, or enlarge the volumes"
+        ? "the leader or its quorum is short of disk space, or has a full log and a state machine that hangs; unless one hangs, free some space, or enlarge the volumes"
         : null;
   }
 
@@ -89,7 +107,21 @@ public final class SpaceGuard {
   }
 
   private boolean isShort() {
-    return !exempt && volume.isShort();
+    return (!exempt && volume.isShort()) || stuck;
+  }
+
+  /** Returns whether the log has reached its limit while the state machine hangs. */
+  public boolean isStuck() {
+    return stuck;
+  }
+
+  /** Called after the tick of the {@link Health}. */
+  public void tick() {
+    boolean before = stuck;
+    stuck = !exempt && health.isApplyDelayed() && !volume.isLogWithinLimit();
+    if (stuck && !before) {
+      lines.warn(log, "{}: refusing commands: {}", node, STUCK);
+    }
   }
 
   /** Returns whether a follower has reported that it is short of space. */
@@ -162,7 +194,11 @@ public final class SpaceGuard {
       boolean isCommand = entry.getType() == EntryType.EntryNormal && !entry.getData().isEmpty();
       bytes += isCommand && !exempt ? entry.getSerializedSize() : 0;
     }
-    boolean fits = bytes == 0 || volume.tryAdmit(bytes, memory.unwritten().usedBytes());
+    // The commands that were accepted before the mark arrived are still admitted, since no
+    // membership change could be committed after a dropped one.
+    boolean overflows = stuck && volume.isLogFarBeyondLimit();
+    boolean fits =
+        bytes == 0 || (!overflows && volume.tryAdmit(bytes, memory.unwritten().usedBytes()));
     admittedBytes += fits ? bytes : 0;
     if (isAppend && !fits) {
       ignoresGapsUntil = node.now() + RESEND_PAUSE * node.electionNanos();

@@ -36,7 +36,7 @@ class ProposalStreamTest implements Proposer {
                             NodeContexts.withClock(() -> 0),
                             this,
                             Mono.never(),
-                            ByteString::copyFromUtf8,
+                            text -> new EncodedCommand(ByteString.copyFromUtf8(text), 0),
                             null,
                             0,
                             sink)))

@@ -99,7 +99,8 @@ class ProposalsTest {
             events.add("lost");
           }
         };
-    Proposals proposals = new Proposals(node, mode, state, () -> 1, link, new LogLimiter());
+    Proposals proposals =
+        new Proposals(node, mode, state, () -> 1, () -> 0, link, new LogLimiter());
 
     for (String step : script.split(", ", -1)) {
       String[] words = step.split(" ", 2);
@@ -141,7 +142,7 @@ class ProposalsTest {
                 0);
         requests.put(name, request);
         Proposal proposal =
-            byName.computeIfAbsent(name, key -> Proposal.unordered(ByteString.EMPTY));
+            byName.computeIfAbsent(name, key -> Proposal.unordered(ByteString.EMPTY, 0));
         proposals.add(request, proposal, ByteString.copyFromUtf8(name));
       }
       case "commit" -> {
