@@ -22,6 +22,9 @@ final class SampleHistory {
   static final int SAMPLES = 301;
   static final int CHANGES = 200;
 
+  private static final long PERIOD_MILLIS = 1000;
+  private static final Reading MISSED = new Reading(List.of(), new double[0], false, 0);
+
   private record Sample(long millis, Reading reading) {}
 
   private record Change(long millis, Series series, double from, double to) {}
@@ -36,7 +39,7 @@ final class SampleHistory {
   /** Adds a sample, at a monotonic time since the dashboard's start. */
   void add(long millis, Reading reading) {
     // After a pause of the process, the scheduler runs the missed samples in a burst.
-    if (!samples.isEmpty() && millis - samples.getLast().millis() < 500) {
+    if (!samples.isEmpty() && millis - samples.getLast().millis() < PERIOD_MILLIS / 2) {
       return;
     }
     Map<Series, Double> now = new LinkedHashMap<>();
@@ -56,6 +59,11 @@ final class SampleHistory {
             double absent = series.cumulative() ? 0 : Double.NaN;
             change(millis, series, watched.getOrDefault(series, absent), to);
           });
+      // A chart would otherwise draw a line across a pause of the process, or a failed reading.
+      long missed = Math.min(SAMPLES, (millis - samples.getLast().millis()) / PERIOD_MILLIS - 1);
+      for (; missed > 0; missed--) {
+        append(samples, new Sample(millis - missed * PERIOD_MILLIS, MISSED), SAMPLES);
+      }
     }
     watched = now;
     append(samples, new Sample(millis, reading), SAMPLES);

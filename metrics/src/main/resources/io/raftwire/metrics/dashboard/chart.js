@@ -45,8 +45,9 @@ export class Chart {
     this.#lines = lines.filter(line => largest.includes(line)).map((line, i) => ({...line, color: `--line-${lines.length > COLORS ? i : (line.color ?? i) % COLORS}`}));
     this.omitted = lines.length - largest.length;
     this.#range = [times.at(-1) - span, times.at(-1)];
-    let sums = [];
-    const stack = values => sums = values.map((value, i) => value === null ? sums[i] ?? null : value + (sums[i] ?? 0));
+    const sums = times.map(() => 0);
+    // An unknown value stays a gap; at the height of the line below, it would look like 0.
+    const stack = values => values.map((value, i) => value === null ? null : sums[i] += value);
     // The first line is drawn last, so that a line of zeros does not cover it.
     const data = [times, ...this.#lines.map(line => this.#stacked ? stack(line.values) : line.values).reverse()];
     const shape = this.#lines.map(line => line.label + css(line.color)).join() + css('--muted');

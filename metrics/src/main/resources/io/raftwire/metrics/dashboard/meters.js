@@ -4,7 +4,7 @@
 // history.json and recent.json have the same format:
 //   run       changes when the process restarts
 //   origin    the wall time of the time 0; all times are in milliseconds
-//   times     the times of the samples
+//   times     the times of the samples; one that was missed has no values
 //   series    [{name, tags, values}]: one value per sample, or a single value if all are equal; null is unknown
 //   changes   [{name, tags, time, from, to}], for the timeline
 //   stepwise  whether counters have a value only once per step of the registry
@@ -40,6 +40,7 @@ const add = (one, other) => one === null ? other : one + (other ?? 0);
 /** Queries over the data. A filter maps tags to the values that they must have; `source` counts as a tag. */
 export class Meters {
   #byName = new Map();
+  #sampled;
 
   /** Several transports or nodes in one registry are sources; they differ in tags that the application has added. */
   constructor(data, source) {
@@ -49,6 +50,7 @@ export class Meters {
       .filter(key => !OWN_TAGS.includes(key) && new Set(traffic.map(one => one.tags[key]).filter(Boolean)).size > 1);
     const label = one => ({...one, tags: {...one.tags, source: keys.filter(key => key in one.tags).map(key => `${key} ${one.tags[key]}`).join(', ')}});
     this.data = data;
+    this.#sampled = data.times.map((time, i) => all.some(one => one.values[i] !== null));
     this.sources = [...new Set(traffic.map(one => label(one).tags.source))].filter(Boolean).sort();
     // The members and the leader of several nodes cannot be added up.
     this.summable = traffic.filter(one => one.name === 'raftwire.node.ready').length <= 1;
@@ -122,12 +124,14 @@ export class Meters {
     let previous = -1;
     values.forEach((value, i) => {
       if (value === null) return;
-      // A counter that appears, or decreases, has started at 0.
-      const from = previous < 0 && !stepwise ? i - 1 : previous;
+      const from = stepwise ? previous : i - 1;
+      // A counter that appears, or decreases, has started at 0. After a gap, it is unknown when it has increased.
+      const known = values[from] != null || previous < 0 && this.#sampled[from];
       const increase = value >= values[from] ? value - values[from] : value;
-      if (from >= 0) rates.fill(1000 * increase / (times[i] - times[from]), from + 1, i + 1);
+      if (known) rates.fill(1000 * increase / (times[i] - times[from]), from + 1, i + 1);
       previous = i;
     });
-    return rates;
+    // The rate of a step would otherwise cover a gap.
+    return rates.map((rate, i) => this.#sampled[i] ? rate : null);
   }
 }

@@ -351,6 +351,37 @@ class DashboardInteropTest {
     assertThat(page.evaluate(recoveredLog)).isEqualTo("[null,null,5,null,2]");
   }
 
+  @Test
+  void aGapInAChartIsAGap() {
+    Page page = open(dashboard(new SimpleMeterRegistry()).serve(0), 1280, ColorScheme.LIGHT);
+    String rates =
+        """
+        async stepwise => {
+          const {merge, Meters} = await import(location.href + 'meters.js');
+          const all = {old: [0, 1, null, 9, 11, 14], added: [null, null, null, 8, 9, 9], later: [null, null, null, null, 5, 6]};
+          const series = Object.entries(all).map(([name, values]) => ({name, tags: {}, values}));
+          const meters = new Meters(merge(null, {times: all.old.map((value, i) => 1000 * i), series, changes: [], stepwise}), '');
+          return Object.keys(all).map(name => JSON.stringify(meters.rates(name))).join(' ');
+        }\
+        """;
+    assertThat(page.evaluate(rates, false))
+        .isEqualTo("[null,1,null,null,2,3] [null,null,null,null,1,0] [null,null,null,null,5,1]");
+    assertThat(page.evaluate(rates, true)).asString().startsWith("[null,1,null,4,2,3]");
+
+    String stacked =
+        """
+        async () => {
+          const {Chart} = await import(location.href + 'chart.js');
+          const {default: uPlot} = await import(location.href + 'uplot.js');
+          const chart = new Chart('test', String, {stacked: true});
+          document.body.append(chart.element);
+          chart.show([1, 2, 3], 30, [[1, 1, null], [2, null, 2], [4, 4, 4]].map((values, i) => ({label: `${i}`, values})));
+          return JSON.stringify(uPlot.sync('time').plots.at(-1).data.slice(1).reverse());
+        }\
+        """;
+    assertThat(page.evaluate(stacked)).isEqualTo("[[1,1,null],[3,null,2],[7,5,6]]");
+  }
+
   /** Link heartbeats never stop, so the page must show a total between two readings. */
   private static void assertTotals(Page page, MeterRegistry registry) {
     for (String direction : List.of("sent", "received")) {

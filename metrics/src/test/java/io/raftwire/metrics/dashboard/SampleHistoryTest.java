@@ -48,6 +48,22 @@ class SampleHistoryTest {
   }
 
   @Test
+  void missedSamplesAreUnknown() throws IOException {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    MeterSampler sampler = new MeterSampler(registry);
+    registry.counter("etcd.server.leader.changes.seen").increment();
+    sample(sampler);
+    millis += 900;
+    sample(sampler);
+    millis += 2000;
+    sample(sampler);
+
+    assertThat(json(5).path("times")).hasToString("[1000,2900,3900,4900,5900]");
+    assertThat(json(5).at("/series/0/values")).hasToString("[1,1,null,null,1]");
+    assertThat(json(5).path("changes")).isEmpty();
+  }
+
+  @Test
   void aStepRegistryIsAddedUp() throws IOException {
     MeterRegistry registry = stepRegistry();
     MeterSampler sampler = new MeterSampler(registry);
