@@ -143,9 +143,9 @@ const plural = (number, one, many = one + 's') => `${count(number)} ${number ===
 
 function traffic() {
   const total = name => ({meters}) => ({
-    value: bytesPerSecond(meters.rate(name) ?? 0),
-    detail: `${bytes(meters.now(name) ?? 0)} in total` + (name === SENT && meters.now(SAVED) > 0 ? `, ${bytes(meters.now(SAVED))} saved` : ''),
-    exact: `${count(meters.now(name) ?? 0)} bytes in total`,
+    value: bytesPerSecond(meters.rate(name)),
+    detail: `${bytes(meters.now(name))} in total` + (name === SENT && meters.now(SAVED) > 0 ? `, ${bytes(meters.now(SAVED))} saved` : ''),
+    exact: `${count(meters.now(name))} bytes in total`,
   });
   const rates = name => view => split(view, filter => view.meters.rates(name, filter));
   return section('Traffic', undefined,
@@ -153,28 +153,29 @@ function traffic() {
       tile('sent', 'Sent', total(SENT)),
       tile('received', 'Received', total(RECEIVED)),
       tile('messages', 'Messages sent', ({meters}) => ({
-        value: perSecond(meters.rate('raftwire.sent.messages') ?? 0),
-        detail: `${perSecond(meters.rate('raftwire.received.messages') ?? 0)} received`,
+        value: perSecond(meters.rate('raftwire.sent.messages')),
+        detail: `${perSecond(meters.rate('raftwire.received.messages'))} received`,
       })),
       tile('queued', 'Queued', ({meters}) => {
         const waiting = meters.means('raftwire.queue.time').slice(-3).some(mean => mean > 0.1);
         const pressure = meters.now('raftwire.queue.bytes') > 0 && (waiting || meters.values('raftwire.queue.messages').slice(-3).every(queued => queued > 8));
         return {
-          value: bytes(meters.now('raftwire.queue.bytes') ?? 0),
-          detail: pressure ? 'back-pressure' : plural(meters.now('raftwire.queue.messages') ?? 0, 'message'),
+          value: bytes(meters.now('raftwire.queue.bytes')),
+          detail: pressure ? 'back-pressure' : plural(meters.now('raftwire.queue.messages'), 'message'),
           tone: pressure && 'warn',
         };
       }),
-      tile('dropped', 'Dropped', ({meters}) => ({
-        value: perSecond(meters.rate(DROPPED) ?? 0),
-        detail: `${count(meters.now(DROPPED) ?? 0)} in total`,
-        tone: meters.rate(DROPPED) > 0 && 'warn',
-      })),
+      tile('dropped', 'Dropped', ({meters}) => {
+        // A transport registers this counter at its first drop.
+        const none = meters.now(DROPPED) === null && meters.now(SENT) !== null;
+        const [rate, all] = none ? [0, 0] : [meters.rate(DROPPED), meters.now(DROPPED)];
+        return {value: perSecond(rate), detail: `${count(all)} in total`, tone: rate > 0 && 'warn'};
+      }),
       tile('peers', 'Peers connected', ({links}) => {
         const peers = links.filter(link => link.state !== 'not a peer');
         const down = peers.filter(link => link.state !== 'connected');
         return {
-          value: `${peers.length - down.length} of ${peers.length}`,
+          value: peers.length ? `${peers.length - down.length} of ${peers.length}` : '–',
           detail: down.length === 1 ? `${down[0].label} is ${down[0].state}` : down.length ? `${down.length} are not` : peers.length ? 'all links are up' : '',
           tone: down.length && 'bad',
         };
@@ -228,7 +229,7 @@ function membersGraph() {
 
 function linksTable(extension) {
   const headings = ['Peer and channel', 'Link', 'Sent', 'Received', 'Total sent', 'Total received', 'Queued', 'Round trip'];
-  return card('Links', table('links', headings, 'There are no peers.', ({meters, links}) => links.flatMap(({filter, label, state}) => {
+  return card('Links', table('links', headings, 'No peer was recorded.', ({meters, links}) => links.flatMap(({filter, label, state}) => {
     const numbers = tags => [
       bytesPerSecond(meters.rate(SENT, tags)), bytesPerSecond(meters.rate(RECEIVED, tags)),
       bytes(meters.now(SENT, tags)), bytes(meters.now(RECEIVED, tags)), bytes(meters.now('raftwire.queue.bytes', tags))];
@@ -332,7 +333,7 @@ function queues() {
         {label: 'dropped', color: 4, values: meters.rates(DROPPED)}].filter(recorded)),
       chart('Round-trip time', seconds, view => view.links.map(({label, color, filter}) => ({label, color, values: view.meters.values('raftwire.peer.rtt', filter)})).filter(recorded), {sparse: true}),
       group(make('div', {class: 'card rest'}, make('h3', {}, 'Dropped messages')), [
-        table('drops', ['Reason', 'Peer', 'Class', 'Rate', 'Total'], 'No message was dropped.', ({meters, nameOf}) =>
+        table('drops', ['Reason', 'Peer', 'Class', 'Rate', 'Total'], 'No drop was recorded.', ({meters, nameOf}) =>
           meters.groups([DROPPED], ['reason', 'peer', 'class']).map(tags => ({
             key: JSON.stringify(tags),
             cells: [tags.reason, nameOf(tags.peer), tags.class, perSecond(meters.rate(DROPPED, tags)), count(meters.now(DROPPED, tags))],

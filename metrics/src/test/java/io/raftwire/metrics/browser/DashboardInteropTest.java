@@ -382,6 +382,19 @@ class DashboardInteropTest {
     assertThat(page.evaluate(stacked)).isEqualTo("[[1,1,null],[3,null,2],[7,5,6]]");
   }
 
+  @Test
+  void trafficWithoutMetersIsUnknown() {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    Page page = open(dashboard(registry).serve(0), 1280, ColorScheme.LIGHT);
+    for (String tile : List.of("sent", "received", "messages", "queued", "dropped", "peers")) {
+      assertThat(page.locator("#" + tile)).hasText(Pattern.compile("^\\D*–\\D*$"));
+    }
+
+    // The counter of drops is registered on first use.
+    registry.counter("raftwire.sent.wire.bytes", "peer", "2").increment();
+    assertThat(page.locator("#dropped")).containsText("0/s0 in total");
+  }
+
   /** Link heartbeats never stop, so the page must show a total between two readings. */
   private static void assertTotals(Page page, MeterRegistry registry) {
     for (String direction : List.of("sent", "received")) {
