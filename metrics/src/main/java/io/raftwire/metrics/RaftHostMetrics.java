@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -169,16 +168,8 @@ public final class RaftHostMetrics implements HostRecorder {
   }
 
   @Override
-  public void readiness(BooleanSupplier ready) {
-    reports.detail("condition", () -> ready.getAsBoolean() ? "ready" : describeUnready());
-  }
-
-  private String describeUnready() {
-    long unready = count(group -> !group.isReady());
-    if (!failed.isEmpty()) {
-      return failed.size() + " groups have failed";
-    }
-    return unready > 0 ? unready + " groups are not ready" : "not ready";
+  public void readiness(Supplier<String> condition) {
+    reports.detail("condition", condition);
   }
 
   @Override

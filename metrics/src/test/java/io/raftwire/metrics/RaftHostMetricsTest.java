@@ -24,9 +24,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -170,22 +168,6 @@ class RaftHostMetricsTest {
 
     two.status(leader(0, 0));
     assertThat(registry.scrape()).contains("raftwire_host_leaderless_time_seconds 0.0");
-  }
-
-  @Test
-  void theReportOfAHostThatIsNotReadySaysWhy() {
-    AtomicBoolean ready = new AtomicBoolean(true);
-    host.readiness(ready::get);
-    Supplier<String> report = () -> Reports.of(registry).report(MemberId.of(1));
-    assertThat(report.get()).contains("\"condition\":\"ready\"");
-
-    ready.set(false);
-    assertThat(report.get()).contains("\"not ready\"");
-    host.group(1);
-    assertThat(report.get()).contains("1 groups are not ready");
-    host.groupFailed(1);
-    host.groupStopped(1);
-    assertThat(report.get()).contains("1 groups have failed");
   }
 
   @Test

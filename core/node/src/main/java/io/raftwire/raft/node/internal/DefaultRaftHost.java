@@ -11,6 +11,7 @@ import io.raftwire.raft.node.Codec;
 import io.raftwire.raft.node.GroupType;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.Placement;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
@@ -143,7 +144,13 @@ public final class DefaultRaftHost implements Host.Groups {
         .flatMap(claimed -> host.checkDirectory(Catalog.GROUP, router, initialHosts.urls()))
         .filter(emptied -> emptied)
         .flatMap(emptied -> router.discard().then(host.onIoThread(this::claim)))
-        .then(Mono.defer(router::start));
+        .then(Mono.defer(this::startTransport));
+  }
+
+  // The transport serves reports at once, and one without a condition would look healthy.
+  private Mono<Void> startTransport() {
+    config.recorder().readiness(this::condition);
+    return router.start();
   }
 
   private boolean claim() throws IOException {
@@ -220,7 +227,6 @@ public final class DefaultRaftHost implements Host.Groups {
     }
     log.info("{}: opened {} with {} groups", config, config.directory(), store.groups().size());
     reconciler.start(node);
-    config.recorder().readiness(this::isReady);
     config
         .recorder()
         .groupsAtRisk(
@@ -379,9 +385,12 @@ public final class DefaultRaftHost implements Host.Groups {
     return value;
   }
 
-  private boolean isReady() {
+  private String condition() {
+    if (host.running.isDraining()) {
+      return host.running.isStopping() ? "stopping" : "starting";
+    }
     // Thousands of quiescent groups take seconds to show a shortage of space in their status.
-    return !host.running.isDraining() && !host.log.volume().isShort() && reconciler.isReady();
+    return host.log.volume().isShort() ? Condition.NO_DISK_SPACE.label() : reconciler.condition();
   }
 
   private Placement placement(GroupRecord group) {
@@ -458,7 +467,7 @@ public final class DefaultRaftHost implements Host.Groups {
 
     @Override
     public boolean isReady() {
-      return DefaultRaftHost.this.isReady();
+      return condition().equals(Condition.READY.label());
     }
 
     @Override

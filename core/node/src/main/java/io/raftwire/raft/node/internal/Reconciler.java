@@ -128,12 +128,22 @@ final class Reconciler implements Ticker.Target {
     return Objects.requireNonNull(node);
   }
 
-  /** Returns whether this host votes in the catalog, and in each group that has a place for it. */
-  boolean isReady() {
-    return caughtUp
-        && !store.hasPlaced()
-        && node().status().ready()
-        && catalog.groups().stream().allMatch(this::hasOwnPlace);
+  /**
+   * Returns "ready" if this host votes in the catalog, and in each group that has a place for it.
+   * Otherwise it returns the reason.
+   */
+  String condition() {
+    NodeStatus status = node().status();
+    if (!status.ready() || !caughtUp) {
+      return "catalog: " + (status.ready() ? "catching up" : status.condition().label());
+    } else if (store.hasPlaced()) {
+      return "restoring a backup";
+    }
+    return catalog.groups().stream()
+        .filter(group -> !hasOwnPlace(group))
+        .findFirst()
+        .map(group -> "the replica of group " + group.getGroup() + " is missing or not ready")
+        .orElse(NodeStatus.Condition.READY.label());
   }
 
   private boolean hasOwnPlace(GroupRecord group) {

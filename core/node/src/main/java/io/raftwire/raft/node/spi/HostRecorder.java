@@ -6,7 +6,6 @@ import io.raftwire.TransportRecorder;
 import io.raftwire.raft.node.Placement;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -55,8 +54,11 @@ public interface HostRecorder {
    */
   default void groupsAtRisk(Supplier<List<Long>> ids) {}
 
-  /** Provides {@code RaftHost.isReady}. Called once; the supplier may be called on any thread. */
-  default void readiness(BooleanSupplier ready) {}
+  /**
+   * Provides "ready" while {@code RaftHost.isReady} is true, and otherwise the reason, such as
+   * "starting". Called once, before the transport starts; the supplier may be called on any thread.
+   */
+  default void readiness(Supplier<String> condition) {}
 
   /** Records an fsync of the shared write-ahead log, and the number of entries that it covered. */
   default void synced(Duration duration, int entries) {}

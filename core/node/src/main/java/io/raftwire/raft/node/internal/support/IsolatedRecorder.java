@@ -16,7 +16,6 @@ import io.raftwire.raft.node.spi.RequestTracer;
 import io.raftwire.raft.node.spi.RequestTracer.Span;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -193,8 +192,8 @@ public final class IsolatedRecorder {
     }
 
     @Override
-    public void readiness(BooleanSupplier ready) {
-      run(() -> delegate.readiness(ready));
+    public void readiness(Supplier<String> condition) {
+      run(() -> delegate.readiness(condition));
     }
 
     @Override

@@ -1,0 +1,97 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.metrics;
+
+import static io.raftwire.metrics.Readings.WAIT;
+import static io.raftwire.metrics.Readings.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.raftwire.MemberId;
+import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.metrics.MeteredHost.Discard;
+import io.raftwire.metrics.report.Reports;
+import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.node.spi.HostRecorder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Mono;
+
+/** What a real host reports to the dashboard about itself. */
+class HostReportTest {
+
+  private final MeterRegistry registry = new SimpleMeterRegistry();
+  private final String url = "http://127.0.0.1:" + Program.freePort();
+  private final List<Mono<Void>> kills = new ArrayList<>();
+  private volatile String whenAGroupStarted = "";
+
+  private final HostRecorder recorder =
+      RaftwireMetrics.ofHost(
+          registry,
+          group -> {
+            whenAGroupStarted = reported("condition");
+            return false;
+          });
+
+  @TempDir private Path directory;
+
+  @AfterEach
+  void stop() {
+    Mono.when(kills).block(WAIT);
+  }
+
+  @Test
+  void aHostThatIsNotReadySaysWhy() {
+    RaftHost<String, String, Discard> host = start("host");
+    assertThat(reported("condition")).isEqualTo("catalog: no leader");
+
+    host.found().then(host.createGroup(7).retry(5)).block(WAIT);
+    eventually(() -> assertThat(reported("condition")).isEqualTo("ready"));
+
+    host.stopGroup(7).block(WAIT);
+    eventually(
+        () ->
+            assertThat(reported("condition"))
+                .isEqualTo("the replica of group 7 is missing or not ready"));
+
+    host.stop().block(WAIT);
+    assertThat(reported("condition")).isEqualTo("stopping");
+
+    start("host");
+    eventually(() -> assertThat(whenAGroupStarted).isEqualTo("starting"));
+  }
+
+  private RaftHost<String, String, Discard> start(String name) {
+    RaftHost<String, String, Discard> host =
+        RaftHost.builder(MemberId.of(1), group -> new Discard(1), Codec.STRING, Codec.STRING)
+            .directory(directory.resolve(name))
+            .url(url)
+            .initialMembers(url)
+            .replicas(1)
+            .requestTimeout(WAIT)
+            .transport(RaftHttpTransport::multiplex)
+            .recorder(recorder)
+            .build();
+    kills.add(host.kill());
+    host.start().block(WAIT);
+    return host;
+  }
+
+  private String reported(String field) {
+    try {
+      String report = Reports.of(registry).report(MemberId.of(1));
+      return new ObjectMapper().readTree(report).path(field).asText();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
