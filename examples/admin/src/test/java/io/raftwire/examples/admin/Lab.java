@@ -26,6 +26,7 @@ import java.io.PrintWriter;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -138,12 +140,16 @@ final class Lab implements AutoCloseable {
 
   String url(int n) {
     while (!urls.containsKey(n)) {
-      try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      // Any connection could take an ephemeral port before the member binds it.
+      int port = ThreadLocalRandom.current().nextInt(31_000, 32_768);
+      try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
         String url =
             (credentials.isEmpty() ? "http" : "https") + "://127.0.0.1:" + free.getLocalPort();
         if (!urls.containsValue(url)) {
           urls.put(n, url);
         }
+      } catch (BindException inUse) {
+        // The loop tries another port.
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
