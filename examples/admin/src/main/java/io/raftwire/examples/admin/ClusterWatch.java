@@ -15,10 +15,12 @@ import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
 import java.io.IOException;
+import java.nio.BufferOverflowException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +29,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +46,7 @@ final class ClusterWatch {
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
+  private static final long START_POLL_MILLIS = 20;
   private static final String CLEAR_SCREEN = "\033[H\033[2J";
   private static final int BUSIEST_GROUPS = 10;
   private static final int MAX_LINKS = 128;
@@ -53,37 +57,52 @@ final class ClusterWatch {
   // The cluster id of a member that still waits for a cluster.
   private static final String NO_CLUSTER = "0";
 
-  private record Response(PeerUrl url, String cluster, JsonNode report) {}
+  /** The result of a request. If it has failed, the report is missing. */
+  private record Response(String cluster, JsonNode report, long nanos, @Nullable String error) {
+
+    static Response failed(@Nullable String error) {
+      return new Response(NO_CLUSTER, MissingNode.getInstance(), 0, error);
+    }
+  }
 
   private final Function<PeerUrl, HttpClient> clients;
   private final PeerUrls given;
-  // All maps have member IDs as their keys.
+  private final Duration firstTimeout;
+  private final Map<PeerUrl, CompletableFuture<Response>> pending = new LinkedHashMap<>();
+  private final Map<PeerUrl, Response> responses = new LinkedHashMap<>();
+  // The other maps have member IDs as their keys.
   private final Map<String, PeerUrls> urls = new TreeMap<>();
   private final Map<String, Long> reportedAt = new HashMap<>();
   private Map<String, JsonNode> reports = Map.of();
-  private Map<String, JsonNode> previous = Map.of();
+  private final Map<String, JsonNode> previous = new HashMap<>();
   private final Set<String> ids = new TreeSet<>();
 
   // The cluster of the first member that has reported one.
-  private volatile String cluster = NO_CLUSTER;
-  // Why a report of the latest poll was refused. An event loop writes it.
-  private volatile @Nullable String error;
+  private String cluster = NO_CLUSTER;
+  // Why one of the latest responses was refused.
+  private @Nullable String error;
 
-  ClusterWatch(Function<PeerUrl, HttpClient> clients, PeerUrls given) {
+  ClusterWatch(Function<PeerUrl, HttpClient> clients, PeerUrls given, Duration firstTimeout) {
     this.clients = clients;
     this.given = given;
+    this.firstTimeout = firstTimeout;
   }
 
   /** Prints the cluster's state every second, until the thread is interrupted. */
   void run(Terminal terminal) throws IOException, InterruptedException {
-    poll();
+    requestAll(firstTimeout);
+    while (reports.isEmpty() && !pending.isEmpty()) {
+      Thread.sleep(START_POLL_MILLIS);
+      collect();
+    }
     if (reports.isEmpty()) {
       String none = given + " has no report (expected: a member with raftwire-metrics' recorder)";
       throw new IOException("--url: " + Objects.requireNonNullElse(error, none));
     }
     while (true) {
+      requestAll(TIMEOUT);
       Thread.sleep(INTERVAL.toMillis());
-      poll();
+      collect();
       if (!terminal.json) {
         terminal.out.print(Ansi.AUTO.enabled() ? CLEAR_SCREEN : "\n");
       }
@@ -92,20 +111,31 @@ final class ClusterWatch {
     }
   }
 
-  private void poll() {
+  /** Does not wait for the responses, so that a member that hangs delays no other. */
+  private void requestAll(Duration timeout) {
     Set<PeerUrl> all = new LinkedHashSet<>(given.urls());
     urls.values().forEach(member -> all.addAll(member.urls()));
-    previous = reports;
+    pending.keySet().retainAll(all);
+    responses.keySet().retainAll(all);
+    all.forEach(url -> pending.computeIfAbsent(url, key -> request(url, timeout).toFuture()));
+  }
+
+  /** Derives the cluster's state from the latest response of each URL. */
+  private void collect() {
+    for (PeerUrl url : List.copyOf(pending.keySet())) {
+      if (Objects.requireNonNull(pending.get(url)).isDone()) {
+        responses.put(url, Objects.requireNonNull(pending.remove(url)).join());
+      }
+    }
+    Map<String, JsonNode> before = reports;
+    reports = new HashMap<>();
     error = null;
-    reports =
-        Flux.fromIterable(all)
-            .flatMapSequential(this::request)
-            .filter(this::accept)
-            .map(Response::report)
-            .collectMap(report -> report.path("id").asText())
-            .blockOptional()
-            .orElseThrow();
-    reports.keySet().forEach(id -> reportedAt.put(id, System.nanoTime()));
+    responses.forEach(this::accept);
+    // A rate needs two different reports, but a slow member's report is shown more than once.
+    before.entrySet().stream()
+        .filter(old -> !old.getValue().equals(reports.get(old.getKey())))
+        .forEach(old -> previous.put(old.getKey(), old.getValue()));
+    previous.keySet().retainAll(reports.keySet());
     // The members would otherwise disappear from the output when none of them responds.
     if (!reports.isEmpty()) {
       ids.clear();
@@ -116,20 +146,27 @@ final class ClusterWatch {
       urls.putAll(peers);
       ids.addAll(peers.keySet());
     }
+    // A removed member would otherwise be requested for ever.
+    urls.keySet().retainAll(ids);
+    reportedAt.keySet().retainAll(ids);
   }
 
   /** A member of another cluster that has taken over a URL would otherwise be shown in this one. */
-  private boolean accept(Response response) {
+  private void accept(PeerUrl url, Response response) {
     if (cluster.equals(NO_CLUSTER)) {
       cluster = response.cluster();
     }
-    if (response.cluster().equals(cluster) || response.cluster().equals(NO_CLUSTER)) {
-      return true;
+    if (response.error() != null) {
+      error = response.error();
+    } else if (!response.cluster().equals(cluster) && !response.cluster().equals(NO_CLUSTER)) {
+      error =
+          "the report of %s is from cluster %s (expected: %s)"
+              .formatted(url, response.cluster(), cluster);
+    } else if (!response.report().isMissingNode()) {
+      String id = response.report().path("id").asText();
+      reports.put(id, response.report());
+      reportedAt.put(id, response.nanos());
     }
-    error =
-        "the report of %s is from cluster %s (expected: %s)"
-            .formatted(response.url(), response.cluster(), cluster);
-    return false;
   }
 
   /** Throws if a URL is malformed. */
@@ -142,7 +179,10 @@ final class ClusterWatch {
                 Map.Entry::getKey, link -> PeerUrls.parse(link.getValue().path("urls").asText())));
   }
 
-  private Mono<Response> request(PeerUrl url) {
+  private Mono<Response> request(PeerUrl url, Duration timeout) {
+    String tooLong =
+        "the report of %s is too long (expected: at most %s characters)"
+            .formatted(url, MAX_REPORT_CHARS);
     return clients
         .apply(url)
         .get()
@@ -150,26 +190,29 @@ final class ClusterWatch {
         .response(
             (response, body) -> {
               String id = response.responseHeaders().get("X-Etcd-Cluster-ID", NO_CLUSTER);
-              return read(url, body.asString())
-                  .map(report -> new Response(url, ClusterId.parse(id).toString(), report));
+              return read(body.asString()).map(report -> received(id, report));
             })
         .singleOrEmpty()
-        .timeout(TIMEOUT)
-        .onErrorComplete();
+        .timeout(timeout)
+        .onErrorReturn(BufferOverflowException.class, Response.failed(tooLong))
+        .onErrorComplete()
+        .defaultIfEmpty(Response.failed(null));
   }
 
-  private Mono<JsonNode> read(PeerUrl url, Flux<String> body) {
-    return body.collect(StringBuilder::new, (text, more) -> requireBounded(url, text.append(more)))
+  private static Response received(String header, JsonNode report) {
+    return new Response(ClusterId.parse(header).toString(), report, System.nanoTime(), null);
+  }
+
+  private static Mono<JsonNode> read(Flux<String> body) {
+    return body.collect(StringBuilder::new, (text, more) -> requireBounded(text.append(more)))
         .flatMap(text -> Mono.fromCallable(() -> JSON.readTree(text.toString())))
         .filter(report -> report.has("links") && peersIn(report).size() <= MAX_LINKS);
   }
 
   /** An endless response would otherwise fill the heap. */
-  private void requireBounded(PeerUrl url, StringBuilder text) {
+  private static void requireBounded(StringBuilder text) {
     if (text.length() > MAX_REPORT_CHARS) {
-      String limit = " is too long (expected: at most " + MAX_REPORT_CHARS + " characters)";
-      error = "the report of " + url + limit;
-      throw new IllegalArgumentException(error);
+      throw new BufferOverflowException();
     }
   }
 

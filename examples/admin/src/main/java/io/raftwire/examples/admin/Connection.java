@@ -71,7 +71,9 @@ final class Connection {
 
   ClusterWatch watch() throws SSLException {
     return new ClusterWatch(
-        RaftHttpTransport.peerClients(HttpClient.create(), tls()), Objects.requireNonNull(urls));
+        RaftHttpTransport.peerClients(HttpClient.create(), tls()),
+        Objects.requireNonNull(urls),
+        Duration.ofSeconds(timeoutSeconds));
   }
 
   /** Returns a host that belongs to a cluster, for a command that uses the catalog. */

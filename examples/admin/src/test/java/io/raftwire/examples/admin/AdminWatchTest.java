@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -33,11 +34,19 @@ import reactor.netty.http.server.HttpServer;
 
 class AdminWatchTest {
 
+  private static final String TIMEOUT = "--timeout=" + Lab.PATIENCE.toSeconds();
+
   private final StringWriter out = new StringWriter();
   private final Disposable.Composite servers = Disposables.composite();
   // The cluster id of each fake member that responds.
   private final Map<Integer, String> clusters = new ConcurrentHashMap<>();
   private final Map<Integer, String> urls = new ConcurrentHashMap<>();
+  // Further JSON members of the fake members' reports, and of their links.
+  private final Map<Integer, String> details = new ConcurrentHashMap<>();
+  private volatile String linkDetails = "";
+  private final AtomicLong requestsToSecond = new AtomicLong();
+  private volatile boolean secondHangs;
+  private volatile boolean secondIsRemoved;
   private Thread watch = new Thread(() -> {});
 
   @TempDir private Path root;
@@ -85,9 +94,9 @@ class AdminWatchTest {
           await(
               now ->
                   now.at("/members/0/state").asText().matches("down, last report \\d+ s ago")
-                      && now.at("/members/2/state").asText().contains("leader"));
+                      && now.at("/members/2/state").asText().contains("leader")
+                      && now.at("/members/0/lag").isNull());
       assertThat(rest.at("/links/2/to 1").asText()).isEqualTo("down");
-      assertThat(rest.at("/members/0/lag").isNull()).isTrue();
     }
   }
 
@@ -139,7 +148,7 @@ class AdminWatchTest {
 
       padding.updateAndGet(spaces -> spaces + " ");
       await(now -> now.path("error").asText().equals(error));
-      assertThat(lab.fails(1, "status", "--url=" + url, "--watch")).contains(error);
+      assertThat(lab.fails(1, "status", "--url=" + url, "--watch", TIMEOUT)).contains(error);
     } finally {
       member.disposeNow();
     }
@@ -149,21 +158,63 @@ class AdminWatchTest {
   void dropsTheReportOfAnotherClusterButNotThatOfAWaitingMember() {
     watchFakeMembers();
     clusters.put(2, "b");
-    JsonNode foreign = await(now -> now.path("reporting").asText().equals("1 of 2"));
-    assertThat(foreign.path("error").asText())
-        .isEqualTo("the report of " + urls.get(2) + " is from cluster b (expected: a)");
+    awaitForeignReport();
 
     clusters.put(2, "0");
     await(now -> now.path("reporting").asText().equals("2 of 2"));
   }
 
+  // A request that times out on a busy machine also leaves one report, but no error.
+  private void awaitForeignReport() {
+    String error = "the report of " + urls.get(2) + " is from cluster b (expected: a)";
+    await(
+        now ->
+            now.path("reporting").asText().equals("1 of 2")
+                && now.path("error").asText().equals(error));
+  }
+
+  @Test
+  void refreshesWhileAMemberHangs() {
+    watchFakeMembers();
+
+    secondHangs = true;
+    awaitMoreOutputsThanRequestsToSecond();
+    awaitOnlyFirstWithLinks("1000.0 B/s, 2.0 ms, 3.0 KiB saved", "500.0 B/s, 2.0 ms");
+
+    secondHangs = false;
+    await(now -> now.path("reporting").asText().equals("2 of 2"));
+  }
+
+  @Test
+  void stopsRequestingARemovedMember() {
+    watchFakeMembers();
+
+    secondIsRemoved = true;
+    clusters.remove(2);
+    await(now -> now.path("reporting").asText().equals("1 of 1"));
+    awaitMoreOutputsThanRequestsToSecond();
+  }
+
+  private void awaitMoreOutputsThanRequestsToSecond() {
+    LongSupplier surplus = () -> out.toString().lines().count() - requestsToSecond.get();
+    long before = surplus.getAsLong();
+    await(now -> surplus.getAsLong() >= before + 3);
+  }
+
+  private void awaitOnlyFirstWithLinks(String toSecond, String fromSecond) {
+    await(
+        now ->
+            now.path("reporting").asText().equals("1 of 2")
+                && now.at("/links/0/to 2").asText().equals(toSecond)
+                && now.at("/links/1/to 1").asText().equals(fromSecond));
+  }
+
   @Test
   void keepsShowingMembersThatDoNotReport() {
     watchFakeMembers();
+
     clusters.remove(2);
-    JsonNode one = await(now -> now.path("reporting").asText().equals("1 of 2"));
-    assertThat(one.at("/links/0/to 2").asText()).isEqualTo("1000.0 B/s, 2.0 ms, 3.0 KiB saved");
-    assertThat(one.at("/links/1/to 1").asText()).isEqualTo("500.0 B/s, 2.0 ms");
+    awaitOnlyFirstWithLinks("1000.0 B/s, 2.0 ms, 3.0 KiB saved", "500.0 B/s, 2.0 ms");
 
     clusters.remove(1);
     JsonNode none = await(now -> now.path("reporting").asText().startsWith("0 of"));
@@ -181,6 +232,12 @@ class AdminWatchTest {
               .host("127.0.0.1")
               .handle(
                   (request, response) -> {
+                    if (id == 2) {
+                      requestsToSecond.incrementAndGet();
+                      if (secondHangs) {
+                        return Mono.never();
+                      }
+                    }
                     String cluster = clusters.get(id);
                     return cluster == null
                         ? response.sendNotFound()
@@ -198,16 +255,19 @@ class AdminWatchTest {
   }
 
   private String fakeReport(int id, long seconds) {
-    return """
-        {"id": "%s", "time": %s, "links": {"%s": {"urls": "%s", "state": "connected",
-         "rtt": 0.002, "sent": %s, "received": %s, "saved": 3072}}}
+    String link =
         """
-        .formatted(id, 1000 * seconds, 3 - id, urls.get(3 - id), 1000 * seconds, 500 * seconds);
+        "%s": {%s "urls": "%s", "state": "connected",
+         "rtt": 0.002, "sent": %s, "received": %s, "saved": 3072}
+        """
+            .formatted(3 - id, linkDetails, urls.get(3 - id), 1000 * seconds, 500 * seconds);
+    return "{%s \"id\": \"%s\", \"time\": %s, \"links\": {%s}}"
+        .formatted(details.getOrDefault(id, ""), id, 1000 * seconds, secondIsRemoved ? "" : link);
   }
 
   private void watch(String... options) {
     String[] args =
-        Stream.concat(Stream.of("status", "--watch", "--json"), Stream.of(options))
+        Stream.concat(Stream.of("status", "--watch", "--json", TIMEOUT), Stream.of(options))
             .toArray(String[]::new);
     PrintWriter writer = new PrintWriter(out);
     watch = new Thread(() -> AdminTool.run(new StringReader(""), writer, writer, args));
