@@ -130,6 +130,11 @@ public final class Link {
     if (roundTrip != null && dialledStreams > 0) {
       json.put("rtt", roundTrip.toNanos() / 1e9);
     }
+    // A host has no pipeline to fall back on, so it sends nothing unless all streams are open.
+    if (!lanes.containsKey(PeerChannel.PIPELINE)
+        && Math.min(dialledStreams, acceptedStreams) < lanes.size()) {
+      json.put("blocked", true);
+    }
     return json;
   }
 

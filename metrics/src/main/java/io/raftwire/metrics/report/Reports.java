@@ -36,7 +36,7 @@ import reactor.core.publisher.Mono;
  * </pre>
  *
  * The time is in milliseconds of a monotonic clock, and the byte counts are totals. An unknown
- * value is absent.
+ * value is absent. A link between hosts that carries no messages has {@code "blocked": true}.
  */
 public final class Reports {
 

@@ -8,10 +8,12 @@ import {bytes, bytesPerSecond, count, make, rows, seconds, set} from './dom.js';
 const FRESH_MILLIS = 4000;
 const RATE_SAMPLES = 4;
 const MAX_LINKS = 128;
+const FLOWING = ['connected', 'saturated'];
 const EXPLANATIONS = {
   'connected': 'The sender is connected to the receiver.',
   'saturated': 'The load delays messages by 100 ms or more.',
   'one-way': 'The sender cannot connect to the receiver, but the receiver can connect to the sender.',
+  'blocked': 'The sender can connect, but hosts exchange messages only while each is connected to the other.',
   'cut': 'Neither member can connect to the other.',
   'down': 'No member that reports can connect to this one.',
   'unknown': 'Neither member has reported recently.',
@@ -64,6 +66,7 @@ export class Cluster {
   link(from, to) {
     const [own, other] = [this.report(from)?.links[to], this.report(to)?.links[from]];
     if (this.isDown(from) || this.isDown(to)) return {state: 'down'};
+    if (own ? own.blocked && FLOWING.includes(own.state) : other?.blocked && other.state !== 'cut') return {state: 'blocked'};
     if (own) {
       const state = own.state === 'cut' && other && other.state !== 'cut' && other.state !== 'one-way' ? 'one-way' : own.state;
       return {state, rate: this.#rate(from, to, 'sent'), rtt: own.rtt, saved: own.saved};
@@ -132,7 +135,7 @@ export function matrix(stateOf) {
           if (to === from) return;
           const link = cluster.link(from, to);
           const state = stateOf(from, to) ?? link.state;
-          const flows = state === 'connected' || state === 'saturated';
+          const flows = FLOWING.includes(state);
           cell.dataset.state = state;
           cell.title = EXPLANATIONS[state] ?? '';
           set(cell.firstChild, flows ? bytesPerSecond(link.rate) : state);

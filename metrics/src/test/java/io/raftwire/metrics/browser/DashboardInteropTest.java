@@ -395,6 +395,46 @@ class DashboardInteropTest {
     assertThat(page.locator("#dropped")).containsText("0/s0 in total");
   }
 
+  @Test
+  void aOneWayLinkBetweenHostsIsBlocked() throws IOException {
+    int port = Program.freePort();
+    Wire toSecond = new Wire(port);
+    resources.push(toSecond);
+    List<String> urls = List.of("http://127.0.0.1:" + Program.freePort(), toSecond.url());
+    List<MeterRegistry> registries = List.of(new SimpleMeterRegistry(), new SimpleMeterRegistry());
+    List<RaftHost<String, String, Discard>> hosts = new ArrayList<>();
+    for (int id = 1; id <= 2; id++) {
+      PeerUrls listen = PeerUrls.of(id == 1 ? urls.get(0) : "http://127.0.0.1:" + port);
+      RaftHost<String, String, Discard> host =
+          RaftHost.builder(MemberId.of(id), group -> new Discard(), Codec.STRING, Codec.STRING)
+              .directory(directory.resolve("host-" + id))
+              .url(urls.get(id - 1))
+              .initialMembers(String.join(",", urls))
+              .transport(
+                  RaftHttpTransport.multiplexFactory(
+                      ClusterId.of(1), config -> config.listenUrls(listen)))
+              .recorder(RaftwireMetrics.ofHost(registries.get(id - 1)))
+              .build();
+      resources.push(() -> host.kill().block(SOON));
+      hosts.add(host);
+    }
+    Flux.fromIterable(hosts).flatMap(RaftHost::start).then(hosts.get(0).found()).block(SOON);
+    List<Page> pages =
+        registries.stream()
+            .map(registry -> open(dashboard(registry).serve(0), 1280, ColorScheme.LIGHT))
+            .toList();
+    assertThat(pages.get(0).locator("#matrix td[data-state=connected]")).hasCount(2);
+
+    toSecond.close();
+
+    // The first host can no longer request the report of the second.
+    assertThat(pages.get(0).locator("#members tbody tr[data-state=unknown]")).hasCount(1);
+    for (Page page : pages) {
+      assertThat(cell(page, 1, 2)).hasAttribute("data-state", "one-way");
+      assertThat(cell(page, 2, 1)).hasAttribute("data-state", "blocked");
+    }
+  }
+
   /** Link heartbeats never stop, so the page must show a total between two readings. */
   private static void assertTotals(Page page, MeterRegistry registry) {
     for (String direction : List.of("sent", "received")) {

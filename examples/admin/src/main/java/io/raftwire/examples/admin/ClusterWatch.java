@@ -300,6 +300,10 @@ final class ClusterWatch {
     String back = other.path("state").asText();
     if (isDown(from) || isDown(to)) {
       return "down";
+    } else if (link.isMissingNode()
+        ? other.has("blocked") && !back.equals("cut")
+        : link.has("blocked") && FLOWING.contains(state)) {
+      return "blocked";
     } else if (link.isMissingNode() && !other.isMissingNode()) {
       return back.equals("cut") ? "cut" : traffic(to, from, "received");
     } else if (!FLOWING.contains(state)) {

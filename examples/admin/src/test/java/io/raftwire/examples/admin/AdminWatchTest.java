@@ -174,6 +174,15 @@ class AdminWatchTest {
   }
 
   @Test
+  void showsABlockedLinkFromEitherReport() {
+    linkDetails = "\"blocked\": true,";
+    watchFakeMembers();
+
+    clusters.remove(2);
+    awaitOnlyFirstWithLinks("blocked", "blocked");
+  }
+
+  @Test
   void refreshesWhileAMemberHangs() {
     watchFakeMembers();
 
