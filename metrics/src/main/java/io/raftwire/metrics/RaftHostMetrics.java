@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.observation.ObservationRegistry;
+import io.raftwire.ClusterId;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.TransportRecorder;
 import io.raftwire.metrics.report.Reports;
@@ -170,6 +171,11 @@ public final class RaftHostMetrics implements HostRecorder {
   @Override
   public void readiness(Supplier<String> condition) {
     reports.detail("condition", condition);
+  }
+
+  @Override
+  public void cluster(Supplier<ClusterId> id) {
+    reports.detail("cluster", id);
   }
 
   @Override

@@ -70,6 +70,20 @@ class HostReportTest {
     eventually(() -> assertThat(whenAGroupStarted).isEqualTo("starting"));
   }
 
+  @Test
+  void twoClustersOfHostsHaveDifferentIds() {
+    List<String> ids = new ArrayList<>();
+    for (String name : List.of("one", "other")) {
+      RaftHost<String, String, Discard> host = start(name);
+      assertThat(reported("cluster")).isEqualTo("0");
+      host.found().block(WAIT);
+      eventually(() -> assertThat(host.isReady()).isTrue());
+      host.stop().block(WAIT);
+      ids.add(reported("cluster"));
+    }
+    assertThat(ids).doesNotHaveDuplicates().doesNotContain("0");
+  }
+
   private RaftHost<String, String, Discard> start(String name) {
     RaftHost<String, String, Discard> host =
         RaftHost.builder(MemberId.of(1), group -> new Discard(1), Codec.STRING, Codec.STRING)

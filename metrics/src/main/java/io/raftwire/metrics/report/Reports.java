@@ -36,7 +36,8 @@ import reactor.core.publisher.Mono;
  * </pre>
  *
  * The time is in milliseconds of a monotonic clock, and the byte counts are totals. An unknown
- * value is absent. A link between hosts that carries no messages has {@code "blocked": true}.
+ * value is absent. A link between hosts that carries no messages has {@code "blocked": true}. A
+ * host also names its {@code cluster}, because clusters of hosts may share the transport's id.
  */
 public final class Reports {
 

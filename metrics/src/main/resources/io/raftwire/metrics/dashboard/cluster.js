@@ -26,10 +26,11 @@ export class Cluster {
 
   update(list) {
     this.#ages = new Map();
+    const own = clusterOf(parse(list[0]?.report));
     for (const {id, age, report} of list) {
       const parsed = parse(report);
-      // Another member may have taken over the URL.
-      if (parsed?.id !== id) continue;
+      // Another member, or a host of another cluster with the same id, may have taken over the URL.
+      if (parsed?.id !== id || own && (clusterOf(parsed) ?? own) !== own) continue;
       const kept = (this.#recent.get(id) ?? []).filter(old => old.time < parsed.time && parsed.time - old.time <= RATE_SAMPLES * 1000);
       this.#recent.set(id, [...kept, parsed]);
       this.#ages.set(id, age);
@@ -81,6 +82,9 @@ export class Cluster {
     return last.time > first.time && increase >= 0 ? 1000 * increase / (last.time - first.time) : null;
   }
 }
+
+/** Only a host names its cluster, and it names 0 while it waits for one. */
+const clusterOf = report => report?.cluster === '0' ? undefined : report?.cluster;
 
 function parse(text) {
   try {

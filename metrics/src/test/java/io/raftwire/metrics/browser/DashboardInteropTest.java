@@ -435,6 +435,22 @@ class DashboardInteropTest {
     }
   }
 
+  @Test
+  void theReportOfAnotherClusterOfHostsIsIgnored() {
+    Page page = open(dashboard(new SimpleMeterRegistry()).serve(0), 1280, ColorScheme.LIGHT);
+    String reporting =
+        """
+        async clusters => {
+          const {Cluster} = await import(location.href + 'cluster.js');
+          const shown = new Cluster();
+          shown.update(clusters.map((cluster, i) => ({id: `${i}`, age: 0, report: JSON.stringify({id: `${i}`, cluster, time: 0, gauges: {}, links: {}})})));
+          return shown.reports.map(report => report.cluster).join();
+        }\
+        """;
+    assertThat(page.evaluate(reporting, List.of("a", "b", "0", "a"))).isEqualTo("a,0,a");
+    assertThat(page.evaluate(reporting, List.of("0", "a"))).isEqualTo("0,a");
+  }
+
   /** Link heartbeats never stop, so the page must show a total between two readings. */
   private static void assertTotals(Page page, MeterRegistry registry) {
     for (String direction : List.of("sent", "received")) {

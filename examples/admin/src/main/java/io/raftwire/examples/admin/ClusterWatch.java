@@ -200,7 +200,9 @@ final class ClusterWatch {
   }
 
   private static Response received(String header, JsonNode report) {
-    return new Response(ClusterId.parse(header).toString(), report, System.nanoTime(), null);
+    // Clusters of hosts may share the transport's id, so a host's report names the catalog's.
+    String id = report.path("cluster").asText(header);
+    return new Response(ClusterId.parse(id).toString(), report, System.nanoTime(), null);
   }
 
   private static Mono<JsonNode> read(Flux<String> body) {

@@ -164,6 +164,15 @@ class AdminWatchTest {
     await(now -> now.path("reporting").asText().equals("2 of 2"));
   }
 
+  @Test
+  void dropsTheReportOfAnotherClusterOfHosts() {
+    details.put(1, "\"cluster\": \"a\",");
+    watchFakeMembers();
+
+    details.put(2, "\"cluster\": \"b\",");
+    awaitForeignReport();
+  }
+
   // A request that times out on a busy machine also leaves one report, but no error.
   private void awaitForeignReport() {
     String error = "the report of " + urls.get(2) + " is from cluster b (expected: a)";

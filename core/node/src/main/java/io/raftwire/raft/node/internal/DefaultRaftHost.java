@@ -150,6 +150,9 @@ public final class DefaultRaftHost implements Host.Groups {
   // The transport serves reports at once, and one without a condition would look healthy.
   private Mono<Void> startTransport() {
     config.recorder().readiness(this::condition);
+    config
+        .recorder()
+        .cluster(() -> Objects.requireNonNull(store.identity(Catalog.GROUP)).cluster());
     return router.start();
   }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.spi;
 
+import io.raftwire.ClusterId;
 import io.raftwire.TransportRecorder;
 import io.raftwire.raft.node.Placement;
 import java.time.Duration;
@@ -59,6 +60,13 @@ public interface HostRecorder {
    * "starting". Called once, before the transport starts; the supplier may be called on any thread.
    */
   default void readiness(Supplier<String> condition) {}
+
+  /**
+   * Provides the id of the cluster of hosts, which is the catalog's and not the transport's. It is
+   * 0 while the host waits for a cluster. Called once, before the transport starts; the supplier
+   * may be called on any thread.
+   */
+  default void cluster(Supplier<ClusterId> id) {}
 
   /** Records an fsync of the shared write-ahead log, and the number of entries that it covered. */
   default void synced(Duration duration, int entries) {}

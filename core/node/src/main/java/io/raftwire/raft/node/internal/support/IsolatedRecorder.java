@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.support;
 
 import static java.util.Objects.requireNonNull;
 
+import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.TransportRecorder;
 import io.raftwire.raft.node.ClusterStatus;
@@ -194,6 +195,11 @@ public final class IsolatedRecorder {
     @Override
     public void readiness(Supplier<String> condition) {
       run(() -> delegate.readiness(condition));
+    }
+
+    @Override
+    public void cluster(Supplier<ClusterId> id) {
+      run(() -> delegate.cluster(id));
     }
 
     @Override
