@@ -139,10 +139,11 @@ final class TestRecorder implements TransportRecorder {
         DropReason reason,
         long messages,
         long bytes) {
-      dropped.addAndGet(messages);
       if (drops.size() < 10_000) {
         drops.add(new Drop(channel, messageClass, reason, messages));
       }
+      // This comes last, because tests await the count and then assert on the list.
+      dropped.addAndGet(messages);
     }
 
     @Override
