@@ -32,8 +32,9 @@ public final class Payloads {
   }
 
   /**
-   * Returns a message that travels like a vote or a heartbeat. It does not wait for bulk payloads,
-   * and a full lane has a reserve for it. Keep it small.
+   * Returns a message that travels like a vote or a heartbeat. It never shares a lane with bulk
+   * payloads, so it leaves without waiting for those that are queued. A full lane has a reserve for
+   * it. Keep it small.
    */
   public static Message urgent(MemberId to, ByteString payload) {
     return message(MessageType.MsgUrgentPayload, to, payload);

@@ -72,7 +72,6 @@ public final class Lane extends AbstractLane<Message> {
     this.maxBytes = maxBytes;
     this.recorder = recorder;
     this.onCapacity = onCapacity;
-    recorder.lane(channel, this);
   }
 
   /** Returns the channel that consumes this lane. */

@@ -24,9 +24,9 @@ import reactor.core.publisher.Mono;
 
 /**
  * One peer: four streams, a pipeline, snapshots and probes (rafthttp's {@code peer.go}). A MsgApp
- * or a bulk payload uses the msgapp stream and falls back to the message stream, which carries all
- * other messages. A MsgProp for another Raftwire transport travels like a MsgApp. Without a
- * suitable stream, a message falls back to the pipeline.
+ * uses the msgapp stream and falls back to the message stream, which carries all other messages. A
+ * MsgProp for another Raftwire transport travels like a MsgApp. A bulk payload uses no stream but
+ * the msgapp stream. Without a suitable stream, a message falls back to the pipeline.
  */
 public final class HttpPeer extends Remote implements Peer {
 
@@ -87,6 +87,10 @@ public final class HttpPeer extends Remote implements Peer {
 
   @Override
   Lane lane(Message message) {
+    // In the message stream's lane, a bulk payload would delay the urgent ones.
+    if (message.getType() == MessageType.MsgBulkPayload) {
+      return appWriter.attached() ? appWriter.lane() : super.lane(message);
+    }
     // etcd's stream of appends carries only MsgApp.
     boolean bulk =
         member().terms().raftwire()

@@ -101,7 +101,7 @@ public class Remote {
 
   /** Returns the lane that currently carries the given message. */
   Lane lane(Message message) {
-    return pipeline.lane();
+    return pipeline.lane(message);
   }
 
   final PeerSink sink() {

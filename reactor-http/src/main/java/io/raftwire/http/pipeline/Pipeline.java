@@ -23,6 +23,7 @@ import io.raftwire.http.lane.Lane;
 import io.raftwire.http.member.RemoteMember;
 import io.raftwire.internal.TransportThreads;
 import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.MessageType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,11 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-/** Sends messages to one peer by POST: a lane, and a {@code flatMap} that bounds concurrency. */
+/**
+ * Sends messages to one peer by POST: a lane, and a {@code flatMap} that bounds concurrency. Bulk
+ * payloads have a lane and a request of their own, because an urgent payload would otherwise wait
+ * for those that are queued or in flight.
+ */
 public final class Pipeline {
 
   private static final PeerChannel CHANNEL = PeerChannel.PIPELINE;
@@ -53,6 +58,7 @@ public final class Pipeline {
   private final RemoteMember member;
   private final HttpClients clients;
   private final Lane lane;
+  private final Lane bulkLane;
   private final Sinks.Empty<Void> drained = Sinks.empty();
   private final AtomicBoolean started = new AtomicBoolean();
   private final Disposable.Swap running = Disposables.swap();
@@ -60,19 +66,32 @@ public final class Pipeline {
   /**
    * Creates a pipeline that does not send until {@link #start} is called.
    *
-   * @param onCapacity called when the lane has free capacity again
+   * @param onCapacity called when a lane has free capacity again
    */
   public Pipeline(RemoteMember member, HttpClients clients, Runnable onCapacity) {
     this.member = member;
     this.clients = clients;
-    this.lane =
-        new Lane(
-            CHANNEL, LANE_MESSAGES, member.config().laneBytes(), member.recorder(), onCapacity);
+    long laneBytes = member.config().laneBytes();
+    this.lane = new Lane(CHANNEL, LANE_MESSAGES, laneBytes, member.recorder(), onCapacity);
+    this.bulkLane = new Lane(CHANNEL, LANE_MESSAGES, laneBytes, member.recorder(), onCapacity);
+    member.recorder().lane(CHANNEL, new Gauges(lane, bulkLane));
   }
 
-  /** Returns the queue of messages to send. */
-  public Lane lane() {
-    return lane;
+  private record Gauges(Lane first, Lane second) implements PeerRecorder.Lane {
+    @Override
+    public long messages() {
+      return first.messages() + second.messages();
+    }
+
+    @Override
+    public long bytes() {
+      return first.bytes() + second.bytes();
+    }
+  }
+
+  /** Returns the queue for a message. */
+  public Lane lane(Message message) {
+    return message.getType() == MessageType.MsgBulkPayload ? bulkLane : lane;
   }
 
   /** Starts sending. Idempotent. */
@@ -81,6 +100,7 @@ public final class Pipeline {
       running.update(
           lane.flux()
               .flatMap(this::postOrDrop, CONCURRENCY)
+              .mergeWith(bulkLane.flux().flatMap(this::postOrDrop, 1))
               .doOnDiscard(Message.class, message -> dropped(message, DropReason.REMOVED))
               .doOnComplete(drained::tryEmitEmpty)
               .subscribe());
@@ -96,6 +116,7 @@ public final class Pipeline {
     return Mono.defer(
             () -> {
               lane.completeWhenDrained();
+              bulkLane.completeWhenDrained();
               return started.get()
                   ? drained.asMono().timeout(drain, Mono.empty(), TransportThreads.TIMER)
                   : Mono.empty();
@@ -104,10 +125,14 @@ public final class Pipeline {
             Mono.fromRunnable(
                 () -> {
                   running.dispose();
-                  Lane.Dropped dropped = lane.close(DropReason.REMOVED);
-                  member.reportDrops(
-                      CHANNEL, DropReason.REMOVED, dropped.messages(), dropped.bytes());
+                  close(lane);
+                  close(bulkLane);
                 }));
+  }
+
+  private void close(Lane stopped) {
+    Lane.Dropped dropped = stopped.close(DropReason.REMOVED);
+    member.reportDrops(CHANNEL, DropReason.REMOVED, dropped.messages(), dropped.bytes());
   }
 
   private Mono<Void> postOrDrop(Message message) {

@@ -77,6 +77,7 @@ public final class StreamWriter {
             member.config().laneBytes(),
             member.recorder(),
             onCapacity);
+    member.recorder().lane(type.channel(), lane);
   }
 
   RemoteMember member() {

@@ -77,7 +77,7 @@ class RaftwireGoTest extends TransportConformanceTest {
         .containsExactlyInAnyOrder(MessageType.MsgApp, MessageType.MsgAppResp);
     assertThat(member.records(etcd).drops)
         .containsExactlyInAnyOrder(
-            new Drop(PeerChannel.MESSAGE, MessageClass.BULK, DropReason.PAYLOAD_FOR_ETCD, 1),
+            new Drop(PeerChannel.MSGAPP, MessageClass.BULK, DropReason.PAYLOAD_FOR_ETCD, 1),
             new Drop(PeerChannel.MESSAGE, MessageClass.URGENT, DropReason.PAYLOAD_FOR_ETCD, 1));
   }
 

@@ -8,6 +8,8 @@ import com.google.protobuf.ByteString;
 import io.raftwire.DropReason;
 import io.raftwire.LinkFailure.Reason;
 import io.raftwire.MemberId;
+import io.raftwire.MessageClass;
+import io.raftwire.Payloads;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.http.config.RaftHttpConfig;
@@ -82,6 +84,31 @@ class StreamWriteTest {
 
   private void send(Message message) {
     assertThat(member.send(message)).isTrue();
+  }
+
+  /** An urgent payload would otherwise wait in the message stream's lane until they are written. */
+  @Test
+  void bulkPayloadsWithoutTheirStreamTakeThePipelineAndNotTheMessageStream() {
+    start();
+    RawHttp http = RawHttp.connect(member.port());
+    connections.add(http);
+    RawRequest request = RawRequest.stream("message", PEER, ME).header("X-Raftwire-Token", "1");
+    assertThat(http.send(request.toString()).head().status()).isEqualTo(200);
+    TestRecorder.PeerRecords records = member.records(PEER);
+    Await.until(
+        "the stream is attached", () -> records.opened(PeerChannel.MESSAGE, Direction.SEND) == 1);
+
+    send(Payloads.bulk(PEER, ByteString.EMPTY));
+    send(Payloads.urgent(PEER, ByteString.EMPTY));
+
+    // The POST fails, because nothing listens at the peer's URL.
+    Await.until(
+        "both have left their lanes",
+        () -> records.sent.get(PeerChannel.MESSAGE).get() + records.dropped.get() == 2);
+    assertThat(records.drops)
+        .containsExactly(
+            new TestRecorder.Drop(
+                PeerChannel.PIPELINE, MessageClass.BULK, DropReason.POST_FAILED, 1));
   }
 
   // ---- bytes ----------------------------------------------------------------------------------

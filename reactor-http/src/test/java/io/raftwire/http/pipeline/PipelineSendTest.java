@@ -5,11 +5,13 @@ package io.raftwire.http.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.raftwire.DropReason;
 import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
 import io.raftwire.MemberId;
+import io.raftwire.Payloads;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerUrls;
 import io.raftwire.SendOutcome;
@@ -159,6 +161,36 @@ class PipelineSendTest {
       }
       assertThat(indexes).doesNotHaveDuplicates().hasSize(69);
       assertThat(member.events(TransportEvent.MessagesDropped.class)).isEmpty();
+    }
+  }
+
+  @Test
+  @Timeout(120)
+  void anUrgentPayloadPassesBulkPayloadsThatAreQueuedOrInFlight() throws Exception {
+    MemberId to = MemberId.of(2);
+    CountDownLatch urgent = new CountDownLatch(1);
+    CountDownLatch release = new CountDownLatch(1);
+    try (RawServer peer =
+            RawServer.start(
+                (request, reply) -> {
+                  if (Message.parseFrom(request.body()).getType() == MessageType.MsgUrgentPayload) {
+                    urgent.countDown();
+                  }
+                  release.await();
+                  reply.send(204, "", "");
+                });
+        Member member = Member.start(1, config -> config.linkTimeout(Duration.ofHours(1)))) {
+      member.transport().addRemote(to, PeerUrls.of(peer.url()));
+      for (int i = 0; i < 20; i++) {
+        assertThat(member.transport().send(Payloads.bulk(to, ByteString.EMPTY)).queued()).isTrue();
+      }
+      member.transport().send(Payloads.urgent(to, ByteString.EMPTY));
+
+      assertThat(urgent.await(30, TimeUnit.SECONDS)).as("the urgent payload has arrived").isTrue();
+      release.countDown();
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> peer.requests("/raft/extended").size() == 21);
     }
   }
 
