@@ -13,7 +13,7 @@ import io.raftwire.raftpb.SnapshotMetadata;
  *
  * <pre>{@code
  * transport.peer(id).send(requests.map(bytes -> Payloads.bulk(id, bytes))).subscribe();
- * transport.inbound().map(Payloads::of).subscribe(engine::receive);
+ * transport.inbound().filter(Payloads::isPayload).map(Payloads::of).subscribe(engine::receive);
  * }</pre>
  *
  * A payload has the lanes, back-pressure, pipeline, TLS and meters of any other message. It may be
@@ -55,17 +55,28 @@ public final class Payloads {
   }
 
   /**
+   * Returns whether a message carries a payload. A receiver checks this first, because a
+   * misconfigured peer may send etcd's messages, for which {@link #of} would terminate its flux.
+   */
+  public static boolean isPayload(Message message) {
+    return switch (message.getType()) {
+      case MsgBulkPayload, MsgUrgentPayload -> true;
+      case MsgSnap -> message.hasContext();
+      default -> false;
+    };
+  }
+
+  /**
    * Returns the payload of a received message.
    *
-   * @throws IllegalArgumentException if the message is of another type
+   * @throws IllegalArgumentException unless it {@linkplain #isPayload carries one}
    */
   public static ByteString of(Message message) {
-    return switch (message.getType()) {
-      case MsgBulkPayload, MsgUrgentPayload, MsgSnap -> message.getContext();
-      default ->
-          throw new IllegalArgumentException(
-              "message type: " + message.getType() + " (expected: a payload)");
-    };
+    if (!isPayload(message)) {
+      throw new IllegalArgumentException(
+          "message type: " + message.getType() + " (expected: a payload)");
+    }
+    return message.getContext();
   }
 
   private static Message message(MessageType type, MemberId to, ByteString payload) {

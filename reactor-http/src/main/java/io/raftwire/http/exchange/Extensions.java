@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.exchange;
 
-import io.raftwire.raftpb.Message;
 
 /** Identifies what must never reach the Raft of an etcd member. */
 public final class Extensions {
@@ -15,13 +14,4 @@ public final class Extensions {
   public static final String PATH = "/raft/extended";
 
   private Extensions() {}
-
-  /** Returns whether a message carries an opaque {@linkplain io.raftwire.Payloads payload}. */
-  public static boolean isPayload(Message message) {
-    return switch (message.getType()) {
-      case MsgBulkPayload, MsgUrgentPayload -> true;
-      case MsgSnap -> message.hasContext();
-      default -> false;
-    };
-  }
 }

@@ -9,6 +9,7 @@ import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
 import io.raftwire.MessageClass;
+import io.raftwire.Payloads;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrl;
@@ -184,7 +185,7 @@ public final class Pipeline {
                         request.set(member.recorder().request(CHANNEL, headers::set));
                       })
                   .post()
-                  .uri(Extensions.isPayload(message) ? Extensions.PATH : PATH)
+                  .uri(Payloads.isPayload(message) ? Extensions.PATH : PATH)
                   .send(body(message))
                   .response(
                       (response, body) ->

@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
+import io.raftwire.Payloads;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerRecorder.Direction;
@@ -128,7 +129,7 @@ public final class SnapshotSender {
       member.recorder().snapshotStarted(Direction.SEND);
       log.atLevel(quiet ? Level.DEBUG : Level.INFO)
           .log("{}: sending snapshot {} to peer {}", member.local(), index(), member.id());
-      boolean extended = compresses || Extensions.isPayload(snapshot);
+      boolean extended = compresses || Payloads.isPayload(snapshot);
       Mono<Void> exchange =
           clients
               .dedicated(url, CHANNEL)

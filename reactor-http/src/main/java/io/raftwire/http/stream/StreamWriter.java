@@ -8,9 +8,9 @@ import io.raftwire.DropReason;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
 import io.raftwire.MessageClass;
+import io.raftwire.Payloads;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder.Direction;
-import io.raftwire.http.exchange.Extensions;
 import io.raftwire.http.lane.Lane;
 import io.raftwire.http.member.RemoteMember;
 import io.raftwire.internal.TransportThreads;
@@ -148,7 +148,7 @@ public final class StreamWriter {
   private List<Message> dropPayloads(List<Message> batch) {
     List<Message> kept = new ArrayList<>(batch.size());
     for (Message message : batch) {
-      if (Extensions.isPayload(message)) {
+      if (Payloads.isPayload(message)) {
         int size = message.getSerializedSize();
         member.dropped(
             type.channel(), MessageClass.of(message), DropReason.PAYLOAD_FOR_ETCD, 1, size);

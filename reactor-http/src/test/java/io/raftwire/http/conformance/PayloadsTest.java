@@ -115,6 +115,21 @@ class PayloadsTest {
   }
 
   @Test
+  void theDocumentedReceiverSkipsTheMessagesOfEtcd() {
+    MemberId to = MemberId.of(2);
+    Flux<Message> inbound =
+        Flux.just(
+            TestMessages.numbered(MemberId.of(1), to, 1),
+            Message.newBuilder().setType(MessageType.MsgSnap).build(),
+            Payloads.bulk(to, text("bulk")),
+            Payloads.urgent(to, text("urgent")),
+            Payloads.snapshot(to, 7, ByteString.EMPTY));
+
+    assertThat(inbound.filter(Payloads::isPayload).map(Payloads::of).toIterable())
+        .containsExactly(text("bulk"), text("urgent"), ByteString.EMPTY);
+  }
+
+  @Test
   void anotherMessageHasNoPayload() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Payloads.of(TestMessages.numbered(MemberId.of(1), MemberId.of(2), 1)))

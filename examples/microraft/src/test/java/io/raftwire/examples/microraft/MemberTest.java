@@ -11,6 +11,8 @@ import io.microraft.RaftConfig;
 import io.microraft.exception.NotLeaderException;
 import io.raftwire.Payloads;
 import io.raftwire.PeerUrls;
+import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.MessageType;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ServerSocket;
@@ -70,7 +72,14 @@ class MemberTest {
     Member lagging = members.get((members.indexOf(leader) + 1) % 3);
     Member other = members.get((members.indexOf(leader) + 2) % 3);
 
-    // A malformed payload must not end the receiver's inbound flux.
+    // Neither one of etcd's messages nor a malformed payload may terminate the inbound flux.
+    leader
+        .transport()
+        .send(
+            Message.newBuilder()
+                .setType(MessageType.MsgHeartbeat)
+                .setTo(other.transport().id().value())
+                .build());
     leader.transport().send(Payloads.urgent(other.transport().id(), ByteString.copyFromUtf8("x")));
     List<Member> majority = List.of(leader, other);
     majority.forEach(member -> member.transport().removePeer(lagging.transport().id()));
