@@ -31,8 +31,6 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   private static final List<PeerChannel> STREAMS = List.of(PeerChannel.MSGAPP, PeerChannel.MESSAGE);
   private static final List<PeerChannel> POSTS =
       List.of(PeerChannel.PIPELINE, PeerChannel.SNAPSHOT);
-  private static final List<PeerChannel> PROBED =
-      List.of(PeerChannel.MESSAGE, PeerChannel.PIPELINE);
 
   private final MeterSet meters;
   private final PeerRecorder etcd;
@@ -43,6 +41,8 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   private volatile Runnable hide = () -> {};
   // The number of open streams by channel and direction. Guarded by this.
   private final Map<List<?>, Integer> streams = new HashMap<>();
+  // Guarded by this.
+  private boolean active;
 
   RaftwirePeerRecorder(
       MeterSet meters,
@@ -157,10 +157,8 @@ final class RaftwirePeerRecorder implements PeerRecorder {
         meters.timer(RaftwireMeter.STREAM_LIFETIME, channel.label(), direction.label());
       }
       meters.gaugeValue(RaftwireMeter.PEER_ACTIVE);
-      for (PeerChannel over : PROBED) {
-        meters.timer(RaftwireMeter.PROBE_ROUND_TRIP, over.label());
-        meters.counter(RaftwireMeter.PROBE_FAILURES, over.label());
-      }
+      meters.timer(RaftwireMeter.PROBE_ROUND_TRIP, PeerChannel.PIPELINE.label());
+      meters.counter(RaftwireMeter.PROBE_FAILURES, PeerChannel.PIPELINE.label());
     } else {
       POSTS.forEach(this::registerTrafficMeters);
     }
@@ -183,13 +181,15 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   }
 
   @Override
-  public void active() {
+  public synchronized void active() {
+    active = true;
     etcd.active();
     meters.gaugeValue(RaftwireMeter.PEER_ACTIVE).set(1);
   }
 
   @Override
-  public void inactive(LinkFailure cause) {
+  public synchronized void inactive(LinkFailure cause) {
+    active = false;
     etcd.inactive(cause);
     meters.gaugeValue(RaftwireMeter.PEER_ACTIVE).set(0);
     forgetProbe();
@@ -256,9 +256,13 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   // ---- probes ----------------------------------------------------------------------------------
 
   @Override
-  public void probed(PeerChannel over, Duration roundTrip, Duration clockDifference) {
+  public synchronized void probed(PeerChannel over, Duration roundTrip, Duration clockDifference) {
     etcd.probed(over, roundTrip, clockDifference);
     meters.timer(RaftwireMeter.PROBE_ROUND_TRIP, over.label()).record(roundTrip);
+    // Any process at the peer's address responds to a probe, such as a member of another cluster.
+    if (!active) {
+      return;
+    }
     link.probed(roundTrip);
     long differenceNanos = TimeUnit.NANOSECONDS.convert(clockDifference);
     meters.gaugeIfKnown(RaftwireMeter.PEER_ROUND_TRIP, roundTrip::toNanos);

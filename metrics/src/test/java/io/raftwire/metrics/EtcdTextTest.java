@@ -44,7 +44,7 @@ class EtcdTextTest {
         .contains("\netcd_network_snapshot_send_success{To=\"b2\"} 1.0\n")
         .contains("\netcd_network_snapshot_receive_failures{From=\"b2\"} 1.0\n")
         .contains("\netcd_network_snapshot_send_inflights_total{To=\"b2\"} 0.0\n")
-        .contains("\netcd_network_active_peers{Local=\"a1\",Remote=\"b2\"} 0.0\n");
+        .contains("\netcd_network_active_peers{Local=\"a1\",Remote=\"b2\"} 1.0\n");
   }
 
   @Test

@@ -177,7 +177,8 @@ class MicrometerRecorderTest {
     peer.received(PeerChannel.MESSAGE, 4, 500);
     peer.dropped(PeerChannel.MESSAGE, MessageClass.VOTE, DropReason.STREAM_LOST, 5, 600);
     peer.queued(PeerChannel.MSGAPP, 2_000_000);
-    peer.probed(PeerChannel.MESSAGE, Duration.ofMillis(3), Duration.ofMillis(-1500));
+    peer.active();
+    peer.probed(PeerChannel.PIPELINE, Duration.ofMillis(3), Duration.ofMillis(-1500));
 
     assertThat(counter("raftwire.sent.messages", "channel", "msgapp")).isEqualTo(3);
     assertThat(counter("raftwire.sent.bytes", "channel", "msgapp")).isEqualTo(307);
@@ -265,14 +266,39 @@ class MicrometerRecorderTest {
     LinkFailure failure = LinkFailure.of(PeerChannel.MESSAGE, "read", Reason.BROKEN, "test");
     for (Runnable stop :
         List.<Runnable>of(
-            () -> peer.probeFailed(PeerChannel.MESSAGE), () -> peer.inactive(failure))) {
-      peer.probed(PeerChannel.MESSAGE, Duration.ofMillis(9), Duration.ofMillis(5));
-      peer.probed(PeerChannel.MESSAGE, Duration.ofMillis(3), Duration.ofMillis(5));
+            () -> peer.probeFailed(PeerChannel.PIPELINE), () -> peer.inactive(failure))) {
+      peer.active();
+      peer.probed(PeerChannel.PIPELINE, Duration.ofMillis(9), Duration.ofMillis(5));
+      peer.probed(PeerChannel.PIPELINE, Duration.ofMillis(3), Duration.ofMillis(5));
       assertThat(gauge("raftwire.peer.rtt")).isEqualTo(0.003);
       stop.run();
       assertThat(registry.find("raftwire.peer.rtt").gauge()).isNull();
       assertThat(registry.find("raftwire.clock.difference").gauge()).isNull();
     }
+  }
+
+  /** A member of another cluster that has taken over the peer's address responds to probes. */
+  @Test
+  void anInactivePeerHasNoRoundTripTimeEvenIfProbesSucceed() {
+    PeerRecorder peer = MicrometerRecorder.builder(registry).build().peer(LOCAL, PEER);
+    LinkFailure failure = LinkFailure.of(PeerChannel.MESSAGE, "read", Reason.BROKEN, "test");
+    // The peer has never been active in the first round, and is no longer active in the second.
+    for (int round = 0; round < 2; round++) {
+      peer.probed(PeerChannel.PIPELINE, Duration.ofMillis(3), Duration.ofMillis(5));
+      assertThat(registry.find("raftwire.peer.rtt").gauge()).isNull();
+      assertThat(registry.find("raftwire.clock.difference").gauge()).isNull();
+      peer.active();
+      peer.inactive(failure);
+    }
+  }
+
+  @Test
+  void onlyTheProbedChannelHasProbeMeters() {
+    Traffic.reportLanes(MicrometerRecorder.builder(registry).build().peer(LOCAL, PEER));
+    assertThat(ids())
+        .filteredOn(id -> id.getName().startsWith("raftwire.probe."))
+        .extracting(id -> id.getTag("channel"))
+        .containsOnly("pipeline");
   }
 
   @Test
@@ -428,7 +454,7 @@ class MicrometerRecorderTest {
       peer.active();
       peer.snapshotStarted(Direction.SEND);
       peer.snapshotProgress(Direction.SEND, 1000);
-      peer.probed(PeerChannel.MESSAGE, Duration.ZERO, Duration.ofSeconds(-seconds++));
+      peer.probed(PeerChannel.PIPELINE, Duration.ZERO, Duration.ofSeconds(-seconds++));
     }
     assertThat(gauge("raftwire.peer.active")).isEqualTo(2);
     assertThat(gauge("raftwire.queue.messages", "channel", "msgapp")).isEqualTo(6);

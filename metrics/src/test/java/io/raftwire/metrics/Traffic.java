@@ -65,6 +65,7 @@ final class Traffic {
     peer.inactive(LinkFailure.of(PeerChannel.MESSAGE, "read", Reason.CLOSED_BY_PEER, "test"));
     // These come last, because the failures above remove their gauges.
     peer.streamOpened(PeerChannel.MESSAGE, Direction.RECEIVE);
-    peer.probed(PeerChannel.MESSAGE, Duration.ofMillis(3), Duration.ofMillis(-1500));
+    peer.active();
+    peer.probed(PeerChannel.PIPELINE, Duration.ofMillis(3), Duration.ofMillis(-1500));
   }
 }

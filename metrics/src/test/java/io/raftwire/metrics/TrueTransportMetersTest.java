@@ -258,10 +258,19 @@ class TrueTransportMetersTest {
                       .formatted(ok, Instant.now().plusSeconds(3600));
                 });
     String peer =
-        serve(routes -> routes.get("/raft/probing", (in, out) -> out.sendString(health).then()));
-    start(1, one, peer, config -> config.linkTimeout(Duration.ofSeconds(1)));
+        serve(
+            routes ->
+                routes
+                    .get("/raft/probing", (in, out) -> out.sendString(health).then())
+                    .post("/raft", (in, out) -> in.receive().then(out.status(204).send())));
+    RaftHttpTransport sender =
+        start(1, one, peer, config -> config.linkTimeout(Duration.ofSeconds(1)));
+    // The peer has refused the streams, so it is inactive although it responds to probes.
+    eventually(() -> one.of("raftwire.probe.rtt").isGreaterThan(1));
+    one.assertAbsent("raftwire.peer.rtt", "raftwire.clock.difference");
     eventually(
         () -> {
+          sender.send(message(MessageType.MsgHeartbeat).build()); // An accepted POST activates it.
           one.of("raftwire.peer.rtt").isBetween(0.05, Math.max(0.05, secondsSince(began)));
           one.of("raftwire.clock.difference").isCloseTo(3600, within(secondsSince(began)));
         });
