@@ -70,9 +70,13 @@ public interface PeerRecorder {
   /** Records transferred bytes of a snapshot body, in their uncompressed size. */
   default void snapshotProgress(Direction direction, long bytes) {}
 
-  /** Records the completion or failure of a snapshot transfer. */
+  /**
+   * Records the completion or failure of a snapshot transfer. No progress of it follows.
+   *
+   * @param bytes the sum of its {@link #snapshotProgress}
+   */
   default void snapshotEnded(
-      Direction direction, Duration took, LinkFailure.@Nullable Reason failure) {}
+      Direction direction, long bytes, Duration took, LinkFailure.@Nullable Reason failure) {}
 
   /**
    * Records a successful probe.

@@ -203,8 +203,8 @@ final class SafeRecorder implements TransportRecorder {
 
     @Override
     public void snapshotEnded(
-        Direction direction, Duration took, LinkFailure.@Nullable Reason failure) {
-      runSafely(() -> peer.snapshotEnded(direction, took, failure));
+        Direction direction, long bytes, Duration took, LinkFailure.@Nullable Reason failure) {
+      runSafely(() -> peer.snapshotEnded(direction, bytes, took, failure));
     }
 
     @Override

@@ -68,7 +68,7 @@ class TransportRecorderTest {
           PeerChannel.MSGAPP, PeerRecorder.Direction.SEND, Reason.LOCAL, Duration.ZERO);
       peer.snapshotStarted(PeerRecorder.Direction.RECEIVE);
       peer.snapshotProgress(PeerRecorder.Direction.RECEIVE, 1);
-      peer.snapshotEnded(PeerRecorder.Direction.RECEIVE, Duration.ZERO, null);
+      peer.snapshotEnded(PeerRecorder.Direction.RECEIVE, 1, Duration.ZERO, null);
       peer.probed(PeerChannel.PIPELINE, Duration.ZERO, Duration.ZERO);
       peer.probeFailed(PeerChannel.PIPELINE);
       peer.request(PeerChannel.PIPELINE, (name, value) -> {}).ended(null);

@@ -78,7 +78,7 @@ final class EtcdPeerRecorder implements PeerRecorder {
 
   @Override
   public void snapshotEnded(
-      Direction direction, Duration duration, LinkFailure.@Nullable Reason failure) {
+      Direction direction, long bytes, Duration duration, LinkFailure.@Nullable Reason failure) {
     Snapshots snapshots = Snapshots.of(direction);
     meters.gaugeValue(snapshots.inflight).decrementAndGet();
     if (failure == null) {

@@ -240,12 +240,10 @@ final class RaftwirePeerRecorder implements PeerRecorder {
 
   @Override
   public void snapshotEnded(
-      Direction direction, Duration duration, LinkFailure.@Nullable Reason failure) {
-    etcd.snapshotEnded(direction, duration, failure);
-    if (meters.gaugeValue(RaftwireMeter.SNAPSHOT_INFLIGHT, direction.label()).decrementAndGet()
-        == 0) {
-      meters.gaugeValue(RaftwireMeter.SNAPSHOT_PROGRESS, direction.label()).set(0);
-    }
+      Direction direction, long bytes, Duration duration, LinkFailure.@Nullable Reason failure) {
+    etcd.snapshotEnded(direction, bytes, duration, failure);
+    meters.gaugeValue(RaftwireMeter.SNAPSHOT_PROGRESS, direction.label()).addAndGet(-bytes);
+    meters.gaugeValue(RaftwireMeter.SNAPSHOT_INFLIGHT, direction.label()).decrementAndGet();
     if (failure == null) {
       meters.timer(RaftwireMeter.SNAPSHOT_DURATION, direction.label()).record(duration);
     } else {

@@ -56,7 +56,7 @@ class EtcdTextTest {
     peer.snapshotStarted(PeerRecorder.Direction.SEND);
     System.gc();
     assertThat(registry.scrape()).contains(series + "1.0");
-    peer.snapshotEnded(PeerRecorder.Direction.SEND, Duration.ofSeconds(1), null);
+    peer.snapshotEnded(PeerRecorder.Direction.SEND, 0, Duration.ofSeconds(1), null);
     assertThat(registry.scrape()).contains(series + "0.0");
   }
 

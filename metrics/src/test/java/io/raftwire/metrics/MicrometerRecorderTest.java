@@ -238,7 +238,7 @@ class MicrometerRecorderTest {
     peer.snapshotProgress(Direction.RECEIVE, 500);
     assertThat(gauge("raftwire.snapshot.inflight", "direction", "receive")).isEqualTo(1);
     assertThat(gauge("raftwire.snapshot.progress", "direction", "receive")).isEqualTo(1500);
-    peer.snapshotEnded(Direction.RECEIVE, Duration.ofSeconds(2), null);
+    peer.snapshotEnded(Direction.RECEIVE, 1500, Duration.ofSeconds(2), null);
     assertThat(gauge("raftwire.snapshot.inflight", "direction", "receive")).isZero();
     assertThat(gauge("raftwire.snapshot.progress", "direction", "receive")).isZero();
     assertThat(counter("raftwire.snapshot.bytes", "direction", "receive")).isEqualTo(1500);

@@ -57,9 +57,9 @@ final class Traffic {
       peer.streamClosed(PeerChannel.MSGAPP, direction, Reason.READ_IDLE, Duration.ofSeconds(7));
       peer.snapshotStarted(direction);
       peer.snapshotProgress(direction, 1000);
-      peer.snapshotEnded(direction, Duration.ofMillis(300), null);
+      peer.snapshotEnded(direction, 1000, Duration.ofMillis(300), null);
       peer.snapshotStarted(direction);
-      peer.snapshotEnded(direction, Duration.ofMillis(300), Reason.BROKEN);
+      peer.snapshotEnded(direction, 0, Duration.ofMillis(300), Reason.BROKEN);
     }
     peer.probeFailed(PeerChannel.PIPELINE);
     peer.inactive(LinkFailure.of(PeerChannel.MESSAGE, "read", Reason.CLOSED_BY_PEER, "test"));

@@ -184,6 +184,21 @@ class TrueTransportMetersTest {
     }
   }
 
+  @Test
+  void theProgressOmitsAFinishedSnapshotWhileAnotherIsInFlight() throws IOException {
+    RaftHttpTransport sender = start(1, one, urls.get(1), config -> {});
+    others.add(start(2, two, urls.get(0), config -> {}).inbound().subscribe());
+    Flux<ByteBuf> body = Flux.just(BODY_BYTES).map(size -> Unpooled.wrappedBuffer(new byte[size]));
+    Disposable held = sender.sendSnapshot(snapshot(1), body.concatWith(Mono.never())).subscribe();
+    others.add(held);
+    eventually(() -> assertTransfers(1, BODY_BYTES, BODY_BYTES));
+
+    sender.sendSnapshot(snapshot(2), body).block(WAIT);
+    eventually(() -> assertTransfers(1, BODY_BYTES, 2 * BODY_BYTES));
+    held.dispose();
+    eventually(() -> assertTransfers(0, 0, 2 * BODY_BYTES));
+  }
+
   private void assertTransfers(int inflight, double progress, double total) {
     for (Readings own : List.of(one, two)) {
       String direction = own.equals(one) ? "send" : "receive";

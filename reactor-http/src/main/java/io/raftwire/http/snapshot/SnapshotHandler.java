@@ -203,6 +203,8 @@ public final class SnapshotHandler {
     private final AtomicBoolean ended = new AtomicBoolean();
     private boolean headRead;
     private boolean saved;
+    // Guarded by this.
+    private long receivedBytes;
     // switchOnFirst leaks the first part if the request fails before the store has subscribed.
     private volatile Part first = new Part(null, Unpooled.EMPTY_BUFFER);
 
@@ -301,6 +303,7 @@ public final class SnapshotHandler {
     private synchronized void count(ByteBuf body) {
       // The store's thread may still be decompressing, and would leave progress after the end.
       if (!ended.get()) {
+        receivedBytes += body.readableBytes();
         caller.recorder().snapshotProgress(Direction.RECEIVE, body.readableBytes());
       }
     }
@@ -387,7 +390,7 @@ public final class SnapshotHandler {
       if (!ended.compareAndSet(false, true)) {
         return false;
       }
-      caller.recorder().snapshotEnded(Direction.RECEIVE, elapsed(), reason);
+      caller.recorder().snapshotEnded(Direction.RECEIVE, receivedBytes, elapsed(), reason);
       if (reason != null) {
         caller.recorder().receiveFailed(CHANNEL);
       }

@@ -32,7 +32,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -114,8 +113,9 @@ public final class SnapshotSender {
     private final boolean compresses = member.config().compression() && member.terms().raftwire();
     private final long startNanos = System.nanoTime();
     private final AtomicLong sentBytes = new AtomicLong();
-    private final AtomicBoolean ended = new AtomicBoolean();
     private volatile PeerRecorder.Request request = PeerRecorder.Request.UNOBSERVED;
+    // Guarded by this.
+    private boolean ended;
 
     /**
      * @param bodySize null if unknown in advance
@@ -198,16 +198,27 @@ public final class SnapshotSender {
           .hide() // With fusion, discarding a generated body would generate all of it.
           .concatMapIterable(bytes -> slices(bytes, limiter.sliceBytes()), 1)
           .doOnDiscard(ByteBuf.class, ByteBuf::release)
-          .doOnNext(
-              bytes -> {
-                sentBytes.addAndGet(bytes.readableBytes());
-                member.recorder().snapshotProgress(Direction.SEND, bytes.readableBytes());
-              })
+          .doOnNext(this::count)
           .onErrorMap(cause -> new LinkException(member.id(), ofBody(cause)));
     }
 
+    private synchronized void count(ByteBuf slice) {
+      // The body's thread may still emit a slice, which would remain in the progress for ever.
+      if (!ended) {
+        sentBytes.addAndGet(slice.readableBytes());
+        member.recorder().snapshotProgress(Direction.SEND, slice.readableBytes());
+      }
+    }
+
+    /** Stops counting and returns true, unless the transfer has already terminated. */
+    private synchronized boolean terminate() {
+      boolean first = !ended;
+      ended = true;
+      return first;
+    }
+
     private void succeeded() {
-      if (!ended.compareAndSet(false, true)) {
+      if (!terminate()) {
         return;
       }
       Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
@@ -215,7 +226,7 @@ public final class SnapshotSender {
       member.seen();
       member.status().postSucceeded(CHANNEL);
       member.recorder().sent(CHANNEL, 1, bytes);
-      member.recorder().snapshotEnded(Direction.SEND, elapsed, null);
+      member.recorder().snapshotEnded(Direction.SEND, sentBytes.get(), elapsed, null);
       request.ended(null);
       log.atLevel(quiet ? Level.DEBUG : Level.INFO)
           .log(
@@ -228,7 +239,7 @@ public final class SnapshotSender {
     }
 
     private LinkException failed(LinkFailure cause) {
-      if (ended.compareAndSet(false, true)) {
+      if (terminate()) {
         // A local failure does not indicate that the peer is unhealthy. Neither does a host's
         // refusal, which concerns one group.
         boolean refused = cause.reason() == Reason.REFUSED || cause.reason() == Reason.BUSY;
@@ -238,7 +249,7 @@ public final class SnapshotSender {
         }
         Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
         member.recorder().sendFailed(CHANNEL);
-        member.recorder().snapshotEnded(Direction.SEND, elapsed, cause.reason());
+        member.recorder().snapshotEnded(Direction.SEND, sentBytes.get(), elapsed, cause.reason());
         request.ended(cause);
         log.atLevel(quiet ? Level.DEBUG : Level.WARN)
             .log(

@@ -551,7 +551,7 @@ class SnapshotTransferTest {
 
     @Override
     public void snapshotEnded(
-        Direction direction, Duration took, LinkFailure.@Nullable Reason failure) {
+        Direction direction, long bytes, Duration took, LinkFailure.@Nullable Reason failure) {
       then.run();
     }
   }
