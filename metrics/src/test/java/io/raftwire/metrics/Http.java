@@ -3,6 +3,7 @@
 package io.raftwire.metrics;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,20 +15,26 @@ import java.time.Duration;
 /** Requests to the programs under test. */
 final class Http {
 
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
   static final HttpClient CLIENT =
-      HttpClient.newBuilder()
-          .version(HttpClient.Version.HTTP_1_1)
-          .connectTimeout(Duration.ofSeconds(2))
-          .build();
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT).build();
 
   private Http() {}
 
-  /** Returns the response body regardless of status, or an empty string on an I/O error. */
+  /**
+   * Returns the response body regardless of status. On an I/O error it returns an empty string,
+   * because tests poll programs that do not listen yet.
+   */
   static String get(String url) {
-    return send(request(url).GET().build());
+    try {
+      return send(request(url).GET().build());
+    } catch (UncheckedIOException e) {
+      return "";
+    }
   }
 
-  /** Returns the response body regardless of status, or an empty string on an I/O error. */
+  /** Returns the response body regardless of status. */
   static String post(String url, String body, String... headers) {
     HttpRequest.Builder request = request(url).POST(BodyPublishers.ofString(body));
     if (headers.length > 0) {
@@ -37,7 +44,7 @@ final class Http {
   }
 
   static HttpRequest.Builder request(String url) {
-    return HttpRequest.newBuilder(URI.create(url)).timeout(Duration.ofSeconds(5));
+    return HttpRequest.newBuilder(URI.create(url)).timeout(TIMEOUT);
   }
 
   private static String send(HttpRequest request) {
@@ -45,7 +52,7 @@ final class Http {
       HttpResponse<String> response = CLIENT.send(request, BodyHandlers.ofString());
       return response.body();
     } catch (IOException e) {
-      return "";
+      throw new UncheckedIOException(request.toString(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(e);

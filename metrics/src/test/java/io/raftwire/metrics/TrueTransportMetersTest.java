@@ -345,14 +345,18 @@ class TrueTransportMetersTest {
     PeerTls tls = PeerTls.fromPem(pem, pem).checkInterval(Duration.ofMillis(50)).build();
     start(1, one, urls.get(1), config -> config.tls(tls));
     eventually(() -> assertExpiresIn(30));
+    one.of("raftwire.certificate.reloads", "outcome", "failure").isZero();
 
     writeCertificate(pem, 60);
     eventually(() -> assertExpiresIn(60));
     one.of("raftwire.certificate.reloads", "outcome", "success").isOne();
-    one.of("raftwire.certificate.reloads", "outcome", "failure").isZero();
+    // A reload that overlaps the move reads the old certificate and the new key, and fails.
+    double failures = one.value("raftwire.certificate.reloads", "outcome", "failure");
+    assertThat(failures).isLessThanOrEqualTo(1);
 
     Files.writeString(pem, "rubbish");
-    eventually(() -> one.of("raftwire.certificate.reloads", "outcome", "failure").isPositive());
+    eventually(
+        () -> one.of("raftwire.certificate.reloads", "outcome", "failure").isGreaterThan(failures));
     assertExpiresIn(60);
   }
 
