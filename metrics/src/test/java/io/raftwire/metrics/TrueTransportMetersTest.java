@@ -17,7 +17,10 @@ import io.netty.pkitesting.X509Bundle;
 import io.raftwire.ClusterId;
 import io.raftwire.DirectorySnapshotStore;
 import io.raftwire.MemberId;
+import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
+import io.raftwire.RaftTransport;
+import io.raftwire.TransportFactory;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.tls.PeerTls;
@@ -59,7 +62,8 @@ import reactor.netty.http.server.HttpServerRoutes;
 
 /**
  * Compares the meters of real transports, in both naming schemes, with what the test has sent,
- * counted and timed. {@link SocketBytesInteropTest} does so for the wire bytes.
+ * counted and timed. {@link SocketBytesInteropTest} also compares the wire bytes with the kernel's
+ * counters.
  */
 class TrueTransportMetersTest {
 
@@ -71,7 +75,7 @@ class TrueTransportMetersTest {
   private final List<String> urls = MeteredHost.freeUrls();
   private final Readings one = new Readings();
   private final Readings two = new Readings();
-  private final List<RaftHttpTransport> transports = new ArrayList<>();
+  private final List<RaftTransport> transports = new ArrayList<>();
   private final Disposable.Composite others = Disposables.composite();
   private final long began = System.nanoTime();
 
@@ -80,7 +84,7 @@ class TrueTransportMetersTest {
   @AfterEach
   void stop() {
     others.dispose();
-    Flux.fromIterable(transports).flatMap(RaftHttpTransport::stop).blockLast(WAIT);
+    Flux.fromIterable(transports).flatMap(RaftTransport::stop).blockLast(WAIT);
   }
 
   @Test
@@ -144,6 +148,52 @@ class TrueTransportMetersTest {
         });
     one.secondsOf("raftwire.stream.lifetime").isBetween(4 * age, 4 * secondsSince(began));
     one.assertAbsent("raftwire.stream.age");
+  }
+
+  @Test
+  void wireBytesOfEachDirectionAcrossMessagesASnapshotAndAControlRequest() throws IOException {
+    try (CountingProxy toOne = new CountingProxy();
+        CountingProxy toTwo = new CountingProxy();
+        CountingProxy control = new CountingProxy()) {
+      TransportFactory factory = RaftHttpTransport.factory(config -> config.linkTimeout(WAIT));
+      // A factory's control requests count for the transport that it has created last.
+      RaftTransport receiver = startWith(factory, 2, two, toOne.url());
+      RaftTransport sender = startWith(factory, 1, one, toTwo.url());
+      others.add(receiver.inbound().subscribe());
+      // Both listen by now. A refused connection would lose bytes that a member has counted.
+      toOne.forwardTo(urls.get(0));
+      toTwo.forwardTo(urls.get(1));
+      control.forwardTo(urls.get(1));
+      eventually(() -> one.of("raftwire.opened.streams").isEqualTo(4));
+
+      List<Message> appends = appends(10);
+      appends.forEach(sender::send);
+      sender
+          .sendSnapshot(snapshot(1), Mono.just(Unpooled.wrappedBuffer(new byte[BODY_BYTES])))
+          .block(WAIT);
+      factory
+          .request(PeerUrl.parse(control.url()), ByteString.copyFrom(new byte[5_000]))
+          .blockLast(WAIT);
+
+      // The links are idle between two heartbeats or probes, so the counts become exactly equal.
+      eventually(
+          () -> {
+            long oneToTwo = toTwo.toServer.get() + toOne.toClient.get();
+            long twoToOne = toOne.toServer.get() + toTwo.toClient.get();
+            assertThat((double) oneToTwo).isGreaterThan(BODY_BYTES + size(appends));
+            assertWireBytes(one, "2", oneToTwo, twoToOne);
+            assertWireBytes(two, "1", twoToOne, oneToTwo);
+            // A control request does not name its sender.
+            assertThat(control.toClient).hasValueGreaterThan(10_000);
+            assertWireBytes(one, "unknown", control.toServer.get(), control.toClient.get());
+            assertWireBytes(two, "unknown", control.toClient.get(), control.toServer.get());
+          });
+    }
+  }
+
+  private static void assertWireBytes(Readings own, String peer, long sent, long received) {
+    own.of("raftwire.sent.wire.bytes", "peer", peer).isEqualTo((double) sent);
+    own.of("raftwire.received.wire.bytes", "peer", peer).isEqualTo((double) received);
   }
 
   @ParameterizedTest
@@ -398,7 +448,26 @@ class TrueTransportMetersTest {
                     .names(MeterNames.RAFTWIRE, MeterNames.ETCD)
                     .build());
     settings.accept(config);
-    RaftHttpTransport transport = RaftHttpTransport.create(config.build());
+    return connect(RaftHttpTransport.create(config.build()), id, peer);
+  }
+
+  /** Starts a transport that responds to a control request with two copies of it. */
+  private RaftTransport startWith(TransportFactory factory, int id, Readings meters, String peer)
+      throws IOException {
+    TransportFactory.Context context =
+        new TransportFactory.Context(
+            MemberId.of(id),
+            ClusterId.of(1),
+            PeerUrls.of(urls.get(id - 1)),
+            DirectorySnapshotStore.open(directory.resolve("snapshots-" + id)),
+            MicrometerRecorder.builder(meters.registry).build(),
+            BODY_BYTES,
+            request -> Flux.just(request, request),
+            null);
+    return connect(factory.create(context), id, peer);
+  }
+
+  private <T extends RaftTransport> T connect(T transport, int id, String peer) {
     transports.add(transport);
     transport.addPeer(MemberId.of(3 - id), PeerUrls.of(peer));
     transport.start().block(WAIT);
