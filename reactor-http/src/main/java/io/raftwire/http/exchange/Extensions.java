@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.exchange;
 
-
 /** Identifies what must never reach the Raft of an etcd member. */
 public final class Extensions {
 

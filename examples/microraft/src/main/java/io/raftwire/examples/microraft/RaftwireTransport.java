@@ -64,7 +64,7 @@ record RaftwireTransport(RaftTransport transport) implements Transport {
       in.setObjectInputFilter(ObjectInputFilter.Config.createFilter(ALLOWED));
       return (RaftMessage) in.readObject();
     } catch (IOException | ClassNotFoundException | RuntimeException e) {
-      Loggers.getLogger(getClass()).warn("malformed payload from {}: {}", message.getFrom(), e);
+      Loggers.getLogger(getClass()).warn("malformed payload from " + message.getFrom(), e);
       return null;
     }
   }
