@@ -199,8 +199,10 @@ final class SnapshotExtractor implements Closeable {
 
   @Override
   public void close() throws IOException {
-    try (FileChannel open = file;
-        ManifestReader reader = items) {
+    FileChannel open = file;
+    ManifestReader reader = items;
+    try (open;
+        reader) {
       file = null;
       items = null;
     }
