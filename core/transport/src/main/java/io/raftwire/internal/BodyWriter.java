@@ -49,6 +49,11 @@ public abstract class BodyWriter extends BaseSubscriber<ByteBuf> {
   /** Deletes the temporary files, if there are any. May be called repeatedly, at any stage. */
   protected abstract void discard() throws IOException;
 
+  /** Returns whether the transfer was cancelled or has failed, so that a long step can give up. */
+  protected final boolean isAborted() {
+    return aborted;
+  }
+
   /** Returns the error to signal for a failed step. */
   protected Throwable explain(Throwable cause) {
     return cause;

@@ -115,8 +115,13 @@ public final class DurableFiles {
   public static void deleteRecursively(Path path) throws IOException {
     BasicFileAttributes found = attributes(path, NOFOLLOW_LINKS);
     if (found != null && found.isDirectory()) {
-      for (Path child : list(path)) {
-        deleteRecursively(child);
+      // A list of the names in a received snapshot could fill the heap.
+      try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
+        for (Path child : children) {
+          deleteRecursively(child);
+        }
+      } catch (DirectoryIteratorException e) {
+        throw e.getCause();
       }
     }
     Files.deleteIfExists(path);

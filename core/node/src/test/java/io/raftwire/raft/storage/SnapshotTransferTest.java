@@ -110,7 +110,7 @@ class SnapshotTransferTest {
 
   @Test
   void aManifestMayListMoreThanTwoHundredThousandFiles() throws IOException {
-    assumeTrue(received.toFile().getUsableSpace() > 2L << 30, "needs space for the listed files");
+    assumeTrue(received.toFile().getUsableSpace() > 5L << 30, "needs space for the listed files");
     Manifest.Item[] items = new Manifest.Item[250_000];
     Arrays.setAll(items, i -> file("data/" + i, 1));
     items[0] = file("header", 0);

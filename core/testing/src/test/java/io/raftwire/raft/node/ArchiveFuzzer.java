@@ -94,6 +94,7 @@ public final class ArchiveFuzzer {
   // The maximum length of a name is up to the file system.
   private static boolean isRefusal(Throwable error) {
     return error instanceof CorruptedDataException
+        || String.valueOf(error.getMessage()).startsWith("not enough free space")
         || (error instanceof FileSystemException e && "File name too long".equals(e.getReason()));
   }
 

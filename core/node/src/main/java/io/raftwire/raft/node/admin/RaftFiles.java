@@ -26,6 +26,7 @@ import io.raftwire.raft.storage.identity.LockFile;
 import io.raftwire.raft.storage.identity.Owner;
 import io.raftwire.raft.storage.snapshot.BackupFile;
 import io.raftwire.raft.storage.snapshot.Manifest;
+import io.raftwire.raft.storage.snapshot.ManifestReader;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
 import io.raftwire.raft.storage.wal.GroupLog;
 import io.raftwire.raft.storage.wal.WriteAheadLog;
@@ -146,18 +147,7 @@ public final class RaftFiles {
         if (selected.contains(section.group())
             && from <= section.index()
             && section.index() <= to) {
-          for (Manifest.Item file : backup.manifest(section).items()) {
-            String detail = file.path() + (file.size() < 0 ? "/" : ", " + file.size() + " bytes");
-            items.accept(
-                new Inspection.Item(
-                    section.group(),
-                    section.index(),
-                    section.term(),
-                    true,
-                    "file",
-                    detail,
-                    ByteString.EMPTY));
-          }
+          dumpFiles(backup, section, items);
         }
       }
       return;
@@ -207,6 +197,25 @@ public final class RaftFiles {
       }
       DirectoryArchive.write(directory, file);
       return lastIndexes(found);
+    }
+  }
+
+  private static void dumpFiles(
+      BackupFile backup, BackupFile.Section section, Consumer<Inspection.Item> items)
+      throws IOException {
+    try (ManifestReader files = backup.manifest(section)) {
+      for (Manifest.Item file; (file = files.next()) != null; ) {
+        String detail = file.path() + (file.size() < 0 ? "/" : ", " + file.size() + " bytes");
+        items.accept(
+            new Inspection.Item(
+                section.group(),
+                section.index(),
+                section.term(),
+                true,
+                "file",
+                detail,
+                ByteString.EMPTY));
+      }
     }
   }
 

@@ -113,27 +113,20 @@ public record BackupFile(
     read(section, chunk -> {});
   }
 
-  /** Reads the list of files with which a group's archive starts. */
-  public Manifest manifest(Section section) throws IOException {
-    try (FileChannel file = FileChannel.open(path, READ)) {
-      ByteBuffer prefix = ByteBuffer.allocate(Envelope.PREFIX_BYTES);
-      DurableFiles.read(file, prefix, section.offset());
-      // A damaged length fails the checksum, and must not fill the heap before that.
-      long bytes =
-          Math.min(Envelope.MANIFEST.frameBytes(path, prefix), Math.max(section.length(), 16));
-      ByteBuffer frame = ByteBuffer.allocate((int) bytes);
-      DurableFiles.read(file, frame, section.offset());
-      return Manifest.parse(path, Envelope.MANIFEST.body(path, frame), section.index());
-    }
+  /** Opens the list of files with which a group's archive starts. The caller closes it. */
+  public ManifestReader manifest(Section section) throws IOException {
+    return new ManifestReader(path, path, section.offset(), section.index());
   }
 
   /** Saves a group's snapshot atomically and durably; after a failure nothing of it remains. */
   public void extract(Section section, SnapshotDirectory snapshots) throws IOException {
     Path temporary = snapshots.createTemporary();
     try (SnapshotExtractor extractor =
-        new SnapshotExtractor(temporary, section.index(), SnapshotDirectory.Encoding.ARCHIVE)) {
+        new SnapshotExtractor(
+            temporary, section.index(), SnapshotDirectory.Encoding.ARCHIVE, snapshots::isClosed)) {
       read(section, extractor::write);
-      snapshots.publish(temporary, extractor.finish());
+      extractor.finish();
+      snapshots.publish(temporary, section.index());
     } catch (Throwable e) {
       DurableFiles.closeAfter(e, () -> snapshots.discard(temporary));
       throw e;

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
+import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -14,26 +15,23 @@ import io.raftwire.internal.CorruptedDataException;
 import io.raftwire.internal.DurableFiles;
 import io.raftwire.raft.storage.file.Envelope;
 import java.io.IOException;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
  * The files of a snapshot, in an {@link Envelope}. The first is {@code header}, the second {@code
  * data}; a directory precedes its content. An archive is the manifest followed by the content of
- * the files in this order.
+ * the files in this order. A {@link ManifestReader} reads it.
  *
  * <pre>
  * index (8)
@@ -93,6 +91,7 @@ public record Manifest(long index, List<Manifest.Item> items) {
   static Manifest seal(Path root, long index) throws IOException {
     List<Item> items = new ArrayList<>();
     for (Item item : scan(root)) {
+      validate(root, item, items.size());
       Path path = item.in(root);
       DurableFiles.makePrivate(path, item.isDirectory());
       if (item.isDirectory()) {
@@ -104,47 +103,15 @@ public record Manifest(long index, List<Manifest.Item> items) {
             FileChannel.open(path, Files.isWritable(path) ? Set.of(READ, WRITE) : Set.of(READ))) {
           file.force(true);
           items.add(
-              new Item(item.path(), item.size(), (int) checksum(file, item.size()).getValue()));
+              new Item(item.path(), item.size(), (int) checksum(file, 0, item.size()).getValue()));
         }
       }
     }
-    Manifest manifest = new Manifest(index, items);
-    manifest.validate(root);
-    return manifest;
+    return new Manifest(index, items);
   }
 
-  static Manifest read(Path root, long index) throws IOException {
-    return parse(root, Envelope.MANIFEST.read(root.resolve(FILE)), index);
-  }
-
-  static Manifest parse(Path root, ByteBuffer in, long index) throws CorruptedDataException {
-    parseIndex(root, in, index);
-    List<Item> items = new ArrayList<>();
-    while (in.hasRemaining()) {
-      items.add(parseItem(root, in));
-    }
-    Manifest manifest = new Manifest(index, items);
-    manifest.validate(root);
-    return manifest;
-  }
-
-  static void parseIndex(Path root, ByteBuffer in, long expected) throws CorruptedDataException {
-    if (in.remaining() < Long.BYTES) {
-      throw new CorruptedDataException(root, "the manifest ends within its index");
-    }
-    checkIndex(root, in.getLong(), expected);
-  }
-
-  static Item parseItem(Path root, ByteBuffer in) throws CorruptedDataException {
-    try {
-      long size = in.getLong();
-      int checksum = in.getInt();
-      byte[] path = new byte[in.getChar()];
-      in.get(path);
-      return new Item(new String(path, UTF_8), size, checksum);
-    } catch (BufferUnderflowException e) {
-      throw new CorruptedDataException(root, "the manifest ends within an item");
-    }
+  void write(Path root) throws IOException {
+    DurableFiles.writeNew(root.resolve(FILE), encode());
   }
 
   static void checkIndex(Path file, long found, long expected) throws CorruptedDataException {
@@ -168,8 +135,11 @@ public record Manifest(long index, List<Manifest.Item> items) {
     return Envelope.seal(out);
   }
 
-  ByteString readHeader(Path root) throws IOException {
-    Item item = items.get(0);
+  static ByteString readHeader(Path root, long index) throws IOException {
+    Item item;
+    try (ManifestReader items = ManifestReader.open(root, index)) {
+      item = requireNonNull(items.next());
+    }
     ByteBuffer bytes = ByteBuffer.allocate((int) item.size());
     try (FileChannel file = FileChannel.open(item.in(root), READ)) {
       checkSize(root, item, file.size());
@@ -183,48 +153,37 @@ public record Manifest(long index, List<Manifest.Item> items) {
     return UnsafeByteOperations.unsafeWrap(bytes.array());
   }
 
-  /** Checks that exactly the listed files exist, with their sizes. */
-  void verifyListing(Path root) throws IOException {
-    Map<String, Long> found = new TreeMap<>();
-    scan(root).forEach(item -> found.put(item.path(), item.size()));
-    for (Item item : items) {
-      Long size = found.remove(item.path());
-      if (size == null) {
-        throw missing(item.in(root));
-      }
-      checkSize(root, item, size);
-    }
-    if (!found.isEmpty()) {
-      throw new CorruptedDataException(
-          root, "files that are not in the manifest: " + found.keySet());
-    }
-  }
-
-  void verify(Path root) throws IOException {
-    verifyListing(root);
-    for (Item item : items) {
-      if (!item.isDirectory()) {
-        try (FileChannel file = FileChannel.open(item.in(root), READ)) {
-          item.check(root, checksum(file, item.size()));
+  /** Checks that exactly the listed files exist, with their sizes and optionally their content. */
+  static void verify(Path root, long index, boolean content) throws IOException {
+    long listed = 0;
+    try (ManifestReader items = ManifestReader.open(root, index)) {
+      for (Item item; (item = items.next()) != null; listed++) {
+        checkSize(root, item, sizeOf(item.in(root)));
+        if (content && !item.isDirectory()) {
+          try (FileChannel file = FileChannel.open(item.in(root), READ)) {
+            item.check(root, checksum(file, 0, item.size()));
+          }
         }
       }
     }
+    long found = 1 + count(root.resolve(DATA));
+    if (found != listed) {
+      throw new CorruptedDataException(
+          root,
+          "files and directories: " + found + " (expected: the " + listed + " in the manifest)");
+    }
   }
 
-  private void validate(Path root) throws CorruptedDataException {
-    if (items.size() < 2) {
-      throw noHeaderAndData(root);
-    }
-    Map<String, Item> seen = new HashMap<>();
-    for (Item item : items) {
-      validate(root, item, seen.size());
-      String path = item.path();
-      Item parent = seen.get(path.substring(0, Math.max(0, path.lastIndexOf('/'))));
-      if ((seen.size() >= 2 && (parent == null || !parent.isDirectory()))
-          || seen.put(path, item) != null) {
-        throw misplaced(item.in(root));
+  private static long count(Path path) throws IOException {
+    long count = 1;
+    if (Files.isDirectory(path, NOFOLLOW_LINKS)) {
+      try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
+        for (Path child : children) {
+          count += count(child);
+        }
       }
     }
+    return count;
   }
 
   /** Checks what does not depend on the other items, given the item's position in the list. */
@@ -233,6 +192,8 @@ public record Manifest(long index, List<Manifest.Item> items) {
     if ((position == 0 && (!path.equals(HEADER) || item.isDirectory()))
         || (position == 1 && !path.equals(DATA))) {
       throw noHeaderAndData(root);
+    } else if (position > 1 && !path.startsWith(DATA + "/")) {
+      throw new CorruptedDataException(root, "path: " + path + " (expected: one below data)");
     }
     long max = position == 0 ? MAX_HEADER_BYTES : Long.MAX_VALUE;
     if (item.size() < Item.DIRECTORY || item.size() > max) {
@@ -245,12 +206,8 @@ public record Manifest(long index, List<Manifest.Item> items) {
     item.in(root);
   }
 
-  private static CorruptedDataException noHeaderAndData(Path root) {
+  static CorruptedDataException noHeaderAndData(Path root) {
     return new CorruptedDataException(root, "the manifest does not start with header and data");
-  }
-
-  static CorruptedDataException misplaced(Path file) {
-    return new CorruptedDataException(file, "it is listed twice, or not after its directory");
   }
 
   /** Lists the header and the data, without checksums. */
@@ -262,27 +219,32 @@ public record Manifest(long index, List<Manifest.Item> items) {
   }
 
   private static void scan(Path path, String relative, List<Item> items) throws IOException {
-    BasicFileAttributes found = DurableFiles.attributes(path, NOFOLLOW_LINKS);
-    if (found == null) {
-      throw missing(path);
-    } else if (found.isRegularFile()) {
-      items.add(new Item(relative, found.size(), 0));
-    } else if (found.isDirectory()) {
-      items.add(new Item(relative, Item.DIRECTORY, 0));
+    Item item = new Item(relative, sizeOf(path), 0);
+    items.add(item);
+    if (item.isDirectory()) {
       for (Path child : DurableFiles.list(path)) {
         scan(child, relative + "/" + DurableFiles.name(child), items);
       }
-    } else {
-      throw new CorruptedDataException(
-          path, "a symbolic link or special file (expected: a regular file or a directory)");
     }
   }
 
-  static CRC32C checksum(FileChannel file, long size) throws IOException {
+  private static long sizeOf(Path path) throws IOException {
+    BasicFileAttributes found = DurableFiles.attributes(path, NOFOLLOW_LINKS);
+    if (found == null) {
+      throw missing(path);
+    } else if (!found.isRegularFile() && !found.isDirectory()) {
+      throw new CorruptedDataException(
+          path, "a symbolic link or special file (expected: a regular file or a directory)");
+    }
+    return found.isDirectory() ? Item.DIRECTORY : found.size();
+  }
+
+  static CRC32C checksum(FileChannel file, long start, long size) throws IOException {
     CRC32C crc = new CRC32C();
     ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(size, BUFFER_BYTES));
     for (long at = 0; at < size; at += buffer.capacity()) {
-      DurableFiles.read(file, buffer.clear().limit((int) Math.min(size - at, BUFFER_BYTES)), at);
+      DurableFiles.read(
+          file, buffer.clear().limit((int) Math.min(size - at, BUFFER_BYTES)), start + at);
       crc.update(buffer.flip());
     }
     return crc;
@@ -295,7 +257,7 @@ public record Manifest(long index, List<Manifest.Item> items) {
     }
   }
 
-  private static CorruptedDataException missing(Path file) {
+  static CorruptedDataException missing(Path file) {
     return new CorruptedDataException(file, "the file is missing");
   }
 }

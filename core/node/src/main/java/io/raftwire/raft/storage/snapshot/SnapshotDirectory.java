@@ -169,7 +169,9 @@ public final class SnapshotDirectory {
                   temporary.resolve(Manifest.HEADER), header.asReadOnlyByteBuffer()));
       data.write(temporary.resolve(Manifest.DATA));
       checkOpen();
-      publish(temporary, Manifest.seal(temporary, index));
+      Manifest manifest = Manifest.seal(temporary, index);
+      change(() -> manifest.write(temporary));
+      publish(temporary, index);
     } catch (Throwable e) {
       DurableFiles.closeAfter(e, () -> discard(temporary));
       throw e;
@@ -216,7 +218,7 @@ public final class SnapshotDirectory {
    */
   public ByteString header(long index) throws IOException {
     if (hasData(index)) {
-      return Manifest.read(snapshot(index), index).readHeader(snapshot(index));
+      return Manifest.readHeader(snapshot(index), index);
     }
     Path file = checkpoint(index);
     if (DurableFiles.attributes(file) == null) {
@@ -236,7 +238,7 @@ public final class SnapshotDirectory {
     if (!hasData(index)) {
       throw missing(index);
     }
-    Manifest.read(snapshot(index), index).verify(snapshot(index));
+    Manifest.verify(snapshot(index), index, /* content= */ true);
   }
 
   /** Reads the replica's record of failed and skipped commands, which is empty if it has none. */
@@ -301,9 +303,13 @@ public final class SnapshotDirectory {
   }
 
   /** Makes running and later writes fail, so that none changes the directory after this returns. */
-  public synchronized void close() {
+  public void close() {
+    // Set first, so that a running extraction of many files gives up its lock.
     closed = true;
+    awaitChanges();
   }
+
+  private synchronized void awaitChanges() {}
 
   public boolean isClosed() {
     return closed;
@@ -332,15 +338,13 @@ public final class SnapshotDirectory {
   }
 
   /** Turns a temporary directory, whose files are durable, into a snapshot. */
-  synchronized void publish(Path temporary, Manifest manifest) throws IOException {
+  synchronized void publish(Path temporary, long index) throws IOException {
     checkOpen();
-    long index = manifest.index();
     if (hasData(index)) {
       obsolete.remove(index);
       DurableFiles.deleteRecursively(temporary);
       return;
     }
-    DurableFiles.writeNew(temporary.resolve(Manifest.FILE), manifest.encode());
     DurableFiles.syncDirectory(temporary);
     Files.move(temporary, snapshot(index), ATOMIC_MOVE);
     try {

@@ -32,7 +32,12 @@ final class SnapshotDownload extends BodyWriter {
 
   @Override
   protected void open() throws IOException {
-    extractor = new SnapshotExtractor(snapshots.createTemporary(), index, encoding);
+    extractor =
+        new SnapshotExtractor(
+            snapshots.createTemporary(),
+            index,
+            encoding,
+            () -> isAborted() || snapshots.isClosed());
   }
 
   @Override
@@ -46,7 +51,8 @@ final class SnapshotDownload extends BodyWriter {
   @Override
   protected void finish() throws IOException {
     SnapshotExtractor target = requireNonNull(extractor);
-    snapshots.change(() -> snapshots.publish(target.root(), target.finish()));
+    snapshots.change(target::finish);
+    snapshots.publish(target.root(), index);
     extractor = null;
   }
 

@@ -17,6 +17,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Operators;
@@ -30,6 +31,9 @@ final class SnapshotExtractor implements Closeable {
   // What a file or directory takes on the disk in addition to its content, at most.
   private static final int BLOCK_BYTES = 4096;
 
+  // By default, ext4 has one inode for this much space. Small files must not use up the inodes.
+  private static final int INODE_BYTES = 16 << 10;
+
   // Installing a snapshot holds its header twice, besides the sessions that it replaces.
   private static final long MAX_HEADER_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
@@ -39,6 +43,7 @@ final class SnapshotExtractor implements Closeable {
   private final FreeSpace space;
   private final long index;
   private final boolean raw;
+  private final BooleanSupplier cancelled;
   private final CRC32C crc = new CRC32C();
 
   // The start of the manifest, which is saved like a file once its size is known.
@@ -52,7 +57,9 @@ final class SnapshotExtractor implements Closeable {
   private long offset;
   private long unsynced;
 
-  SnapshotExtractor(Path root, long index, SnapshotDirectory.Encoding encoding) {
+  SnapshotExtractor(
+      Path root, long index, SnapshotDirectory.Encoding encoding, BooleanSupplier cancelled) {
+    this.cancelled = cancelled;
     this.root = root;
     this.space = new FreeSpace(root);
     this.index = index;
@@ -93,26 +100,33 @@ final class SnapshotExtractor implements Closeable {
     }
   }
 
-  /** Checks that the body is complete, makes the files durable, and returns their manifest. */
-  Manifest finish() throws IOException {
+  /** Checks that the body is complete, and makes the files and their manifest durable. */
+  void finish() throws IOException {
     boolean incomplete = advance() != null;
     if (raw) {
       Manifest.Item data = new Manifest.Item(Manifest.DATA, offset, (int) crc.getValue());
       item = data;
       advance();
-      return new Manifest(index, List.of(RAW_HEADER, data));
+      new Manifest(index, List.of(RAW_HEADER, data)).write(root);
+      return;
     } else if (incomplete || items == null) {
       throw new CorruptedDataException(root, "the archive is truncated");
     }
-    close();
-    Manifest manifest = Manifest.read(root, index);
-    Files.delete(root.resolve(Manifest.FILE));
-    for (Manifest.Item each : manifest.items()) {
+    items.rewind();
+    for (Manifest.Item each; (each = items.next()) != null; ) {
+      checkNotCancelled();
       if (each.isDirectory()) {
         DurableFiles.syncDirectory(each.in(root));
       }
     }
-    return manifest;
+    close();
+  }
+
+  // Directories and empty files take no bytes of the body, so one call may create very many.
+  private void checkNotCancelled() throws IOException {
+    if (cancelled.getAsBoolean()) {
+      throw new IOException("the snapshot's extraction was cancelled");
+    }
   }
 
   private void readPrefix(ByteBuffer bytes) throws IOException {
@@ -123,23 +137,23 @@ final class SnapshotExtractor implements Closeable {
   }
 
   /** Refuses a snapshot that does not fit before its files arrive, and returns its first item. */
-  private Manifest.@Nullable Item openManifest(long frameBytes) throws IOException {
-    ManifestReader reader = new ManifestReader(root, frameBytes);
+  private Manifest.@Nullable Item openManifest() throws IOException {
+    ManifestReader reader = ManifestReader.open(root, index);
     items = reader;
-    reader.verify(prefix);
-    reader.rewind(index);
     long announced = 0;
-    for (Manifest.Item next; (next = reader.next()) != null; ) {
-      if (announced == 0 && next.size() > MAX_HEADER_BYTES) {
+    long count = 0;
+    for (Manifest.Item next; (next = reader.next()) != null; count++) {
+      checkNotCancelled();
+      if (count == 0 && next.size() > MAX_HEADER_BYTES) {
         throw new IOException(
             "the snapshot's sessions and request ids: %d bytes (expected: at most %d, a quarter of the heap); raise this member's heap"
                 .formatted(next.size(), MAX_HEADER_BYTES));
       }
       announced = Operators.addCap(announced, Math.max(0, next.size()));
-      announced = Operators.addCap(announced, BLOCK_BYTES);
+      announced = Operators.addCap(announced, count < 2 ? BLOCK_BYTES : INODE_BYTES);
     }
     space.require(announced);
-    reader.rewind(index);
+    reader.rewind();
     return reader.next();
   }
 
@@ -158,10 +172,11 @@ final class SnapshotExtractor implements Closeable {
   }
 
   private void create(Manifest.Item next) throws IOException {
+    checkNotCancelled();
     Path path = next.in(root);
     if (!Files.isDirectory(requireNonNull(path.getParent()))
         || DurableFiles.attributes(path) != null) {
-      throw Manifest.misplaced(path);
+      throw new CorruptedDataException(path, "it is listed twice, or not after its directory");
     }
     space.take(BLOCK_BYTES);
     if (next.isDirectory()) {
@@ -175,11 +190,13 @@ final class SnapshotExtractor implements Closeable {
 
   /** Closes an item that has all its bytes, and returns the next one. */
   private Manifest.@Nullable Item complete(Manifest.Item done) throws IOException {
-    boolean isManifest = !raw && items == null;
     try (FileChannel written = file) {
       file = null;
-      if (written != null && !isManifest) {
-        done.check(root, crc);
+      if (written != null) {
+        // The manifest contains its own checksum.
+        if (raw || items != null) {
+          done.check(root, crc);
+        }
         written.force(true);
         unsynced = 0;
       }
@@ -187,7 +204,7 @@ final class SnapshotExtractor implements Closeable {
     if (raw) {
       return done.equals(RAW_HEADER) ? new Manifest.Item(Manifest.DATA, Long.MAX_VALUE, 0) : null;
     }
-    return items == null ? openManifest(done.size()) : items.next();
+    return items == null ? openManifest() : items.next();
   }
 
   private static ByteBuffer take(ByteBuffer bytes, long max) {

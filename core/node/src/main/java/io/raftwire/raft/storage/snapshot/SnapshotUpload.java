@@ -3,6 +3,7 @@
 package io.raftwire.raft.storage.snapshot;
 
 import static java.nio.file.StandardOpenOption.READ;
+import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -12,10 +13,8 @@ import io.raftwire.internal.SerialTasks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -35,10 +34,11 @@ final class SnapshotUpload {
   private final FluxSink<ByteBuf> sink;
   private final SerialTasks tasks;
   private final AtomicLong demand = new AtomicLong();
-  private final Queue<Manifest.Item> files = new ArrayDeque<>();
   private final CRC32C crc = new CRC32C();
 
-  private ByteBuffer manifest = ByteBuffer.allocate(0);
+  private @Nullable ManifestReader items;
+  // The file that is being sent, or null after the last one.
+  private Manifest.@Nullable Item item;
   private @Nullable FileChannel file;
   private long offset;
   private boolean pinned;
@@ -71,18 +71,24 @@ final class SnapshotUpload {
   private void open() throws IOException {
     snapshots.pin(index);
     pinned = true;
-    Manifest found = Manifest.read(root, index);
-    found.verifyListing(root);
-    List<Manifest.Item> items = found.items();
+    Manifest.verify(root, index, /* content= */ false);
+    ManifestReader reader = ManifestReader.open(root, index);
+    items = reader;
     if (encoding == SnapshotDirectory.Encoding.ARCHIVE) {
-      manifest = found.encode();
-    } else if (items.get(1).isDirectory()) {
+      item = new Manifest.Item(Manifest.FILE, reader.frameEnd(), 0);
+    } else if (Files.isDirectory(snapshots.data(index))) {
       throw new IOException(snapshots.data(index) + " is a directory (expected: a single file)");
     } else {
-      items = items.subList(1, 2);
+      reader.next(); // The header is not sent.
+      nextFile();
     }
-    items.stream().filter(item -> item.size() > 0).forEach(files::add);
     completeIfDone();
+  }
+
+  private void nextFile() throws IOException {
+    do {
+      item = requireNonNull(items).next();
+    } while (item != null && item.size() <= 0);
   }
 
   private void emit() throws IOException {
@@ -98,17 +104,13 @@ final class SnapshotUpload {
   // A buffer spans files, because a receiver takes many tiny chunks for an attack.
   private ByteBuffer nextBuffer() throws IOException {
     ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
-    int length = Math.min(manifest.remaining(), BUFFER_BYTES);
-    manifest.get(buffer.array(), 0, length);
-    buffer.position(length);
-    while (buffer.hasRemaining() && !files.isEmpty()) {
-      readFile(buffer);
+    while (buffer.hasRemaining() && item != null) {
+      readFile(item, buffer);
     }
     return buffer.flip();
   }
 
-  private void readFile(ByteBuffer buffer) throws IOException {
-    Manifest.Item item = files.element();
+  private void readFile(Manifest.Item item, ByteBuffer buffer) throws IOException {
     if (file == null) {
       file = FileChannel.open(item.in(root), READ);
       offset = 0;
@@ -123,14 +125,17 @@ final class SnapshotUpload {
     buffer.position(buffer.position() + length);
     offset += length;
     if (offset == item.size()) {
-      item.check(root, crc);
-      files.remove();
+      // The manifest contains its own checksum.
+      if (!item.path().equals(Manifest.FILE)) {
+        item.check(root, crc);
+      }
       closeFile();
+      nextFile();
     }
   }
 
   private boolean completeIfDone() throws IOException {
-    if (manifest.hasRemaining() || !files.isEmpty()) {
+    if (item != null) {
       return false;
     }
     release();
@@ -146,7 +151,8 @@ final class SnapshotUpload {
   }
 
   private void release() throws IOException {
-    try {
+    ManifestReader reader = items;
+    try (reader) {
       closeFile();
     } finally {
       if (pinned) {
