@@ -107,12 +107,15 @@ final class Settings {
     return invalid;
   }
 
-  /** Builds the node or host, which checks the timeouts against each other. */
+  /** Builds the node or host, which checks the timeouts and the size of a command. */
   static <T> T build(Supplier<T> builder) {
     try {
       return builder.get();
     } catch (IllegalArgumentException e) {
       String problem = String.valueOf(e.getMessage());
+      if (problem.contains("maxCommandBytes")) {
+        throw property("max-command-size", problem);
+      }
       throw problem.contains("electionTimeout") ? property("election-timeout", problem) : e;
     }
   }

@@ -84,6 +84,7 @@ class RaftwireAutoConfigurationTest {
           heartbeat-interval=0         | heartbeat-interval | 1 ms to 1 day
           max-log-size=1KB             | max-log-size       | 1024B
           max-command-size=3GB         | max-command-size   | 3221225472B
+          max-command-size=1GB         | max-command-size   | 14680064
           application-version=-1       | application-version| at least 0
           groups=-1                    | groups             | at least 0
           groups=2                     | groups             | StateMachine bean

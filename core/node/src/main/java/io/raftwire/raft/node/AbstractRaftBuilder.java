@@ -174,13 +174,13 @@ public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B
    * and about a sixteenth of its heap.
    */
   public B maxCommandBytes(int bytes) {
-    this.maxCommandBytes = Arguments.checkCommandBytes(bytes, 512 << 20);
+    this.maxCommandBytes = (int) atLeast(1, "maxCommandBytes", bytes);
     return self();
   }
 
-  /** Refuses a size at which a member with other settings or less heap would stop replicating. */
-  final void checkNativeCommandBytes() {
-    Arguments.checkCommandBytes(maxCommandBytes, HostConfig.ALWAYS_ACCEPTED_BYTES);
+  /** Checks the size of a command against the maximum for the kind of cluster that is built. */
+  final void checkCommandBytes(int max) {
+    Arguments.check(maxCommandBytes <= max, "maxCommandBytes", maxCommandBytes, "1 to " + max);
   }
 
   /**

@@ -39,8 +39,9 @@ public interface Codec<T> {
   /**
    * Returns the lowest {@linkplain AbstractRaftBuilder#applicationVersion application version} that
    * can apply a command; by default 0. The command waits until the proposing member has caught up,
-   * and its {@link Members#minApplicationVersion} has reached that version. If that takes more than
-   * half of the request timeout, it fails with {@code REJECTED}. Not called for results.
+   * and its {@link Members#minApplicationVersion} has reached that version. If a member's version
+   * is still lower after half of the request timeout, it fails with {@code REJECTED}. Not called
+   * for results.
    */
   default int applicationVersion(T command) {
     return 0;

@@ -136,7 +136,7 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
 
   /** Builds a host that is not started. Opens nothing and does not block. */
   public RaftHost<C, R, S> build() {
-    checkNativeCommandBytes();
+    checkCommandBytes(HostConfig.ALWAYS_ACCEPTED_BYTES);
     Duration heartbeat =
         heartbeatInterval != null
             ? heartbeatInterval

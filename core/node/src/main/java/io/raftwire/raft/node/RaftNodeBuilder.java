@@ -131,13 +131,14 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
         "forceNewCluster",
         true,
         "false; a cluster of Raftwire nodes is forced with RaftFiles.forceNewCluster");
-    checkNativeCommandBytes();
+    checkCommandBytes(HostConfig.ALWAYS_ACCEPTED_BYTES);
     return new DefaultRaftNode<>(host(ClusterMode.NATIVE, Origin.Known.NONE, null));
   }
 
   /** Builds a member of a cluster of another implementation, which cannot {@link #join}. */
   public ForeignNode<C, R, S> build(ForeignCluster cluster) {
     Objects.requireNonNull(cluster, "cluster");
+    checkCommandBytes(512 << 20);
     check(id != null, "member id", "not given", "one for a foreign cluster");
     check(seeds.isEmpty(), "join", "set", "neither initial members nor a foreign cluster with it");
     check(

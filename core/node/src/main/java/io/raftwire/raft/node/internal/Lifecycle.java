@@ -331,7 +331,11 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
       SnapshotStore store =
           (message, body) ->
               raft.refusesSnapshots()
-                  ? Mono.error(new RaftwireException("the state machine of " + node + " hangs"))
+                  ? Mono.error(
+                      new RaftwireException(
+                          "the state machine of "
+                              + node
+                              + " hangs, or is still restoring a snapshot"))
                   : files.save(message, body);
       ReplicaEndpoint endpoint = endpoint(store, node.recorder().transport());
       ReplicaParts parts =

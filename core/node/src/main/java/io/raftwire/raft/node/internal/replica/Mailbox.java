@@ -398,10 +398,13 @@ public final class Mailbox
     execute(running -> running.drain(onDone));
   }
 
-  /** Returns whether the state machine hangs, so that a received snapshot would only take space. */
+  /**
+   * Returns whether the state machine is held up, so that a received snapshot would only take
+   * space.
+   */
   public boolean refusesSnapshots() {
     ReadyLoop running = loop;
-    return running != null && running.refusesSnapshots;
+    return running != null && running.refusesSnapshots();
   }
 
   /** Returns the last index of the log, or null unless the loop is running. */

@@ -135,8 +135,7 @@ final class ReadyLoop {
   private final NonBlockingLog raftLog;
   private final MemoryBudget.Share applying;
 
-  // Read by the transport's threads.
-  volatile boolean refusesSnapshots;
+  private volatile boolean refusesSnapshots;
 
   private boolean dispatching = true;
   private int ticksSinceRemoval;
@@ -338,6 +337,11 @@ final class ReadyLoop {
       onFailure.accept(new MemberRemovedException(node.id()));
     }
     requests.expire(state.leader != 0, state.commitIndex - applier.appliedIndex());
+  }
+
+  /** Returns whether the state machine could not restore a further snapshot. On any thread. */
+  boolean refusesSnapshots() {
+    return refusesSnapshots;
   }
 
   // The members of a replica that replays its log may have had other versions.

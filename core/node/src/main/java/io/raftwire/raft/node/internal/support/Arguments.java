@@ -23,11 +23,6 @@ public final class Arguments {
         "a multiple of the heartbeat interval " + heartbeatInterval + ", at least twice");
   }
 
-  public static int checkCommandBytes(int bytes, int max) {
-    check(bytes >= 1 && bytes <= max, "maxCommandBytes", bytes, "1 to " + max);
-    return bytes;
-  }
-
   public static <T> T required(String name, @Nullable T value) {
     if (value == null) {
       throw new IllegalArgumentException(

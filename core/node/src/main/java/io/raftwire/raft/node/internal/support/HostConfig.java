@@ -58,7 +58,7 @@ public record HostConfig(
     @Nullable InstantSource clock,
     SupervisedEnvironment environment) {
 
-  /** The size of a command that fits into the transport's smallest default message of 16 MiB. */
+  /** The size of a command that every member accepts, whatever its settings and its heap. */
   public static final int ALWAYS_ACCEPTED_BYTES = 14 << 20;
 
   public MemberId id() {
