@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
@@ -26,6 +27,7 @@ public abstract class BodyWriter extends BaseSubscriber<ByteBuf> {
   private final SerialTasks tasks;
   private final Queue<ByteBuf> buffers = new ConcurrentLinkedQueue<>();
   private volatile boolean aborted;
+  private volatile @Nullable Throwable bodyFailure;
 
   // Accessed by steps only.
   private long bytes;
@@ -34,7 +36,9 @@ public abstract class BodyWriter extends BaseSubscriber<ByteBuf> {
   /** Creates a writer that passes the body's length to a sink once the body is durable. */
   protected BodyWriter(Scheduler scheduler, MonoSink<Long> result) {
     this.result = result;
-    this.tasks = new SerialTasks(scheduler, cause -> fail(explain(cause)));
+    this.tasks =
+        new SerialTasks(
+            scheduler, cause -> fail(bodyFailure != null ? bodyFailure : explain(cause)));
   }
 
   /** Creates the temporary files. */
@@ -51,7 +55,7 @@ public abstract class BodyWriter extends BaseSubscriber<ByteBuf> {
 
   /** Returns whether the transfer was cancelled or has failed, so that a long step can give up. */
   protected final boolean isAborted() {
-    return aborted;
+    return aborted || bodyFailure != null;
   }
 
   /** Returns the error to signal for a failed step. */
@@ -100,6 +104,7 @@ public abstract class BodyWriter extends BaseSubscriber<ByteBuf> {
 
   @Override
   protected final void hookOnError(Throwable cause) {
+    bodyFailure = cause;
     tasks.add(() -> fail(cause));
   }
 

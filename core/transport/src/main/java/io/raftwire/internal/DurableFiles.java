@@ -113,18 +113,33 @@ public final class DurableFiles {
    * and is neither atomic nor durable.
    */
   public static void deleteRecursively(Path path) throws IOException {
+    walk(path, (each, found) -> Files.deleteIfExists(each));
+  }
+
+  /** Receives the files and directories of a {@link #walk}. */
+  public interface Visitor {
+    void visit(Path path, BasicFileAttributes attributes) throws IOException;
+  }
+
+  /**
+   * Visits a path if it exists, after everything below it, and follows no links. It keeps no list
+   * of the names, which for a received snapshot could fill the heap.
+   */
+  public static void walk(Path path, Visitor visitor) throws IOException {
     BasicFileAttributes found = attributes(path, NOFOLLOW_LINKS);
-    if (found != null && found.isDirectory()) {
-      // A list of the names in a received snapshot could fill the heap.
+    if (found == null) {
+      return;
+    }
+    if (found.isDirectory()) {
       try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
         for (Path child : children) {
-          deleteRecursively(child);
+          walk(child, visitor);
         }
       } catch (DirectoryIteratorException e) {
         throw e.getCause();
       }
     }
-    Files.deleteIfExists(path);
+    visitor.visit(path, found);
   }
 
   /** Closes a resource, if any, after a failure; an error in closing is added as suppressed. */

@@ -17,7 +17,6 @@ import io.raftwire.raft.storage.file.Envelope;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -26,6 +25,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 
 /**
@@ -166,24 +167,24 @@ public record Manifest(long index, List<Manifest.Item> items) {
         }
       }
     }
-    long found = 1 + count(root.resolve(DATA));
-    if (found != listed) {
+    // The count starts with the header.
+    AtomicLong found = new AtomicLong(1);
+    DurableFiles.walk(root.resolve(DATA), (path, attributes) -> found.incrementAndGet());
+    if (found.get() != listed) {
       throw new CorruptedDataException(
-          root,
-          "files and directories: " + found + " (expected: the " + listed + " in the manifest)");
+          root, "files that are not in the manifest: " + unlisted(root, index));
     }
   }
 
-  private static long count(Path path) throws IOException {
-    long count = 1;
-    if (Files.isDirectory(path, NOFOLLOW_LINKS)) {
-      try (DirectoryStream<Path> children = Files.newDirectoryStream(path)) {
-        for (Path child : children) {
-          count += count(child);
-        }
+  private static Set<String> unlisted(Path root, long index) throws IOException {
+    Set<String> paths = new TreeSet<>();
+    scan(root).forEach(item -> paths.add(item.path()));
+    try (ManifestReader items = ManifestReader.open(root, index)) {
+      for (Item item; (item = items.next()) != null; ) {
+        paths.remove(item.path());
       }
     }
-    return count;
+    return paths;
   }
 
   /** Checks what does not depend on the other items, given the item's position in the list. */

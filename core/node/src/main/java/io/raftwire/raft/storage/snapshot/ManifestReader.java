@@ -44,14 +44,14 @@ public final class ManifestReader implements Closeable {
     this.root = root;
     this.file = FileChannel.open(path, READ);
     try {
-      ByteBuffer prefix = read(start, Envelope.PREFIX_BYTES);
+      ByteBuffer prefix = read(path, start, Envelope.PREFIX_BYTES);
       first = start + Envelope.PREFIX_BYTES + Long.BYTES;
       end = start + Envelope.MANIFEST.frameBytes(path, prefix) - Integer.BYTES;
-      int stored = read(end, Integer.BYTES).getInt(0);
+      int stored = read(path, end, Integer.BYTES).getInt(0);
       int computed = (int) Manifest.checksum(file, start, end - start).getValue();
       Envelope.expect(path, "checksum at offset " + end, stored, computed);
       Envelope.MANIFEST.checkVersion(path, prefix);
-      Manifest.checkIndex(root, read(first - Long.BYTES, Long.BYTES).getLong(0), index);
+      Manifest.checkIndex(root, read(path, first - Long.BYTES, Long.BYTES).getLong(0), index);
       window = ByteBuffer.allocate((int) Math.min(end - start, 2 * MAX_ITEM_BYTES));
       rewind();
     } catch (Throwable e) {
@@ -115,10 +115,10 @@ public final class ManifestReader implements Closeable {
     }
   }
 
-  private ByteBuffer read(long at, int length) throws IOException {
+  private ByteBuffer read(Path path, long at, int length) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(length);
     if (!DurableFiles.read(file, bytes, at)) {
-      throw new CorruptedDataException(root, "the manifest is truncated");
+      throw new CorruptedDataException(path, "the manifest is truncated");
     }
     return bytes;
   }

@@ -4,7 +4,6 @@ package io.raftwire.raft.storage.snapshot;
 
 import static java.lang.Long.compareUnsigned;
 import static java.lang.Long.toUnsignedString;
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
 import com.google.protobuf.ByteString;
@@ -21,7 +20,6 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -181,24 +179,16 @@ public final class SnapshotDirectory {
   /** Returns the size of the snapshots that are being saved, or -1 if their files are changing. */
   public long temporaryBytes() {
     try {
-      long bytes = 0;
+      AtomicLong bytes = new AtomicLong();
       for (Path path : list(directory)) {
-        bytes += DurableFiles.name(path).endsWith(TEMPORARY) ? size(path) : 0;
+        if (DurableFiles.name(path).endsWith(TEMPORARY)) {
+          DurableFiles.walk(path, (file, attributes) -> bytes.addAndGet(attributes.size()));
+        }
       }
-      return bytes;
+      return bytes.get();
     } catch (IOException e) {
       return -1;
     }
-  }
-
-  private static long size(Path path) throws IOException {
-    BasicFileAttributes found =
-        Files.readAttributes(path, BasicFileAttributes.class, NOFOLLOW_LINKS);
-    long bytes = found.size();
-    for (Path child : found.isDirectory() ? DurableFiles.list(path) : List.<Path>of()) {
-      bytes += size(child);
-    }
-    return bytes;
   }
 
   /** Returns whether there is a durable snapshot with data at an index. Does not block. */

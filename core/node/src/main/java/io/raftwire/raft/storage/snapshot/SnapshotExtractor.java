@@ -149,8 +149,8 @@ final class SnapshotExtractor implements Closeable {
             "the snapshot's sessions and request ids: %d bytes (expected: at most %d, a quarter of the heap); raise this member's heap"
                 .formatted(next.size(), MAX_HEADER_BYTES));
       }
-      announced = Operators.addCap(announced, Math.max(0, next.size()));
-      announced = Operators.addCap(announced, count < 2 ? BLOCK_BYTES : INODE_BYTES);
+      long bytes = Operators.addCap(Math.max(0, next.size()), BLOCK_BYTES);
+      announced = Operators.addCap(announced, count < 2 ? bytes : Math.max(bytes, INODE_BYTES));
     }
     space.require(announced);
     reader.rewind();
