@@ -34,6 +34,9 @@ final class SnapshotExtractor implements Closeable {
   // By default, ext4 has one inode for this much space. Small files must not use up the inodes.
   private static final int INODE_BYTES = 16 << 10;
 
+  // So few cannot, and a small volume must not refuse them for space that they do not need.
+  private static final int FEW_FILES = 1000;
+
   // Installing a snapshot holds its header twice, besides the sessions that it replaces.
   private static final long MAX_HEADER_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
@@ -150,7 +153,8 @@ final class SnapshotExtractor implements Closeable {
                 .formatted(next.size(), MAX_HEADER_BYTES));
       }
       long bytes = Operators.addCap(Math.max(0, next.size()), BLOCK_BYTES);
-      announced = Operators.addCap(announced, count < 2 ? bytes : Math.max(bytes, INODE_BYTES));
+      announced =
+          Operators.addCap(announced, count < FEW_FILES ? bytes : Math.max(bytes, INODE_BYTES));
     }
     space.require(announced);
     reader.rewind();
