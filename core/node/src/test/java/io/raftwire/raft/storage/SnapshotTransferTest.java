@@ -122,7 +122,7 @@ class SnapshotTransferTest {
   }
 
   @Test
-  void aManifestThatIsLargerThanTheHeapIsNotHeldThere() {
+  void theAnnouncedLengthOfAManifestIsNotAllocated() {
     byte[] prefix = ByteBuffer.allocate(64).putInt(0x5257534e).putInt(1).putInt(1 << 30).array();
 
     assertThatThrownBy(receive(Encoding.ARCHIVE, split(prefix, 12))::join)

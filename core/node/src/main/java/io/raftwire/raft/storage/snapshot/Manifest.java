@@ -32,7 +32,7 @@ import java.util.zip.CRC32C;
 /**
  * The files of a snapshot, in an {@link Envelope}. The first is {@code header}, the second {@code
  * data}; a directory precedes its content. An archive is the manifest followed by the content of
- * the files in this order. A {@link ManifestReader} reads it.
+ * the files in this order. A stored manifest is read with a {@link ManifestReader}.
  *
  * <pre>
  * index (8)

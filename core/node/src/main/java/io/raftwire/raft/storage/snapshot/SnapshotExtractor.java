@@ -34,7 +34,8 @@ final class SnapshotExtractor implements Closeable {
   // By default, ext4 has one inode for this much space. Small files must not use up the inodes.
   private static final int INODE_BYTES = 16 << 10;
 
-  // So few cannot, and a small volume must not refuse them for space that they do not need.
+  // The first files are charged only for their size, or else a small volume would refuse an
+  // ordinary snapshot for ever.
   private static final int FEW_FILES = 1000;
 
   // Installing a snapshot holds its header twice, besides the sessions that it replaces.

@@ -50,6 +50,7 @@ public final class HostMemory {
     return applying;
   }
 
+  /** Returns the bytes that the log's index and its cached entries share. */
   public long cacheBytes() {
     return total / 4;
   }

@@ -97,9 +97,9 @@ public record HostConfig(
   }
 
   /**
-   * Returns the size of the largest command that a member accepts from its peers. They may have a
-   * higher {@code maxCommandBytes}, so only the heap limits it: the largest message is as large as
-   * the transport's default.
+   * Returns the size of the largest command that a member accepts from its peers. The members of a
+   * foreign cluster may send more than {@link #ALWAYS_ACCEPTED_BYTES}, so the size grows with the
+   * heap, like the transport's default.
    */
   public static long acceptedBytes(int maxCommandBytes) {
     long message = Math.min(512 << 20, Runtime.getRuntime().maxMemory() / 16);

@@ -39,8 +39,8 @@ final class ResultsPool {
 
   private static final Logger log = LoggerFactory.getLogger(RaftNode.class);
 
-  // The pool uses up to 256 threads. Those after the queues' first ones are spares. The
-  // owner terminates while some are left, because they have to signal that termination.
+  // The pool uses up to 256 threads. Those after the queues' first ones are spares. The owner
+  // terminates while some are left, because they have to signal that termination.
   private static final int MAX_QUEUES = 64;
   private static final int MAX_BLOCKED = 128;
 
