@@ -26,6 +26,16 @@ public interface Raft {
    */
   Mono<Void> process(Message message);
 
+  /**
+   * Returns whether {@link #process} may leave a proposal pending, as etcd does while it has no
+   * leader. If it never does, proposals keep their place among the other messages, and
+   * back-pressure their stream like those. Called once, when the engine is bound. The default is
+   * true.
+   */
+  default boolean holdsProposals() {
+    return true;
+  }
+
   /** Returns whether the member has been permanently removed from the cluster. */
   default boolean isIdRemoved(MemberId id) {
     return false;

@@ -72,7 +72,10 @@ public final class RaftBinding implements Disposable {
     RaftBinding binding = new RaftBinding(raft, transport);
     transport.removedMembers(raft::isIdRemoved);
     // In this order, no proposal ever enters the sequence of the other messages.
-    Disposable proposals = binding.process(transport.deliveries(Selection.PROPOSALS), concurrency);
+    Disposable proposals =
+        raft.holdsProposals()
+            ? binding.process(transport.deliveries(Selection.PROPOSALS), concurrency)
+            : Disposables.disposed();
     Disposable others = binding.process(transport.deliveries(Selection.ALL), concurrency);
     binding.subscriptions.add(
         () -> {

@@ -31,11 +31,12 @@ import io.raftwire.raft.node.internal.proto.AdminRequestEnvelope;
 import io.raftwire.raft.node.internal.proto.AdminResponseEnvelope;
 import io.raftwire.raft.node.internal.proto.ControlRequest;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
+import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
 import io.raftwire.raft.node.internal.proto.MemberRecord;
-import io.raftwire.raft.node.internal.proto.MessageExtension;
 import io.raftwire.raft.node.internal.proto.NodeProto;
+import io.raftwire.raft.node.internal.proto.Notice;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
-import io.raftwire.raft.node.internal.support.MessageExtensions;
+import io.raftwire.raft.node.internal.support.PeerMessages;
 import io.raftwire.raft.storage.DataDirectory;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
 import io.raftwire.raft.storage.wal.GroupLog;
@@ -173,7 +174,8 @@ class FrozenFormatsTest extends HostFixture {
     Message response = ControlResponse.getDefaultInstance();
     Message admin = AdminRequestEnvelope.getDefaultInstance();
     Message report = AdminResponseEnvelope.getDefaultInstance();
-    Message extension = MessageExtension.getDefaultInstance();
+    Message extension = HeartbeatExtension.getDefaultInstance();
+    Message notice = Notice.getDefaultInstance();
     String member =
         "{id: 2 urls: 'http://b:1' voter: true promoting: true priority: 3 directory_id: 4"
             + " application_version: 5}";
@@ -433,9 +435,8 @@ class FrozenFormatsTest extends HostFixture {
 
     // Raft would adopt the term of either message.
     learner.send(
-        MessageExtensions.add(
-                response.clone().setTerm(1000),
-                MessageExtension.newBuilder().setQuiescenceValue(99))
+        PeerMessages.of(id(2), id(1), Notice.newBuilder().setQuiescenceValue(99))
+            .setTerm(1000)
             .build());
     learner.send(response.setTerm(100).build());
 

@@ -26,8 +26,8 @@ import io.raftwire.TransportRecorder;
 import io.raftwire.raft.node.internal.proto.ControlRequest;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
 import io.raftwire.raft.node.internal.proto.MemberRecord;
-import io.raftwire.raft.node.internal.proto.MessageExtension;
-import io.raftwire.raft.node.internal.support.MessageExtensions;
+import io.raftwire.raft.node.internal.proto.Notice;
+import io.raftwire.raft.node.internal.support.PeerMessages;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raftpb.Message;
@@ -224,7 +224,7 @@ class RaftHostRoutingTest extends HostFixture {
     injected
         .inbound()
         .flatMapIterable(MultiplexTransport.Frame::messages)
-        .filter(each -> MessageExtensions.of(each.message()).getRemoved())
+        .filter(each -> PeerMessages.notice(each.message()).getRemoved())
         .subscribe(notices::add);
     get(injected.start());
     first = injected.addPeer(id(1), PeerUrls.of(url(1)));
@@ -254,9 +254,9 @@ class RaftHostRoutingTest extends HostFixture {
 
   /** Returns a notice of removal with the addresses of a message. */
   private static GroupMessage notice(GroupMessage like) {
-    Message.Builder response = like.message().toBuilder().setType(MessageType.MsgHeartbeatResp);
-    return replace(
-        like, MessageExtensions.add(response, MessageExtension.newBuilder().setRemoved(true)));
+    MemberId from = MemberId.of(like.message().getFrom());
+    MemberId to = MemberId.of(like.message().getTo());
+    return replace(like, PeerMessages.of(from, to, Notice.newBuilder().setRemoved(true)));
   }
 
   private static GroupMessage replace(GroupMessage like, Message.Builder message) {

@@ -138,8 +138,7 @@ final class Host implements Service {
             memory,
             new Permits(snapshots),
             new Permits(snapshots),
-            new HostMonitor(
-                config, workers.stream().map(each -> each.ticker).toList(), running, log),
+            new HostMonitor(config, workers, running, log),
             new LogLimiter(5, LogLimiter.INTERVAL, config.environment()::nanoTime));
 
     results = config.environment().scheduler(Environment.Pool.RESULTS);
@@ -151,6 +150,10 @@ final class Host implements Service {
   HostRouter newRouter() {
     return new HostRouter(
         config, workers, shared.monitor(), memory.transportBytes(), shared.remoteLines());
+  }
+
+  HostMonitor monitor() {
+    return shared.monitor();
   }
 
   LeaderBalancer newBalancer() {

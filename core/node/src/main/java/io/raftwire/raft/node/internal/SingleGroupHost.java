@@ -13,7 +13,6 @@ import io.raftwire.raft.node.internal.startup.Recovery;
 import io.raftwire.raft.node.internal.support.Arguments;
 import io.raftwire.raft.node.internal.support.HostConfig;
 import io.raftwire.raft.node.internal.support.Termination;
-import io.raftwire.raft.node.internal.transport.HostTransport;
 import io.raftwire.raft.node.internal.transport.MemberTransport;
 import io.raftwire.raft.storage.DataDirectory;
 import io.raftwire.raft.storage.identity.Identity;
@@ -34,7 +33,7 @@ public final class SingleGroupHost<C, R extends @Nullable Object, S extends Stat
   final Host host;
   final Lifecycle<C, R> replica;
 
-  private final HostTransport transport;
+  private final MemberTransport transport;
   private final boolean force;
 
   /** Creates a host that is not started, given whether a foreign member forces its cluster. */
@@ -46,7 +45,8 @@ public final class SingleGroupHost<C, R extends @Nullable Object, S extends Stat
 
     Function<ByteString, Flux<ByteString>> control =
         spec.discovers() ? host.newAdminService(null, this::backup).around(host::control) : null;
-    transport = new MemberTransport(config, factory, control);
+    transport =
+        new MemberTransport(config, factory, control, spec.discovers() ? host.monitor() : null);
     replica = host.newReplica(spec, transport, why -> Mono.empty());
     replica.onTermination().subscribe(null, cause -> host.terminate(new Termination(cause, false)));
   }
@@ -89,6 +89,7 @@ public final class SingleGroupHost<C, R extends @Nullable Object, S extends Stat
 
   @Override
   public Mono<Void> startGroups() {
+    host.monitor().start(transport);
     return replica
         .start()
         // The replica's termination fails the start, once the directory is closed.
@@ -98,6 +99,6 @@ public final class SingleGroupHost<C, R extends @Nullable Object, S extends Stat
   // The replica has stopped its transport.
   @Override
   public Mono<Void> close() {
-    return Mono.empty();
+    return Mono.fromRunnable(host.monitor()::stop);
   }
 }

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.GroupMessage;
 import io.raftwire.MemberId;
 import io.raftwire.MessageClass;
+import io.raftwire.Payloads;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
@@ -77,6 +78,9 @@ public final class Network {
 
   /** The size of the largest message that fits into one packet. */
   public static final int MTU = 1400;
+
+  /** The group under which the reports and other notices of a process are counted. */
+  public static final long REPORTS = -1;
 
   private record Transmission(Message message, Runnable onTransmitted) {}
 
@@ -191,7 +195,9 @@ public final class Network {
     link.inFlight++;
     // Heartbeats and responses have a connection of their own, so they do not wait for entries.
     boolean bulk =
-        message.getType() == MessageType.MsgApp || message.getType() == MessageType.MsgProp;
+        message.getType() == MessageType.MsgApp
+            || message.getType() == MessageType.MsgProp
+            || message.getType() == MessageType.MsgBulkPayload;
     if (bulk && (link.bandwidth > 0 || !link.backlog.isEmpty())) {
       link.backlog.add(new Transmission(message, () -> travel(sender, url, to, sent)));
       if (link.backlog.size() == 1) {
@@ -304,7 +310,9 @@ public final class Network {
 
   void delivered(SimulatedEndpoint sender, SimulatedEndpoint receiver, GroupMessage message) {
     trace("delivered", message.group(), message.message());
-    lastReceived.put(new Route(sender.address(), receiver.address(), message.group()), loop.now());
+    // A single node's reports travel in its group, but are no sign that its replica runs.
+    long group = Payloads.isPayload(message.message()) ? REPORTS : message.group();
+    lastReceived.put(new Route(sender.address(), receiver.address(), group), loop.now());
   }
 
   /** Returns when a host last received a group's message from another host, or 0. */

@@ -52,8 +52,8 @@ public interface ClusterMode {
     return Long.MAX_VALUE;
   }
 
-  /** Returns whether leaders add a report to their heartbeats, and their read indexes are exact. */
-  default boolean hasLeaderReports() {
+  /** Returns whether all members are Raftwire nodes, which understand notices and extensions. */
+  default boolean isNative() {
     return true;
   }
 
@@ -75,11 +75,6 @@ public interface ClusterMode {
   /** Returns by how many ticks a member advances its election timer when it starts. */
   default int initialTicks(int electionTicks) {
     return 0;
-  }
-
-  /** Returns how the members' priorities decide who leads. */
-  default Priorities priorities() {
-    return Priorities.REPLICATED;
   }
 
   /**
@@ -156,7 +151,7 @@ public interface ClusterMode {
     }
 
     @Override
-    public boolean hasLeaderReports() {
+    public boolean isNative() {
       return false;
     }
 
@@ -179,11 +174,6 @@ public interface ClusterMode {
     @Override
     public int initialTicks(int electionTicks) {
       return electionTicks - 1;
-    }
-
-    @Override
-    public Priorities priorities() {
-      return Priorities.LOCAL;
     }
 
     // Other implementations do not keep the promise across a restart.

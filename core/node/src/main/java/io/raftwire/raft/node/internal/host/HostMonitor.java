@@ -2,297 +2,457 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.host;
 
-import io.raftwire.GroupMessage;
-import io.raftwire.HostPeer;
+import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
-import io.raftwire.MultiplexTransport;
-import io.raftwire.PeerUrl;
-import io.raftwire.PeerUrls;
-import io.raftwire.raft.node.RaftHost;
-import io.raftwire.raft.node.internal.proto.HostHeartbeat;
-import io.raftwire.raft.node.internal.proto.MessageExtension;
+import io.raftwire.internal.LogLimiter;
+import io.raftwire.raft.node.internal.proto.GroupRange;
+import io.raftwire.raft.node.internal.proto.MemberReport;
+import io.raftwire.raft.node.internal.proto.Notice;
+import io.raftwire.raft.node.internal.support.Addressing;
 import io.raftwire.raft.node.internal.support.HostConfig;
-import io.raftwire.raft.node.internal.support.MessageExtensions;
-import io.raftwire.raft.node.internal.support.OwnId;
-import io.raftwire.raft.node.spi.Environment;
+import io.raftwire.raft.node.internal.support.PeerMessages;
 import io.raftwire.raftpb.Message;
-import io.raftwire.raftpb.MessageType;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 
 /**
- * Exchanges heartbeats with the hosts that share a group with this one, and so detects failures on
- * behalf of the quiescent groups. It only ever causes wake-ups and leadership transfers, so safety
- * does not depend on it.
+ * Sends this process's {@link MemberReport} to each peer once per heartbeat interval, and keeps the
+ * latest report of each. A peer is another host, or another member of a single node's cluster. The
+ * members of a foreign cluster are not monitored. The monitor only collects facts, and the safety
+ * of Raft depends on none of them.
  *
- * <p>A heartbeat is a {@code MsgHeartbeat} between host ids in the reserved group. It carries a
- * {@link HostHeartbeat}. A host whose log or one of whose Raft workers is stalled sends none.
- * Silence is counted in this host's own ticks, so that its own pause is no other host's failure.
+ * <p>A peer is <i>silent</i> once no report has arrived for an election timeout. That is counted in
+ * this process's own ticks, so that its own pause is no peer's failure.
  *
- * <p>Methods may be called from any thread.
+ * <p>A link is {@linkplain LinkProbe probed} after it has lost a message. All links are probed
+ * while some peer cannot reach a process that this one can, since this one may then be the better
+ * leader. So a cluster sends no probes while its processes are healthy or dead.
+ *
+ * <p>Methods may be called from any thread, and take the id of any member on a peer.
  */
 public final class HostMonitor {
 
   private static final Logger log = LoggerFactory.getLogger(HostMonitor.class);
 
-  /** The reserved group of the heartbeats. */
+  /** The reserved group in which hosts exchange their reports. */
   public static final long GROUP = -1;
 
-  // This keeps a heartbeat within one packet.
-  private static final int MAX_STOPPED = 64;
+  // This keeps a report within one packet.
+  private static final int MAX_LISTED_GROUPS = 32;
 
-  /**
-   * A live host, as of its last heartbeat.
-   *
-   * @param generation positive; changes after silence, a restart or a reconnect, that is, whenever
-   *     the host may have lost state or messages
-   * @param liveHosts the number of hosts that are live in its view
-   * @param stopped the first groups whose replicas it stores, but does not run
-   */
-  public record Status(
-      long generation, int leaders, boolean draining, int liveHosts, List<Long> stopped) {}
+  /** The connections to the peers. */
+  public interface Transport {
 
-  private static final class Remote {
-    // The number of references by URLs, which differ while a host moves. Guarded by the monitor.
-    final Map<PeerUrls, Integer> references = new LinkedHashMap<>();
-    final AtomicReference<@Nullable HostHeartbeat> received = new AtomicReference<>();
-    final AtomicBoolean interrupted = new AtomicBoolean();
-    volatile @Nullable Status status;
+    /** Sends a notice to a process, or drops it without reporting that. */
+    void sendNotice(Message notice);
 
-    // Accessed on the first worker.
-
-    long epoch;
-    long silentTicks;
-    long maxSilentTicks;
+    /** Returns a count that grows while an append from a member's process is arriving, or 0. */
+    long receiveProgress(MemberId from);
   }
 
-  private final OwnId id;
-  private final long electionNanos;
-  private final long heartbeatNanos;
-  private final List<Ticker> tickers;
-  private final Environment environment;
+  private final class Remote {
+    // Null before the first report, and while the peer is silent.
+    volatile @Nullable MemberReport report;
+    volatile long generation;
+    volatile long clockOffsetMillis;
+    volatile boolean silent;
+    final NavigableSet<Long> stopped = new ConcurrentSkipListSet<>();
+
+    // Accessed on the first worker.
+    final LinkProbe link = new LinkProbe(electionTicks);
+    boolean interrupted;
+    long ticksToSilence = electionTicks;
+  }
+
+  private final HostConfig config;
+  private final int electionTicks;
+  private final List<RaftWorker> workers;
   private final RunningGroups groups;
   private final LogWriter writer;
+  private final LogLimiter warnings;
   private final Map<MemberId, Remote> remotes = new ConcurrentSkipListMap<>();
   private final Disposable.Swap ticks = Disposables.swap();
-  private volatile @Nullable MultiplexTransport transport;
+  private volatile @Nullable Transport transport;
+  private volatile MemberReport own;
 
   // Accessed on the first worker.
   private long generations;
-  private boolean withholding;
-  private boolean shortOfSpace;
 
-  /**
-   * Creates a monitor that is not started.
-   *
-   * @param tickers those of all Raft workers; they are notified when a generation starts or ends
-   */
+  /** Creates a monitor that is not started. */
   public HostMonitor(
-      HostConfig config, List<Ticker> tickers, RunningGroups groups, LogWriter writer) {
-    this.id = config.ownId();
-    this.electionNanos = config.electionTimeout().toNanos();
-    this.heartbeatNanos = config.heartbeatInterval().toNanos();
-    this.environment = config.environment();
-    this.tickers = List.copyOf(tickers);
+      HostConfig config, List<RaftWorker> workers, RunningGroups groups, LogWriter writer) {
+    long election = config.electionTimeout().toNanos();
+    long heartbeat = config.heartbeatInterval().toNanos();
+    this.config = config;
+    this.electionTicks = (int) (election / heartbeat);
+    this.workers = workers;
     this.groups = groups;
     this.writer = writer;
+    this.warnings = new LogLimiter(5, LogLimiter.INTERVAL, config.environment()::nanoTime);
+    this.own =
+        MemberReport.newBuilder()
+            .setElectionNanos(election)
+            .setMaxSilenceNanos(Math.min(election, 3 * heartbeat))
+            .setStarting(true)
+            .build();
   }
 
-  /** Starts the heartbeats on a started transport. */
-  public void start(MultiplexTransport started) {
-    transport = started;
-    long epoch = environment.random().nextLong();
+  /** Starts the reports. */
+  public void start(Transport connections) {
+    transport = connections;
+    own = own.toBuilder().setEpoch(config.environment().random().nextLong()).build();
     // If the monitor has stopped already, this is disposed of at once.
-    ticks.update(tickers.get(0).register(() -> tick(epoch)));
+    ticks.update(workers.get(0).ticker.register(this::tick));
   }
 
-  /** Stops the heartbeats. */
+  /** Stops the reports. */
   public void stop() {
     ticks.dispose();
   }
-
-  // ---- for the groups
 
   public boolean isStopped() {
     return ticks.isDisposed();
   }
 
-  /** Dials and monitors a member's host until the matching {@link #release}. */
-  public synchronized void retain(MemberId member, PeerUrls urls) {
-    MemberId host = RaftHost.hostOf(member);
-    if (host.value() != 0 && !host.equals(id.get())) {
-      Remote remote = remotes.computeIfAbsent(host, key -> new Remote());
-      if (remote.references.merge(urls, 1, Integer::sum) == 1) {
-        dial(host, remote);
-      }
-    }
+  // ---- facts
+
+  /** Returns this process's report as of its last tick. */
+  public MemberReport own() {
+    return own;
   }
 
-  public synchronized void release(MemberId member, PeerUrls urls) {
-    MemberId host = RaftHost.hostOf(member);
-    Remote remote = remotes.get(host);
-    if (remote != null
-        && remote.references.computeIfPresent(urls, (key, count) -> count == 1 ? null : count - 1)
-            == null) {
-      dial(host, remote);
-    }
+  /** Returns the latest report of a member's process, or null if that is silent or unknown. */
+  public @Nullable MemberReport report(MemberId member) {
+    Remote remote = remote(member);
+    return remote != null ? remote.report : isLocal(member) ? own : null;
   }
 
-  private void dial(MemberId host, Remote remote) {
-    List<PeerUrl> urls = new ArrayList<>();
-    // The latest URLs come first, because a host that has moved is no longer at the earlier ones.
-    remote.references.keySet().forEach(each -> urls.addAll(0, each.urls()));
-    if (urls.isEmpty()) {
-      remotes.remove(host);
-      transport().removePeer(host);
-    } else {
-      transport().addPeer(host, PeerUrls.of(urls.toArray(PeerUrl[]::new)));
-    }
-  }
-
-  private MultiplexTransport transport() {
-    return Objects.requireNonNull(transport);
-  }
-
-  /** Returns the status of a member's host, or null if that is silent, unknown or this host. */
-  public @Nullable Status status(MemberId member) {
-    Remote remote = remotes.get(RaftHost.hostOf(member));
-    return remote == null ? null : remote.status;
-  }
-
-  /**
-   * Returns whether a host is live, and has not reported that its replica of a group is stopped.
-   */
-  public boolean runs(MemberId host, long group) {
-    if (host.equals(id.get())) {
-      return !groups.stopped().contains(group);
-    }
-    Status status = status(host);
-    return status != null && !status.stopped().contains(group);
-  }
-
-  /** Returns the statuses of all live hosts. */
-  public Map<MemberId, Status> liveHosts() {
-    Map<MemberId, Status> live = new TreeMap<>();
-    remotes.forEach((host, remote) -> live.compute(host, (key, none) -> remote.status));
+  /** Returns the reports of the peers that are neither silent nor stalled. */
+  public Map<MemberId, MemberReport> liveHosts() {
+    Map<MemberId, MemberReport> live = new TreeMap<>();
+    remotes.forEach((host, remote) -> live.compute(host, (key, none) -> remote.report));
+    live.values().removeIf(MemberReport::getStalled);
     return live;
   }
 
-  /** Returns the {@link Status#generation} of a member's host, or 0 if it has no status. */
+  /**
+   * Returns a number that changes whenever a member's process may have lost state or messages:
+   * after silence, a stall, a restart or a reconnect. It is 0 while the process is silent or
+   * stalled, and for this process.
+   */
   public long generation(long member) {
-    Status status = status(MemberId.of(member));
-    return status == null ? 0 : status.generation();
+    Remote remote = remote(MemberId.of(member));
+    return remote == null ? 0 : remote.generation;
   }
 
-  // ---- for the transport
-
-  /** Notes a message of the reserved group. */
-  public void receive(MemberId host, Message message) {
-    Remote remote = remotes.get(host);
-    MessageExtension extension = MessageExtensions.of(message);
-    if (remote != null && extension.hasHostHeartbeat()) {
-      remote.received.set(extension.getHostHeartbeat());
+  /** Returns whether a peer's log hangs, or it is silent to all processes that report. */
+  public boolean isDown(MemberId member) {
+    Remote remote = remote(member);
+    if (remote == null) {
+      return !isLocal(member);
     }
+    MemberReport report = remote.report;
+    long host = processOf(member).value();
+    return report != null
+        ? report.getHung()
+        : remote.silent
+            && liveHosts().values().stream()
+                .allMatch(other -> other.getSilentList().contains(host));
   }
 
-  /** Notes that messages to or from a host may have been lost. */
-  public void interrupted(MemberId host) {
-    Remote remote = remotes.get(host);
-    if (remote != null) {
-      remote.interrupted.set(true);
+  /** Returns whether a member's process has reported that its replica of a group is stopped. */
+  public boolean hasStopped(MemberId member, long group) {
+    Remote remote = remote(member);
+    return remote != null
+        ? remote.stopped.contains(group)
+        : isLocal(member) && groups.stopped().contains(group);
+  }
+
+  /** Returns whether a member's process is not down, and has not stopped its replica of a group. */
+  public boolean runs(MemberId member, long group) {
+    return !isDown(member) && !hasStopped(member, group);
+  }
+
+  /**
+   * Returns the wall clock of a member's process, in milliseconds since 1970, or nothing if that is
+   * silent. The delay of a report makes the result too early, and never too late.
+   */
+  public OptionalLong clockMillis(MemberId member) {
+    Remote remote = remote(member);
+    if (remote == null) {
+      return isLocal(member) ? OptionalLong.of(ownClockMillis()) : OptionalLong.empty();
+    }
+    return remote.report == null
+        ? OptionalLong.empty()
+        : OptionalLong.of(remote.clockOffsetMillis + elapsedMillis());
+  }
+
+  private long ownClockMillis() {
+    InstantSource given = config.clock();
+    return given != null ? given.millis() : config.environment().currentTimeMillis();
+  }
+
+  // A clock that the application has given may stand still.
+  private long elapsedMillis() {
+    return config.clock() != null ? 0 : Math.floorDiv(config.environment().nanoTime(), 1_000_000);
+  }
+
+  private MemberId processOf(MemberId member) {
+    return config.addressing().hostOf(member);
+  }
+
+  private boolean isLocal(MemberId member) {
+    return processOf(member).equals(config.id());
+  }
+
+  private @Nullable Remote remote(MemberId member) {
+    return remotes.get(processOf(member));
+  }
+
+  // ---- events
+
+  /** Starts to monitor a peer, unless it is monitored already. */
+  public void add(MemberId peer) {
+    remotes.computeIfAbsent(peer, key -> new Remote());
+  }
+
+  public void remove(MemberId peer) {
+    remotes.remove(peer);
+  }
+
+  /** Processes a report or a probe. */
+  public void receive(MemberId from, Notice notice) {
+    onWorker(
+        from,
+        remote -> {
+          switch (notice.getKindCase()) {
+            case REPORT -> received(processOf(from), remote, notice.getReport());
+            case PROBE -> send(from, Notice.newBuilder().setProbeResponse(notice.getProbe()));
+            case PROBE_RESPONSE -> remote.link.returned(notice.getProbeResponse().size());
+            default -> {}
+          }
+        });
+  }
+
+  /** Notes that a connection to a peer has failed or was replaced. */
+  public void interrupted(MemberId peer) {
+    onWorker(peer, remote -> remote.interrupted = true);
+  }
+
+  /** Notes that a message of a size, or of an unknown size if that is 0, has not arrived. */
+  public void lost(MemberId to, int bytes) {
+    onWorker(
+        to,
+        remote -> {
+          remote.link.enlarge(bytes);
+          // A later probe would wait for the commands that are sent again.
+          if (remote.report != null && remote.link.lost()) {
+            probe(to, remote);
+          }
+        });
+  }
+
+  private void onWorker(MemberId member, Consumer<Remote> task) {
+    Remote remote = remote(member);
+    if (remote != null && !isStopped()) {
+      workers.get(0).execute(() -> task.accept(remote));
     }
   }
 
   // ---- on the first worker
 
-  private void tick(long epoch) {
-    updateWithholding();
-    // The readiness of a quiescent group would otherwise be outdated until its next sweep.
-    if (shortOfSpace != writer.volume().isShort()) {
-      shortOfSpace = !shortOfSpace;
-      tickers.forEach(Ticker::hostsChanged);
+  private void received(MemberId peer, Remote remote, MemberReport report) {
+    MemberReport before = remote.report;
+    long generation = remote.generation;
+    boolean isNew = before == null || before.getEpoch() != report.getEpoch();
+    if (report.getStalled()) {
+      remote.generation = 0;
+    } else if (isNew || remote.interrupted || generation == 0) {
+      remote.generation = ++generations;
     }
-    HostHeartbeat.Builder own =
-        HostHeartbeat.newBuilder()
-            .setEpoch(epoch)
-            .setMaxSilenceNanos(Math.min(electionNanos, 3 * heartbeatNanos))
-            .setLeaders(groups.leaders())
-            .setDraining(groups.isDraining())
-            .setLiveHosts(liveHosts().size())
-            .addAllStopped(groups.stopped().stream().limit(MAX_STOPPED).toList());
-    Message.Builder heartbeat =
-        MessageExtensions.add(
-            Message.newBuilder().setType(MessageType.MsgHeartbeat).setFrom(id.get().value()),
-            MessageExtension.newBuilder().setHostHeartbeat(own));
-    remotes.forEach(
-        (host, remote) -> {
-          observe(host, remote);
-          HostPeer peer = transport().peer(host);
-          if (peer != null && !withholding) {
-            peer.send(new GroupMessage(GROUP, 0, heartbeat.setTo(host.value()).build()));
-          }
-        });
+    remote.interrupted = false;
+    remote.silent = false;
+    // The peer's heartbeat interval may exceed this process's election timeout.
+    remote.ticksToSilence =
+        Math.max(electionTicks, report.getMaxSilenceNanos() / config.heartbeatInterval().toNanos());
+    remote.clockOffsetMillis = report.getClockMillis() - elapsedMillis();
+    remote.link.enlarge(report.getProbeBytes());
+    merge(report.getStoppedGroups(), remote.stopped);
+    remote.report = report;
+    if (before == null || generation != remote.generation || differ(before, report)) {
+      changed();
+    }
+    if (isNew) {
+      log.atLevel(level(Level.INFO)).log("{}: {} {} is live", config, config.noun(), peer);
+      // A new leader cannot append a command until it knows the clocks of a quorum.
+      sendReport(peer);
+    }
   }
 
-  private void updateWithholding() {
-    boolean logStalled = writer.pace().isStalled();
+  private static void merge(GroupRange range, NavigableSet<Long> known) {
+    List<Long> listed = range.getGroupsList();
+    known.addAll(listed);
+    known
+        .tailSet(range.getFrom())
+        .removeIf(id -> (!range.hasUntil() || id < range.getUntil()) && !listed.contains(id));
+  }
+
+  /** Returns whether a report changes what a quiescent group would decide. */
+  private static boolean differ(MemberReport before, MemberReport now) {
+    return before.getShortOfSpace() != now.getShortOfSpace()
+        || !before.getSilentList().equals(now.getSilentList())
+        || !before.getBrokenList().equals(now.getBrokenList())
+        || !before.getVerifiedList().equals(now.getVerifiedList());
+  }
+
+  private void changed() {
+    workers.forEach(worker -> worker.ticker.hostsChanged());
+  }
+
+  private void tick() {
+    MemberReport before = own;
+    MemberReport.Builder report =
+        before.toBuilder().clearSilent().clearBroken().clearVerified().clearProbeBytes();
+    boolean survey = isDisputed(before) || liveHosts().values().stream().anyMatch(this::isDisputed);
+    remotes.forEach((peer, remote) -> observe(peer, remote, survey, report));
+    own = describe(report).build();
+    if (differ(before, own)) {
+      changed();
+    }
+    remotes.keySet().forEach(this::sendReport);
+  }
+
+  /** Returns whether a report's sender cannot reach a process that this one reaches. */
+  private boolean isDisputed(MemberReport report) {
+    return report.getBrokenCount() > 0
+        || report.getSilentList().stream().anyMatch(id -> report(MemberId.of(id)) != null);
+  }
+
+  private void observe(MemberId peer, Remote remote, boolean survey, MemberReport.Builder own) {
+    MemberReport report = remote.report;
+    if (!remote.silent && --remote.ticksToSilence < 0) {
+      if (report != null) {
+        log.atLevel(level(Level.WARN))
+            .log(
+                "{}: no report from {} {} within the election timeout",
+                config,
+                config.noun(),
+                peer);
+      }
+      remote.silent = true;
+      remote.report = null;
+      remote.generation = 0;
+      remote.link.reset();
+    }
+    if (remote.silent) {
+      own.addSilent(peer.value());
+    } else if (report != null) {
+      observeLink(peer, remote, survey, report, own);
+    }
+  }
+
+  private void observeLink(
+      MemberId peer, Remote remote, boolean survey, MemberReport report, MemberReport.Builder own) {
+    LinkProbe link = remote.link;
+    boolean wasBroken = link.isBroken();
+    if (link.tick(survey, report.getReceiveProgress() + transport().receiveProgress(peer))) {
+      probe(peer, remote);
+    }
+    if (link.hasLoss()) {
+      own.setProbeBytes(Math.max(own.getProbeBytes(), link.bytes()));
+    }
+    if (link.isBroken()) {
+      own.addBroken(peer.value());
+    } else if (link.isVerified() && survey) {
+      own.addVerified(peer.value());
+    }
+    if (link.isBroken() && !wasBroken) {
+      warnings.warn(
+          log,
+          "{}: heartbeats pass between this {} and {}, but commands are lost; check the MTU, and"
+              + " any proxy or firewall on the way",
+          config,
+          config.noun(),
+          peer);
+    }
+  }
+
+  private MemberReport.Builder describe(MemberReport.Builder report) {
+    LogWriter.Pace disk = writer.pace();
     // The first worker is skipped: it runs this method, so it is not stalled.
     boolean stalled =
-        logStalled || tickers.stream().skip(1).anyMatch(t -> t.overdueNanos() > electionNanos);
-    if (stalled && !withholding) {
-      log.warn(
-          "host {}: {} makes no progress; suspending the heartbeats",
-          id,
-          logStalled ? "the write-ahead log" : "a Raft thread");
-    } else if (withholding && !stalled) {
-      log.info("host {}: resuming the heartbeats", id);
+        disk.isStalled()
+            || workers.stream()
+                .skip(1)
+                .anyMatch(worker -> worker.ticker.overdueNanos() > report.getElectionNanos());
+    if (stalled && !report.getStalled()) {
+      String part = disk.isStalled() ? "the write-ahead log" : "a Raft thread";
+      log.atLevel(level(Level.WARN)).log("{}: {} makes no progress", config, part);
+    } else if (!stalled && report.getStalled()) {
+      log.atLevel(level(Level.INFO)).log("{}: no longer stalled", config);
     }
-    withholding = stalled;
+    return report
+        .setStarting(!groups.isStarted())
+        .setStopping(groups.isStopping())
+        .setStalled(stalled)
+        .setHung(disk == LogWriter.Pace.HUNG)
+        .setShortOfSpace(writer.volume().isShort())
+        .clearStalledGroups()
+        .addAllStalledGroups(groups.stalled().stream().limit(MAX_LISTED_GROUPS).toList())
+        .setStoppedGroups(nextRange(groups.stopped(), report.getStoppedGroups().getUntil()))
+        .setLeaders(groups.leaders());
   }
 
-  private void observe(MemberId host, Remote remote) {
-    HostHeartbeat heartbeat = remote.received.getAndSet(null);
-    Status before = remote.status;
-    if (heartbeat != null) {
-      boolean interrupted = remote.interrupted.getAndSet(false);
-      long generation =
-          before == null || interrupted || heartbeat.getEpoch() != remote.epoch
-              ? ++generations
-              : before.generation();
-      remote.epoch = heartbeat.getEpoch();
-      remote.silentTicks = 0;
-      // The other host's heartbeat interval may exceed this host's election timeout.
-      remote.maxSilentTicks =
-          Math.max(electionNanos, heartbeat.getMaxSilenceNanos()) / heartbeatNanos;
-      remote.status =
-          new Status(
-              generation,
-              heartbeat.getLeaders(),
-              heartbeat.getDraining(),
-              heartbeat.getLiveHosts(),
-              heartbeat.getStoppedList());
-      if (before == null) {
-        log.info("host {}: host {} is live", id, host);
+  private static GroupRange.Builder nextRange(NavigableSet<Long> all, long from) {
+    GroupRange.Builder range = GroupRange.newBuilder().setFrom(from);
+    for (long group : all.tailSet(from)) {
+      if (range.getGroupsCount() == MAX_LISTED_GROUPS) {
+        return range.setUntil(group);
       }
-      if (before == null || before.generation() != generation) {
-        tickers.forEach(Ticker::hostsChanged);
-      }
-    } else if (++remote.silentTicks >= remote.maxSilentTicks && before != null) {
-      log.warn("host {}: no heartbeat from host {} within the election timeout", id, host);
-      remote.status = null;
-      tickers.forEach(Ticker::hostsChanged);
+      range.addGroups(group);
     }
+    return range;
+  }
+
+  private void sendReport(MemberId peer) {
+    MemberReport.Builder report =
+        own.toBuilder()
+            .setClockMillis(ownClockMillis())
+            .setReceiveProgress(transport().receiveProgress(peer));
+    send(peer, Notice.newBuilder().setReport(report));
+  }
+
+  private void probe(MemberId peer, Remote remote) {
+    // Compression would shrink any other padding to a small packet.
+    byte[] padding = new byte[remote.link.bytes()];
+    config.environment().random().nextBytes(padding);
+    send(peer, Notice.newBuilder().setProbe(ByteString.copyFrom(padding)));
+  }
+
+  private void send(MemberId to, Notice.Builder notice) {
+    transport().sendNotice(PeerMessages.of(config.id(), processOf(to), notice).build());
+  }
+
+  private Transport transport() {
+    return Objects.requireNonNull(transport);
+  }
+
+  // A single node's transport and replica log the same events.
+  private Level level(Level ofHost) {
+    return config.addressing() == Addressing.BY_HOST ? ofHost : Level.DEBUG;
   }
 }

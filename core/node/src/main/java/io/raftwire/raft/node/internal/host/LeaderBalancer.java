@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.host;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.node.internal.proto.MemberReport;
 import io.raftwire.raft.node.internal.support.HostConfig;
 import io.raftwire.raft.node.spi.Environment;
 import java.util.Map;
@@ -78,17 +79,19 @@ public final class LeaderBalancer {
 
   private void round() {
     int own = groups.leaders();
-    Map<MemberId, HostMonitor.Status> live = monitor.liveHosts();
+    Map<MemberId, MemberReport> live = monitor.liveHosts();
     Map<MemberId, Target> targets = new TreeMap<>();
     live.forEach(
-        (id, status) -> {
-          // A host with a cut link would give the leadership back.
-          if (!status.draining()
-              && status.liveHosts() >= live.size()
-              && own - status.leaders() >= 2) {
+        (id, report) -> {
+          // The groups would refuse a host with a cut link, or give the leadership back.
+          boolean fit =
+              !report.getStarting()
+                  && !report.getStopping()
+                  && report.getSilentCount() <= monitor.own().getSilentCount();
+          if (fit && own - report.getLeaders() >= 2) {
             Target target = new Target();
-            target.leaders = status.leaders();
-            target.quota = Math.max(1, (own - status.leaders()) / (live.size() + 1));
+            target.leaders = report.getLeaders();
+            target.quota = Math.max(1, (own - report.getLeaders()) / (live.size() + 1));
             targets.put(id, target);
           }
         });

@@ -5,6 +5,7 @@ package io.raftwire.raft.node.internal.host;
 import java.util.Collections;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -18,7 +19,8 @@ public final class RunningGroups {
 
   private final Map<Long, HostedGroup> running = new ConcurrentHashMap<>();
   private final NavigableMap<Long, HostedGroup> leading = new ConcurrentSkipListMap<>();
-  private final Set<Long> stopped = new ConcurrentSkipListSet<>();
+  private final NavigableSet<Long> stopped = new ConcurrentSkipListSet<>();
+  private final Set<Long> stalled = new ConcurrentSkipListSet<>();
   private volatile boolean started;
   private volatile boolean stopping;
 
@@ -37,12 +39,28 @@ public final class RunningGroups {
   }
 
   /** Returns the groups that are {@linkplain #setStopped stopped}, in order. */
-  public Set<Long> stopped() {
-    return Collections.unmodifiableSet(stopped);
+  public NavigableSet<Long> stopped() {
+    return Collections.unmodifiableNavigableSet(stopped);
+  }
+
+  /** Records whether a running replica makes no progress, and so should not be made the leader. */
+  public void setStalled(long group, boolean isStalled) {
+    if (isStalled) {
+      stalled.add(group);
+    } else {
+      stalled.remove(group);
+    }
+  }
+
+  /** Returns the groups that are {@linkplain #setStalled stalled}, in order. */
+  public Set<Long> stalled() {
+    return Collections.unmodifiableSet(stalled);
   }
 
   public void remove(long group, HostedGroup replica) {
-    running.remove(group, replica);
+    if (running.remove(group, replica)) {
+      stalled.remove(group);
+    }
   }
 
   public int size() {

@@ -207,11 +207,6 @@ public final class Volume {
     return logBytes.getAsLong() <= logLimit();
   }
 
-  /** Returns whether the log exceeds its limit by half. */
-  public boolean isLogFarBeyondLimit() {
-    return logBytes.getAsLong() / 3 * 2 > logLimit();
-  }
-
   /**
    * Counts received commands until {@link #release}, unless they would leave less than half of the
    * required space.

@@ -5,15 +5,14 @@ package io.raftwire.raft.node.internal.leadership;
 import io.raftwire.MemberId;
 import io.raftwire.raft.PeerProgress;
 import io.raftwire.raft.RaftStatus;
-import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.internal.host.HostMonitor;
 import io.raftwire.raft.node.internal.host.Ticker;
-import io.raftwire.raft.node.internal.proto.MessageExtension;
+import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
+import io.raftwire.raft.node.internal.proto.Notice;
 import io.raftwire.raft.node.internal.proto.QuiescenceSignal;
 import io.raftwire.raft.node.internal.read.Lease;
 import io.raftwire.raft.node.internal.state.Peers;
 import io.raftwire.raft.node.internal.state.RaftState;
-import io.raftwire.raft.node.internal.support.MessageExtensions;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
@@ -23,7 +22,7 @@ import java.util.TreeMap;
 
 /**
  * Stops the ticks of an idle replica, and so its heartbeats, its election timer and its quorum
- * check. The {@link HostMonitor}'s heartbeats take their place. Accessed on the Raft thread.
+ * check. The {@link HostMonitor}'s reports take their place. Accessed on the Raft thread.
  *
  * <h2>Protocol</h2>
  *
@@ -33,7 +32,8 @@ import java.util.TreeMap;
  * the agreements are a quorum, and include every member that responds at all. Every request, task
  * and unmarked message wakes a replica. One that is awake without a leader's messages keeps
  * <i>calling</i> its peers, and a leader responds with one heartbeat. A replica that stops sends a
- * <i>farewell</i>. The marks are the values of {@link QuiescenceSignal}.
+ * <i>farewell</i>. Offers and agreements are in the {@link HeartbeatExtension}. Calls and farewells
+ * are notices with a {@link QuiescenceSignal}.
  *
  * <h2>Safety</h2>
  *
@@ -72,7 +72,7 @@ public final class Quiescence {
     /** Returns whether nothing is pending outside of the Raft algorithm. */
     boolean isIdle();
 
-    void send(Message message);
+    void sendHeartbeat(Message heartbeat);
 
     /** Stops or resumes the ticks. */
     void setAsleep(boolean asleep);
@@ -128,7 +128,7 @@ public final class Quiescence {
       return !asleep;
     }
     if (!state.isLeader()) {
-      offering = false;
+      wake();
       if (--ticksToCall == 0) {
         ticksToCall = callTicks;
         broadcast(QuiescenceSignal.CALL);
@@ -138,9 +138,9 @@ public final class Quiescence {
     idleTicks = state.commitIndex == commitAtTick ? Math.min(idleTicks + 1, IDLE_TICKS) : 0;
     commitAtTick = state.commitIndex;
     offering = enabled && idleTicks == IDLE_TICKS && isSettled(state.raft.status());
-    if (offering
-        && hasQuorum()
-        && peers.members().all().keySet().stream().allMatch(this::mayOmit)) {
+    if (!offering) {
+      agreed.clear();
+    } else if (hasQuorum() && peers.members().all().keySet().stream().allMatch(this::mayOmit)) {
       setAsleep(true);
     }
     return !asleep;
@@ -151,7 +151,6 @@ public final class Quiescence {
     return raft.applied() == raft.commit()
         && (own == null || own.match() == raft.commit())
         && raft.leadTransferee() == 0
-        && peers.members().all().values().stream().noneMatch(Member::promoting)
         && replica.isIdle();
   }
 
@@ -181,33 +180,21 @@ public final class Quiescence {
     return agreed.getOrDefault(member, 0L) != 0;
   }
 
-  /** Marks an outgoing message as an offer or an agreement, if it is one. */
-  public Message mark(Message message) {
-    if (!message.getContext().isEmpty()) {
-      return message;
-    }
-    if (message.getType() == MessageType.MsgHeartbeat
-        && offering
-        && message.getCommit() == state.commitIndex) {
-      return signal(message.toBuilder(), QuiescenceSignal.OFFER).build();
-    }
-    if (message.getType() == MessageType.MsgHeartbeatResp && asleep) {
-      return signal(message.toBuilder(), QuiescenceSignal.AGREEMENT)
-          .setCommit(state.commitIndex)
-          .build();
-    }
-    return message;
+  /** Returns whether an outgoing heartbeat is an offer, or its response an agreement. */
+  public boolean marks(Message heartbeat) {
+    return heartbeat.getContext().isEmpty()
+        && (heartbeat.getType() == MessageType.MsgHeartbeat
+            ? offering && heartbeat.getCommit() == state.commitIndex
+            : asleep);
   }
 
-  /** Notes a received message, and returns whether Raft should process it. */
-  public boolean admit(Message message) {
+  /** Notes a received message of Raft, and returns whether Raft should process it. */
+  public boolean admit(Message message, HeartbeatExtension extension) {
     MessageType type = message.getType();
     if (type == MessageType.MsgHeartbeatResp) {
-      return admitResponse(message);
+      return admitResponse(message, extension.getQuiescent());
     }
-    if (type == MessageType.MsgHeartbeat
-        && MessageExtensions.of(message).getQuiescence() == QuiescenceSignal.OFFER
-        && agree(message)) {
+    if (type == MessageType.MsgHeartbeat && extension.getQuiescent() && agree(message)) {
       ticksToCall = 1;
       setAsleep(true);
     } else {
@@ -224,8 +211,6 @@ public final class Quiescence {
     long generation = monitor.generation(offer.getFrom());
     if (!enabled
         || generation == 0
-        // A leader without space must wake, or it would not transfer the leadership.
-        || MessageExtensions.of(offer).getShortOfSpace()
         || offer.getTerm() != raft.term()
         || offer.getCommit() != raft.commit()
         || !isSettled(raft)) {
@@ -237,18 +222,9 @@ public final class Quiescence {
     return true;
   }
 
-  private boolean admitResponse(Message response) {
+  private boolean admitResponse(Message response, boolean agrees) {
     long from = response.getFrom();
-    QuiescenceSignal mark = MessageExtensions.of(response).getQuiescence();
-    if (mark == QuiescenceSignal.CALL || mark == QuiescenceSignal.FAREWELL) {
-      called(from, response.getTerm(), mark);
-      return false;
-    }
-    if (mark == QuiescenceSignal.RELAYED_CALL || mark == QuiescenceSignal.UNRECOGNIZED) {
-      wake();
-      return false;
-    }
-    if (mark == QuiescenceSignal.AGREEMENT
+    if (agrees
         && offering
         && response.getTerm() == state.term
         && response.getCommit() == state.commitIndex) {
@@ -265,7 +241,12 @@ public final class Quiescence {
 
   // ---- waking
 
-  private void called(long from, long term, QuiescenceSignal mark) {
+  /** Processes a call or a farewell that a member has sent in a term. */
+  public void signalled(long from, long term, QuiescenceSignal mark) {
+    if (mark != QuiescenceSignal.CALL && mark != QuiescenceSignal.FAREWELL) {
+      wake();
+      return;
+    }
     if (mark == QuiescenceSignal.FAREWELL) {
       peers.stopped(from);
     }
@@ -288,6 +269,9 @@ public final class Quiescence {
 
   /** Resumes the ticks if necessary, and withdraws an offer. */
   public void wake() {
+    if (!asleep && !offering) {
+      return;
+    }
     offering = false;
     if (asleep) {
       if (!state.isLeader() && monitor.generation(state.leader) == 0) {
@@ -339,7 +323,8 @@ public final class Quiescence {
   }
 
   private void renewContacts() {
-    // The hosts' heartbeats have stood in for those of the members that agreed. The contact is
+    // The hosts' reports have stood in for the heartbeats of the members that agreed. The contact
+    // is
     // dated just before now, or a membership operation that starts now would take it for a
     // response.
     for (long member : agreed.keySet()) {
@@ -374,7 +359,14 @@ public final class Quiescence {
     PeerProgress peer = state.raft.status().progress().get(to);
     if (peer != null && to != node.id().value()) {
       long commit = Math.min(peer.match(), state.commitIndex);
-      replica.send(mark(message(MessageType.MsgHeartbeat, to).setCommit(commit).build()));
+      replica.sendHeartbeat(
+          Message.newBuilder()
+              .setType(MessageType.MsgHeartbeat)
+              .setFrom(node.id().value())
+              .setTo(to)
+              .setTerm(state.term)
+              .setCommit(commit)
+              .build());
     }
   }
 
@@ -383,18 +375,6 @@ public final class Quiescence {
   }
 
   private void send(long to, QuiescenceSignal mark) {
-    replica.send(signal(message(MessageType.MsgHeartbeatResp, to), mark).build());
-  }
-
-  private Message.Builder message(MessageType type, long to) {
-    return Message.newBuilder()
-        .setType(type)
-        .setFrom(node.id().value())
-        .setTo(to)
-        .setTerm(state.term);
-  }
-
-  private static Message.Builder signal(Message.Builder message, QuiescenceSignal mark) {
-    return MessageExtensions.add(message, MessageExtension.newBuilder().setQuiescence(mark));
+    peers.send(MemberId.of(to), state.term, Notice.newBuilder().setQuiescence(mark));
   }
 }

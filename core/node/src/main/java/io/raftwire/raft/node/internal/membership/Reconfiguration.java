@@ -60,8 +60,8 @@ public final class Reconfiguration {
      */
     void postponePriorities();
 
-    /** Starts a leadership transfer, and returns false if only excluded voters could take over. */
-    boolean leave(Set<MemberId> excluded);
+    /** Starts a leadership transfer, unless only excluded voters could take over. */
+    void leave(Set<MemberId> excluded);
   }
 
   private final NodeContext node;
@@ -93,6 +93,11 @@ public final class Reconfiguration {
     this.snapshotsFail = snapshotsFail;
   }
 
+  /** Returns whether no learner awaits its promotion. */
+  public boolean isIdle() {
+    return peers.members().all().values().stream().noneMatch(Member::promoting);
+  }
+
   /** Promotes a learner that needs less than an election timeout to catch up (section 4.2.1). */
   public void tick() {
     if (!state.isLeader() || ++ticks % node.electionTicks() == 0) {
@@ -103,8 +108,7 @@ public final class Reconfiguration {
       return;
     }
     // A joiner is silent, and learns the result only with its next request. That may be more than
-    // an
-    // election timeout later, since it has its own settings.
+    // an election timeout later, since it has its own settings.
     boolean retries = ticks % node.electionTicks() == 0;
     boolean expires = ticks % (DIAL_VALIDITY * node.electionTicks()) == 0;
     dialErrors

@@ -12,7 +12,7 @@ import io.raftwire.raft.node.internal.apply.SessionCommand;
 import io.raftwire.raft.node.internal.cluster.ClusterMode;
 import io.raftwire.raft.node.internal.cluster.MemberChanges;
 import io.raftwire.raft.node.internal.cluster.ProposalDelivery;
-import io.raftwire.raft.node.internal.state.Links;
+import io.raftwire.raft.node.internal.proto.ProposalCheck;
 import io.raftwire.raft.node.internal.state.RaftState;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raft.node.internal.support.Request;
@@ -43,9 +43,9 @@ import org.slf4j.LoggerFactory;
  * This node's proposals that are not committed yet. Accessed on the Raft thread.
  *
  * <p>A command is sent again only to a new leader, or after the leader has confirmed that it does
- * not have it. A follower whose commands are late sends a {@linkplain Links probe} after them, and
- * the leader responds with its last index. Whatever is not committed by that index has been lost.
- * In a foreign cluster, which would apply a duplicate, a command is sent once.
+ * not have it. A follower whose commands are late sends a {@link ProposalCheck} after them, and the
+ * leader responds with its last index. Whatever is not committed by that index has been lost. In a
+ * foreign cluster, which would apply a duplicate, a command is sent once.
  *
  * <p>A proposal that was sent and whose request has timed out is <em>dormant</em>: it gives up its
  * command, but a retry may continue it, so the log is still watched for its outcome. Either its
@@ -57,8 +57,8 @@ public final class Proposals {
   /** The connection to the leader. */
   public interface LeaderLink {
 
-    /** Sends a probe after the commands so far; see {@link Proposals#probeReturned}. */
-    void probe();
+    /** Sends a check after the commands so far; see {@link Proposals#checked}. */
+    void check(ProposalCheck check);
 
     /** Notes that a command of a size has not reached the leader's log. */
     void lost(int bytes);
@@ -114,7 +114,7 @@ public final class Proposals {
   private long bytesInFlight;
   private long probedAt;
   // The leader's response to a probe, until this member has reached its index.
-  private @Nullable Message probe;
+  private @Nullable ProposalCheck probe;
   private @Nullable Proposal proposing;
 
   public Proposals(
@@ -395,9 +395,9 @@ public final class Proposals {
     sendAgain(proposal -> proposal.sentInTerm != state.term && maySend(proposal));
   }
 
-  /** Notes the response to a probe, whose commit field holds the time at which that was sent. */
-  public void probeReturned(Message response) {
-    if (probe == null && response.getLogTerm() == state.term && response.getContext().isEmpty()) {
+  /** Notes the leader's response to a check. */
+  public void checked(ProposalCheck response) {
+    if (probe == null && response.getTerm() == state.term) {
       probe = response;
       checkProbe();
     }
@@ -405,8 +405,8 @@ public final class Proposals {
 
   private void checkProbe() {
     // A snapshot may have hidden the entries.
-    if (probe != null && state.dispatchedIndex >= probe.getIndex() && searches == 0) {
-      long sentAt = probe.getCommit();
+    if (probe != null && state.dispatchedIndex >= probe.getLastIndex() && searches == 0) {
+      long sentAt = probe.getSentNanos();
       probe = null;
       int lost = sendAgain(proposal -> proposal.sentAt - sentAt < 0);
       if (lost > 0) {
@@ -425,7 +425,7 @@ public final class Proposals {
         && now - probedAt >= interval
         && all().anyMatch(each -> each.bytesInFlight > 0 && now - each.sentAt >= interval)) {
       probedAt = now;
-      leader.probe();
+      leader.check(ProposalCheck.newBuilder().setSentNanos(now).build());
     }
   }
 

@@ -2,9 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.read;
 
-import io.raftwire.raft.node.internal.proto.MessageExtension;
+import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
 import io.raftwire.raft.node.internal.state.RaftState;
-import io.raftwire.raft.node.internal.support.MessageExtensions;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raftpb.Message;
 
@@ -47,7 +46,7 @@ public final class Lease {
   }
 
   /** Returns whether a received message may be processed. */
-  public boolean admit(Message message, long now) {
+  public boolean admit(Message message, HeartbeatExtension extension, long now) {
     switch (message.getType()) {
       case MsgApp, MsgHeartbeat -> {
         if (message.getTerm() >= state.term && now + promiseNanos - promisedUntil > 0) {
@@ -56,7 +55,7 @@ public final class Lease {
       }
       case MsgHeartbeatResp -> {
         if (message.getTerm() == state.term && !message.getContext().isEmpty()) {
-          shortestNanos = Math.min(shortest(), MessageExtensions.of(message).getPromiseNanos());
+          shortestNanos = Math.min(shortest(), extension.getPromiseNanos());
           shortestInTerm = state.term;
         }
       }
@@ -79,13 +78,10 @@ public final class Lease {
   }
 
   /** Adds the promise to a heartbeat response, if that confirms a read. */
-  public Message report(Message message) {
-    if (message.getContext().isEmpty()) {
-      return message;
+  public void describe(Message response, HeartbeatExtension.Builder extension) {
+    if (!response.getContext().isEmpty()) {
+      extension.setPromiseNanos(promiseNanos);
     }
-    return MessageExtensions.add(
-            message.toBuilder(), MessageExtension.newBuilder().setPromiseNanos(promiseNanos))
-        .build();
   }
 
   private long shortest() {

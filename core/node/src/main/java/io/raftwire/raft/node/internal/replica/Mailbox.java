@@ -124,11 +124,11 @@ public final class Mailbox
                   new ReadyLoop(
                       node,
                       worker,
-                      groups::isStopping,
+                      groups,
                       parts,
                       task -> execute(running -> task.run()),
                       this::publish,
-                      requests::hasTimed,
+                      requests,
                       this);
               loop = created;
               leaveHost = created::leaveHost;
@@ -158,7 +158,7 @@ public final class Mailbox
         () -> {
           ReadyLoop running = loop;
           if (running != null) {
-            running.tick(requests);
+            running.tick();
           } else if (held != null) {
             requests.expire(false, 0);
             held.keySet().removeIf(Request::isDone);
@@ -567,6 +567,12 @@ public final class Mailbox
                     sink.error(new MemberRemovedException(from));
                   }
                 }));
+  }
+
+  // A proposal check that overtook the proposals would have them sent again.
+  @Override
+  public boolean holdsProposals() {
+    return false;
   }
 
   private void step(Message message) {

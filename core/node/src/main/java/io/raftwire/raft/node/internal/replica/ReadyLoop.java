@@ -29,8 +29,10 @@ import io.raftwire.raft.node.internal.cluster.ClusterMode;
 import io.raftwire.raft.node.internal.cluster.ClusterViews;
 import io.raftwire.raft.node.internal.cluster.MemberChanges;
 import io.raftwire.raft.node.internal.host.HostMemory;
+import io.raftwire.raft.node.internal.host.HostMonitor;
 import io.raftwire.raft.node.internal.host.LogWriter;
 import io.raftwire.raft.node.internal.host.RaftWorker;
+import io.raftwire.raft.node.internal.host.RunningGroups;
 import io.raftwire.raft.node.internal.host.Ticker;
 import io.raftwire.raft.node.internal.leadership.ElectionPacer;
 import io.raftwire.raft.node.internal.leadership.Leadership;
@@ -42,10 +44,14 @@ import io.raftwire.raft.node.internal.proposal.Proposal;
 import io.raftwire.raft.node.internal.proposal.Proposals;
 import io.raftwire.raft.node.internal.proto.ClusterView;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
+import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
+import io.raftwire.raft.node.internal.proto.MemberReport;
+import io.raftwire.raft.node.internal.proto.Notice;
 import io.raftwire.raft.node.internal.proto.Operation;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
+import io.raftwire.raft.node.internal.proto.ProposalCheck;
+import io.raftwire.raft.node.internal.read.LeaderContact;
 import io.raftwire.raft.node.internal.read.Lease;
-import io.raftwire.raft.node.internal.read.Readiness;
 import io.raftwire.raft.node.internal.read.Reads;
 import io.raftwire.raft.node.internal.replication.CatchUp;
 import io.raftwire.raft.node.internal.replication.Divergence;
@@ -55,12 +61,13 @@ import io.raftwire.raft.node.internal.replication.NonBlockingLog;
 import io.raftwire.raft.node.internal.snapshot.SnapshotManager;
 import io.raftwire.raft.node.internal.snapshot.SnapshotReplicator;
 import io.raftwire.raft.node.internal.state.Health;
-import io.raftwire.raft.node.internal.state.Links;
 import io.raftwire.raft.node.internal.state.Peers;
 import io.raftwire.raft.node.internal.state.RaftState;
 import io.raftwire.raft.node.internal.state.SpaceGuard;
+import io.raftwire.raft.node.internal.support.Addressing;
 import io.raftwire.raft.node.internal.support.MemoryBudget;
 import io.raftwire.raft.node.internal.support.NodeContext;
+import io.raftwire.raft.node.internal.support.PeerMessages;
 import io.raftwire.raft.node.internal.support.Request;
 import io.raftwire.raft.node.internal.transport.ReplicaEndpoint;
 import io.raftwire.raft.node.spi.NodeRecorder;
@@ -97,6 +104,13 @@ final class ReadyLoop {
   // The heap of an entry on its way to the applier, besides its data.
   private static final int ENTRY_OVERHEAD_BYTES = 200;
 
+  /**
+   * A part of the replica that needs ticks. A group sleeps only if all of its parts are idle, so
+   * none can be left with work that no tick would finish.
+   */
+  private record Periodic(Runnable tick, BooleanSupplier isIdle) {}
+
+  private final List<Periodic> periodic;
   private final RaftState state;
   private final Peers peers;
   private final Proposals proposals;
@@ -107,17 +121,17 @@ final class ReadyLoop {
   private final SnapshotManager snapshots;
   private final Health health;
   private final SpaceGuard space;
-  private final Links links;
   private final Timekeeper timekeeper;
   private final Leadership leadership;
   private final Reconfiguration reconfiguration;
   private final Quiescence quiescence;
-  private final Readiness readiness;
+  private final LeaderContact contact;
 
   private final NodeContext node;
   private final HostMemory memory;
   private final LogWriter writer;
-  private final BooleanSupplier hostStopping;
+  private final RunningGroups groups;
+  private final HostMonitor monitor;
   private final LogLimiter remoteLines;
   private final RaftWorker worker;
   private final ClusterMode clusterMode;
@@ -146,16 +160,17 @@ final class ReadyLoop {
   ReadyLoop(
       NodeContext node,
       RaftWorker worker,
-      BooleanSupplier hostStopping,
+      RunningGroups groups,
       ReplicaParts parts,
       Executor raftThread,
       Consumer<NodeStatus> onStatus,
-      BooleanSupplier hasTimedRequests,
+      Requests requests,
       Ticker.Target ticks) {
     this.node = node;
     SharedParts shared = parts.shared();
     this.worker = worker;
-    this.hostStopping = hostStopping;
+    this.groups = groups;
+    this.monitor = shared.monitor();
     this.memory = shared.memory();
     this.writer = shared.log();
     this.remoteLines = shared.remoteLines();
@@ -189,8 +204,7 @@ final class ReadyLoop {
             remoteLines);
     forwarded =
         new ForwardedProposals(memory.requests().share(), this::stepForwarded, this::sendOwn);
-    divergence =
-        new Divergence(node, state, applier, storage::lastIndex, clusterMode.hasLeaderReports());
+    divergence = new Divergence(node, state, applier, storage::lastIndex, clusterMode.isNative());
     reads = new Reads(node, state, lease, divergence, applier::appliedIndex);
     logReads = new LogReads(node, storage, onFailure);
     SnapshotReplicator sender =
@@ -204,18 +218,7 @@ final class ReadyLoop {
             parts.recovered().snapshots(),
             () -> raftThread.execute(this::serveSnapshots));
     health = new Health(node, state, new Observed(sender));
-    space =
-        new SpaceGuard(
-            node,
-            writer.volume(),
-            memory,
-            shared.monitor(),
-            state,
-            peers,
-            health,
-            remoteLines,
-            clusterMode.hasLeaderReports());
-    links = new Links(node, state, peers, health, remoteLines, clusterMode.hasLeaderReports());
+    space = new SpaceGuard(node, writer.volume(), memory, state);
     snapshots =
         new SnapshotManager(
             node,
@@ -231,31 +234,24 @@ final class ReadyLoop {
             appender,
             health,
             raftThread);
+    contact = new LeaderContact(node, state, peers, monitor, divergence, clusterMode.isNative());
     leadership =
         new Leadership(
             node,
-            clusterMode.priorities(),
-            shared.monitor(),
-            hostStopping,
+            clusterMode.isNative(),
+            monitor,
+            groups,
+            writer,
             state,
             peers,
-            writer,
-            space,
             health,
-            links);
+            contact,
+            applier::appliedIndex);
     reconfiguration =
         new Reconfiguration(node, state, peers, leadership, sender::keepsFailing, parts.dial());
-    readiness =
-        new Readiness(
-            node, state, peers, shared.monitor(), divergence, clusterMode.hasLeaderReports());
     quiescence =
-        new Quiescence(
-            node,
-            clusterMode.hasLeaderReports(),
-            shared.monitor(),
-            state,
-            peers,
-            new Sleeper(hasTimedRequests, ticks));
+        new Quiescence(node, clusterMode.isNative(), monitor, state, peers, new Sleeper(ticks));
+    periodic = periodicParts(requests);
     peers.update(parts.recovered().members(), snapshot.getIndex());
     peers.ban(peers.members().removed());
     node.recorder().logOpened(writer.directory().log()::bytes, node.settings().maxLogBytes());
@@ -303,39 +299,60 @@ final class ReadyLoop {
     }
   }
 
-  /** Advances the timers, and then expires requests, unless the replica falls asleep instead. */
-  void tick(Requests requests) {
+  private List<Periodic> periodicParts(Requests requests) {
+    return List.of(
+        new Periodic(this::tickRaft, raftLog::isIdle),
+        new Periodic(health::tick, health::isHealthy),
+        new Periodic(leadership::tick, leadership::isIdle),
+        new Periodic(reconfiguration::tick, reconfiguration::isIdle),
+        // Otherwise a follower could sleep on after a heartbeat that stated a lost quorum.
+        new Periodic(this::campaignEarly, () -> !state.isLeader() || contact.leadsQuorum()),
+        new Periodic(proposals::tick, () -> proposals.size() == 0),
+        new Periodic(this::tickApplier, () -> applier.progress() < 0),
+        new Periodic(this::tickSnapshots, snapshots::isIdle),
+        new Periodic(appender::tick, appender::isIdle),
+        new Periodic(this::tickRemoval, () -> !peers.members().removed().contains(node.id())),
+        new Periodic(() -> tickRequests(requests), () -> !requests.hasTimed()));
+  }
+
+  /** Advances the timers, unless the replica falls asleep instead. */
+  void tick() {
     if (!NodeRecorder.NONE.equals(node.recorder())) {
       node.recorder().followerLag(state.isLeader() ? maxLag() : 0);
       node.recorder().cluster(node.id(), () -> ClusterViews.toStatus(view()));
     }
-    if (!quiescence.tick()) {
-      return;
+    if (quiescence.tick()) {
+      periodic.forEach(part -> part.tick().run());
     }
+  }
+
+  private void tickRaft() {
     if (!elections.isPaused()) {
       state.raft.tick();
     }
     process();
-    health.tick();
-    space.tick();
-    // The snapshots would fill the volume, since none is deleted before it has been restored.
-    refusesSnapshots = space.isStuck() || (health.isApplyDelayed() && snapshots.isInstalling());
-    links.tick(readiness.isServed(), leadership.isAvailable() && !writer.volume().isShort());
-    leadership.tick();
-    reconfiguration.tick();
-    campaignEarly();
-    proposals.tick();
-    reads.tick();
+  }
+
+  private void tickApplier() {
     applier.purgeReads();
-    applier
-        .watches()
-        .tick(readiness.hasLeader(), readiness.isCaughtUp() && !health.isApplyDelayed());
+    applier.watches().tick(contact.hasLeader(), contact.isCaughtUp() && !health.isApplyDelayed());
+  }
+
+  private void tickSnapshots() {
+    // The snapshots would fill the volume, since none is deleted before it has been restored.
+    refusesSnapshots = health.isApplyDelayed() && snapshots.isInstalling();
     snapshots.serve();
-    appender.tick();
-    // The others may still need this member's responses to learn of the removal.
+  }
+
+  // The others may still need this member's responses to learn of the removal.
+  private void tickRemoval() {
     if (peers.isBanned(node.id()) && ++ticksSinceRemoval > node.electionTicks()) {
       onFailure.accept(new MemberRemovedException(node.id()));
     }
+  }
+
+  private void tickRequests(Requests requests) {
+    reads.tick();
     requests.expire(state.leader != 0, state.commitIndex - applier.appliedIndex());
   }
 
@@ -346,9 +363,7 @@ final class ReadyLoop {
 
   // The members of a replica that replays its log may have had other versions.
   private int minVersion() {
-    return state.leader != 0 && readiness.isCaughtUp()
-        ? peers.members().minApplicationVersion()
-        : -1;
+    return state.leader != 0 && contact.isCaughtUp() ? peers.members().minApplicationVersion() : -1;
   }
 
   private long maxLag() {
@@ -384,18 +399,18 @@ final class ReadyLoop {
 
   /** Processes a message from a peer, or drops it, which Raft tolerates. */
   void step(Message message) {
-    if (!quiescence.admit(message)) {
+    if (PeerMessages.isNotice(message)) {
+      receive(message, PeerMessages.notice(message));
       return;
     }
-    if (Links.isCommandOrQuery(message)) {
-      if (proposals.isValid(message) && !forwarded.offer(message)) {
-        memory.appendDropped(node);
-      }
+    HeartbeatExtension extension = PeerMessages.extension(message);
+    if (!quiescence.admit(message, extension)) {
       return;
     }
-    if (links.receive(message)) {
-      if (Links.isProbe(message) && message.getReject()) {
-        proposals.probeReturned(message);
+    MessageType type = message.getType();
+    if (type == MessageType.MsgProp) {
+      if (proposals.isValid(message)) {
+        forward(message);
       }
       return;
     }
@@ -404,19 +419,16 @@ final class ReadyLoop {
     if (!ReplicaEndpoint.mayBeForwarded(message)) {
       peers.contact(message.getFrom(), now);
     }
-    readiness.received(message, now);
-    space.received(message);
-    if (message.getType() == MessageType.MsgVoteResp) {
+    contact.received(message, extension, now);
+    if (type == MessageType.MsgVoteResp) {
       elections.voteReceived(message);
-    } else if (message.getType() == MessageType.MsgHeartbeatResp) {
-      peers.noteProgress(message);
     }
     boolean accepted =
-        lease.admit(message, now)
-            && switch (message.getType()) {
+        lease.admit(message, extension, now)
+            && switch (type) {
               case MsgApp -> admitEntries(message);
               case MsgSnap -> snapshots.isUsable(message);
-              case MsgTimeoutNow -> !hostStopping.getAsBoolean();
+              case MsgTimeoutNow -> !groups.isStopping();
               case MsgPreVoteResp ->
                   message.getReject()
                       ? message.getEntriesCount() == 0
@@ -429,15 +441,41 @@ final class ReadyLoop {
     }
   }
 
-  /** Processes a forwarded proposal or a probe, or returns false if it has to wait. */
+  private void receive(Message message, Notice notice) {
+    switch (notice.getKindCase()) {
+      case QUIESCENCE ->
+          quiescence.signalled(message.getFrom(), message.getTerm(), notice.getQuiescence());
+      // The check must not overtake the proposals that wait, or they would count as lost.
+      case PROPOSAL_CHECK -> forward(message);
+      case PROPOSAL_CHECK_RESPONSE -> proposals.checked(notice.getProposalCheckResponse());
+      default -> monitor.receive(MemberId.of(message.getFrom()), notice);
+    }
+  }
+
+  private void forward(Message message) {
+    if (!forwarded.offer(message)) {
+      memory.appendDropped(node);
+    }
+  }
+
+  /** Processes a forwarded proposal or a proposal check, or returns false if it has to wait. */
   private boolean stepForwarded(Message message) {
-    if (links.receive(message)) {
+    if (PeerMessages.isNotice(message)) {
+      respond(MemberId.of(message.getFrom()), PeerMessages.notice(message).getProposalCheck());
       return true;
     } else if (!mayAppend()) {
       return false;
     }
     StepResult result = space.admit(message) ? state.raft.step(message) : null;
     return result != StepResult.UNCOMMITTED_LIMIT && result != StepResult.LEADER_TRANSFER;
+  }
+
+  private void respond(MemberId follower, ProposalCheck check) {
+    if (state.isLeader()) {
+      ProposalCheck.Builder response =
+          check.toBuilder().setTerm(state.term).setLastIndex(state.raft.lastIndex());
+      peers.send(follower, state.term, Notice.newBuilder().setProposalCheckResponse(response));
+    }
   }
 
   private boolean admitEntries(Message message) {
@@ -450,10 +488,10 @@ final class ReadyLoop {
 
   /** Handles an outgoing message that the transport did not accept. */
   void dropped(Message message) {
-    if (message.getType() != MessageType.MsgProp) {
-      state.raft.reportUnreachable(message.getTo());
-    } else if (!Links.isProbe(message)) {
+    if (message.getType() == MessageType.MsgProp) {
       proposals.dropped(message);
+    } else if (!PeerMessages.isNotice(message)) {
+      state.raft.reportUnreachable(message.getTo());
     }
   }
 
@@ -480,6 +518,10 @@ final class ReadyLoop {
   /** Does all pending work; called after each burst of tasks. */
   void afterBurst() {
     process();
+    // A ready member decides only on its ticks. Any other should become ready without a delay.
+    if (leadership.condition() != Condition.READY) {
+      leadership.decide();
+    }
     do {
       forwarded.send();
       reads.send();
@@ -494,7 +536,7 @@ final class ReadyLoop {
       return mayAppend();
     }
     // Followers without space would drop the entry, and nothing after it could be committed.
-    if (!space.leaderRefuses()) {
+    if (!leadership.leaderRefuses()) {
       timekeeper.propose();
     }
     return proposals.send();
@@ -538,14 +580,13 @@ final class ReadyLoop {
         node.recorder().leaderChanged();
         elections.leaderElected();
       }
-      readiness.leaderChanged();
-      space.leaderChanged();
-      links.leaderChanged();
+      contact.leaderChanged();
+      leadership.leaderChanged();
       onStatus.accept(status());
       proposals.leaderChanged();
       forwarded.clear();
       reads.retry();
-      leadership.leaderChanged();
+      leadership.leaderPublished();
     }
     ready.readStates().forEach(reads::confirmed);
     for (Message message : ready.messages()) {
@@ -585,25 +626,46 @@ final class ReadyLoop {
   }
 
   private void send(Message message) {
-    if (message.getType() == MessageType.MsgSnap) {
-      snapshots.send(message);
+    switch (message.getType()) {
+      case MsgSnap -> snapshots.send(message);
+      case MsgHeartbeat -> sendHeartbeat(message);
+      case MsgHeartbeatResp -> {
+        // A leader whose quorum depends on a disk that hangs cannot commit, and must step down.
+        if (!health.isDiskHung()) {
+          sendHeartbeat(message);
+        }
+      }
+      case MsgPreVote -> {
+        // The election timer can expire during a promise that an earlier start has made.
+        if (!lease.isPromised()) {
+          peers.send(message);
+        }
+      }
+      case MsgTimeoutNow -> {
+        lease.revoke();
+        peers.send(message);
+      }
+      default -> peers.send(message);
+    }
+  }
+
+  /** Sends a heartbeat or its response, with the extension if the recipient understands that. */
+  private void sendHeartbeat(Message message) {
+    if (!clusterMode.isNative() || RawNode.isCommitNotice(message)) {
+      peers.send(message);
       return;
     }
-    if (message.getType() == MessageType.MsgHeartbeatResp && health.isDiskHung()) {
-      // A leader whose quorum depends on this member cannot commit, and must step down.
-      return;
+    HeartbeatExtension.Builder extension =
+        HeartbeatExtension.newBuilder().setQuiescent(quiescence.marks(message));
+    Message heartbeat = message;
+    if (message.getType() == MessageType.MsgHeartbeat) {
+      contact.describe(message.getTo(), extension);
+    } else if (extension.getQuiescent()) {
+      heartbeat = message.toBuilder().setCommit(state.commitIndex).build();
+    } else {
+      lease.describe(message, extension);
     }
-    if (message.getType() == MessageType.MsgPreVote && lease.isPromised()) {
-      // The election timer can expire during a promise that an earlier start has made.
-      return;
-    }
-    if (message.getType() == MessageType.MsgTimeoutNow) {
-      lease.revoke();
-    }
-    boolean reports =
-        message.getType() == MessageType.MsgHeartbeatResp && clusterMode.hasLeaderReports();
-    Message marked = space.mark(quiescence.mark(message));
-    peers.send(reports ? peers.withProgress(lease.report(marked)) : readiness.report(marked));
+    peers.send(PeerMessages.extend(heartbeat, extension.build()));
   }
 
   private void appended(Ready.Append append) {
@@ -613,7 +675,7 @@ final class ReadyLoop {
       reachTerm(snapshot.getMetadata().getTerm());
       peers.update(clusterMode.memberFormat().read(snapshot), state.dispatchedIndex);
       peers.ban(peers.members().removed());
-      onStatus.accept(status());
+      membersChanged();
       Runnable findOutcomes =
           proposals.skipEntries(
               (sent, onDone) -> applier.findOutcomes(sent, () -> raftThread.execute(onDone)));
@@ -662,7 +724,7 @@ final class ReadyLoop {
     }
     boolean changed = hasChange;
     if (changed) {
-      onStatus.accept(status());
+      membersChanged();
     }
     long heap = memory.applyCharge(bytes + (long) ENTRY_OVERHEAD_BYTES * items.size());
     applying.add(heap);
@@ -670,6 +732,11 @@ final class ReadyLoop {
         items, finished -> raftThread.execute(() -> applied(entries, heap, finished, changed)));
     peers.reached(state.dispatchedIndex);
     snapshots.dispatched(bytes);
+  }
+
+  private void membersChanged() {
+    leadership.decide();
+    onStatus.accept(status());
   }
 
   private void reachTerm(long term) {
@@ -735,12 +802,19 @@ final class ReadyLoop {
 
   void propose(Request<Object> request, Proposal proposal, ByteString command) {
     // The retry of a command that is applied already gets its result, whatever the free space.
-    String refusal = proposal.isResolved() ? null : space.findRefusal();
+    String refusal = proposal.isResolved() ? null : findRefusal();
     if (refusal == null) {
       proposals.add(request, proposal, command);
     } else {
       request.fail(RequestException.Reason.OVERLOADED, refusal, null);
     }
+  }
+
+  private @Nullable String findRefusal() {
+    String own = space.findRefusal();
+    return own == null && leadership.leaderRefuses()
+        ? "the leader or its quorum is short of disk space; free some space, or enlarge the volumes"
+        : own;
   }
 
   void propose(Request<Object> request, ConfChange change) {
@@ -831,10 +905,10 @@ final class ReadyLoop {
   }
 
   void checkSleep(boolean sweep) {
-    if (timekeeper.isDue()) {
+    quiescence.check(sweep);
+    leadership.decide();
+    if (timekeeper.isDue() || !leadership.isIdle()) {
       wake();
-    } else {
-      quiescence.check(sweep);
     }
   }
 
@@ -842,8 +916,11 @@ final class ReadyLoop {
     for (MemberId id : peers.ids()) {
       if (node.settings().addressing().hostOf(id).equals(host)) {
         state.raft.reportUnreachable(id.value());
-        links.lost(id, 0);
       }
+    }
+    // On a host, the router reports the loss once for all groups.
+    if (node.settings().addressing() == Addressing.BY_MEMBER) {
+      monitor.lost(host, 0);
     }
   }
 
@@ -897,7 +974,7 @@ final class ReadyLoop {
 
   /** Returns what this member knows about all members. Only a quorum's leader knows their lag. */
   ClusterView view() {
-    boolean leads = readiness.leadsQuorum();
+    boolean leads = contact.leadsQuorum();
     Map<Long, PeerProgress> progress = leads ? state.raft.status().progress() : Map.of();
     ClusterView.Builder view =
         ClusterView.newBuilder()
@@ -928,13 +1005,11 @@ final class ReadyLoop {
   /** Returns the current status. Most bursts change nothing, and then get the previous object. */
   NodeStatus status() {
     long applied = applier.appliedIndex();
-    boolean hasLeader = readiness.hasLeader();
-    boolean named = readiness.namesLeader(hasLeader);
-    // A sole voter keeps leading while its disk hangs, and has applied all that it has committed.
-    boolean delayed = health.isApplyDelayed() || (state.isLeader() && health.isDiskHung());
-    Condition condition =
-        condition(hasLeader && named, readiness.update(hasLeader, applied, delayed));
-    boolean readyToLead = state.isReadyToLead() && leadership.isEligible();
+    Condition condition = leadership.condition();
+    // A member of a foreign cluster names the leader that Raft remembers, as etcd does.
+    boolean named =
+        state.leader != 0 && (condition != Condition.NO_LEADER || !clusterMode.isNative());
+    boolean readyToLead = state.isReadyToLead() && !leadership.leadsAsLastResort();
     NodeStatus last = lastStatus;
     if (last == null
         || last.role() != state.role
@@ -960,19 +1035,6 @@ final class ReadyLoop {
       lastStatus = last;
     }
     return last;
-  }
-
-  private Condition condition(boolean hasLeader, boolean caughtUp) {
-    if (!hasLeader) {
-      return Condition.NO_LEADER;
-    } else if (links.isCutOff()) {
-      return Condition.COMMANDS_LOST;
-    } else if (space.refuses() && !space.isStuck()) {
-      return Condition.NO_DISK_SPACE;
-    } else if (!caughtUp) {
-      return Condition.LAGGING;
-    }
-    return peers.condition();
   }
 
   /**
@@ -1009,13 +1071,14 @@ final class ReadyLoop {
   private final class ToLeader implements Proposals.LeaderLink {
 
     @Override
-    public void probe() {
-      links.probeLeader();
+    public void check(ProposalCheck check) {
+      peers.send(
+          MemberId.of(state.leader), state.term, Notice.newBuilder().setProposalCheck(check));
     }
 
     @Override
     public void lost(int bytes) {
-      links.lost(MemberId.of(state.leader), bytes);
+      monitor.lost(MemberId.of(state.leader), bytes);
     }
   }
 
@@ -1060,45 +1123,33 @@ final class ReadyLoop {
 
     @Override
     public long bytesSent(MemberId member) {
-      return sender.bytesSent(member) + peers.receiveProgress(member);
+      MemberReport report = monitor.report(member);
+      return sender.bytesSent(member) + (report == null ? 0 : report.getReceiveProgress());
     }
   }
 
-  /** The loop as {@link Quiescence} sees it. Whatever {@link #tick} advances must be idle. */
+  /** The loop as {@link Quiescence} sees it. */
   private final class Sleeper implements Quiescence.Replica {
 
-    private final BooleanSupplier hasTimedRequests;
     private final Ticker.Target ticks;
 
-    Sleeper(BooleanSupplier hasTimedRequests, Ticker.Target ticks) {
-      this.hasTimedRequests = hasTimedRequests;
+    Sleeper(Ticker.Target ticks) {
       this.ticks = ticks;
     }
 
     @Override
     public boolean isIdle() {
-      return !hasTimedRequests.getAsBoolean()
-          && proposals.size() == 0
-          && appender.isIdle()
-          && raftLog.isIdle()
-          && applier.progress() < 0
-          && snapshots.isIdle()
-          && !space.leaderRefuses()
-          && leadership.isIdle()
-          && links.isIdle()
-          // Otherwise a follower could sleep on with a report that the leader has no quorum.
-          && (!state.isLeader() || readiness.leadsQuorum())
-          && !peers.members().removed().contains(node.id());
+      return periodic.stream().allMatch(part -> part.isIdle().getAsBoolean());
     }
 
     @Override
-    public void send(Message message) {
-      peers.send(readiness.report(space.mark(message)));
+    public void sendHeartbeat(Message heartbeat) {
+      ReadyLoop.this.sendHeartbeat(heartbeat);
     }
 
     @Override
     public void setAsleep(boolean asleep) {
-      readiness.setAsleep(asleep);
+      contact.setAsleep(asleep);
       if (asleep) {
         worker.ticker.suspend(ticks);
         if (timekeeper.hasDeadline()) {
@@ -1109,6 +1160,8 @@ final class ReadyLoop {
         // The throttle needs a recent sample.
         proposals.tick();
       }
+      // The reports may have changed since the last check, and no tick follows while it sleeps.
+      leadership.decide();
     }
   }
 }

@@ -5,7 +5,7 @@ package io.raftwire.raft.node.internal.replication;
 import io.raftwire.MemberId;
 import io.raftwire.raft.StepResult;
 import io.raftwire.raft.node.internal.apply.Applier;
-import io.raftwire.raft.node.internal.proto.LeaderReport;
+import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
 import io.raftwire.raft.node.internal.state.RaftState;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raftpb.Message;
@@ -80,17 +80,17 @@ public final class Divergence {
     }
   }
 
-  /** Adds to a leader's report which command it has last skipped. */
-  public LeaderReport.Builder describe(LeaderReport.Builder report) {
-    return report.setAppliedIndex(applier.appliedIndex()).setSkippedIndex(applier.skippedIndex());
+  /** Adds to a leader's heartbeat which command it has last skipped. */
+  public void describe(HeartbeatExtension.Builder report) {
+    report.setAppliedIndex(applier.appliedIndex()).setSkippedIndex(applier.skippedIndex());
   }
 
   /**
-   * Notes the leader's report, and throws if only one of the two members has skipped a command. A
-   * low commit index proves nothing, because the report may be old, but it is a reason to request a
-   * read index.
+   * Notes the leader's heartbeat, and throws if only one of the two members has skipped a command.
+   * A low commit index proves nothing, because the report may be old, but it is a reason to request
+   * a read index.
    */
-  public void reported(LeaderReport report) {
+  public void reported(HeartbeatExtension report) {
     // Appends often overtake one heartbeat, so the comparison is with the time of the previous one.
     leaderLags = report.getReadIndex() != 0 && report.getReadIndex() < commitAtReport;
     commitAtReport = state.commitIndex;

@@ -45,7 +45,7 @@ public final class Health {
     DISK("the write-ahead log"),
     /** The state machine is idle, because the committed entries cannot be read. */
     LOG_READ("reading the write-ahead log"),
-    APPLY("the state machine"),
+    APPLY("the state machine, without which the log cannot be compacted,"),
     /** The leader cannot commit, while its heartbeats prevent the election of one that can. */
     REPLICATION("replication to a quorum");
 
@@ -207,16 +207,11 @@ public final class Health {
       replicationTicks = 0;
     } else if (exceeds(++replicationTicks, MAX_REPLICATION_STALL << replicationStalls)) {
       replicationStalls = Math.min(replicationStalls + 1, MAX_BACKOFF_SHIFT);
-      replicationFailed();
+      // The member that could take over may have a longer election timeout than this one.
+      pauseTicks = REPLICATION_PAUSE * node.electionTicks() * (replicationStalls > 2 ? 4 : 1);
+      forgetTarget();
     }
     return pauseTicks > 0 ? Stall.REPLICATION : Stall.NONE;
-  }
-
-  /** Notes that this member, as the leader, cannot get its entries to a quorum. */
-  public void replicationFailed() {
-    // The member that could take over may have a longer election timeout than this one.
-    pauseTicks = REPLICATION_PAUSE * node.electionTicks() * (replicationStalls > 2 ? 4 : 1);
-    forgetTarget();
   }
 
   private void forgetTarget() {

@@ -9,9 +9,9 @@ import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.internal.cluster.Origin;
-import io.raftwire.raft.node.internal.proto.MessageExtension;
-import io.raftwire.raft.node.internal.support.MessageExtensions;
+import io.raftwire.raft.node.internal.proto.Notice;
 import io.raftwire.raft.node.internal.support.NodeContext;
+import io.raftwire.raft.node.internal.support.PeerMessages;
 import io.raftwire.raft.node.internal.transport.HostTransport;
 import io.raftwire.raft.node.internal.transport.ReplicaEndpoint;
 import io.raftwire.raftpb.Message;
@@ -45,7 +45,6 @@ public final class Peers implements Roster {
   // The URLs that members have named themselves. They win until the log changes that member's.
   private final Map<MemberId, PeerUrls> found = new TreeMap<>();
   private final Map<MemberId, Long> lastContact = new TreeMap<>();
-  private final Map<MemberId, Long> receiveProgress = new TreeMap<>();
   private Members members = Members.NONE;
   private List<MemberId> voters = List.of();
   private long configIndex;
@@ -178,7 +177,6 @@ public final class Peers implements Roster {
         transport.release(self, id, urls);
       }
       lastContact.remove(id);
-      receiveProgress.remove(id);
     }
   }
 
@@ -207,32 +205,9 @@ public final class Peers implements Roster {
     transport.send(self, message);
   }
 
-  /** Adds to a heartbeat response how far the leader's next append has arrived, if it is partly. */
-  public Message withProgress(Message response) {
-    long progress = transport.receiveProgress(MemberId.of(response.getTo()));
-    return progress == 0
-        ? response
-        : MessageExtensions.add(
-                response.toBuilder(), MessageExtension.newBuilder().setReceiveProgress(progress))
-            .build();
-  }
-
-  /** Notes what a member has added to its heartbeat response in {@link #withProgress}. */
-  public void noteProgress(Message response) {
-    MemberId from = MemberId.of(response.getFrom());
-    if (added.containsKey(from)) {
-      receiveProgress.put(from, MessageExtensions.of(response).getReceiveProgress());
-    }
-  }
-
-  /** Returns the count that a member has last reported of an append that is arriving, or 0. */
-  public long receiveProgress(MemberId member) {
-    return receiveProgress.getOrDefault(member, 0L);
-  }
-
-  /** Returns a count that changes while an append to or from a member is arriving, or 0. */
-  long appendProgress(MemberId member) {
-    return receiveProgress(member) + transport.receiveProgress(member);
+  /** Sends a notice in a term, or drops it. */
+  public void send(MemberId to, long term, Notice.Builder notice) {
+    send(PeerMessages.of(node.id(), to, notice).setTerm(term).build());
   }
 
   public void sendSnapshot(Message snapshot, Flux<ByteBuf> body) {

@@ -70,6 +70,14 @@ public record NodeContext(
         "member %s cannot use %s: %s; %s".formatted(id(), settings.directory(), problem, remedy()));
   }
 
+  /**
+   * Returns whether this group refuses commands for lack of disk space. The catalog does not,
+   * because its commands move and delete groups, which is how an operator frees space.
+   */
+  public boolean needsSpace() {
+    return group >= 0;
+  }
+
   public int electionTicks() {
     return (int) (electionNanos() / settings.heartbeatInterval().toNanos());
   }

@@ -26,11 +26,13 @@ import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.internal.host.HostMonitor;
 import io.raftwire.raft.node.internal.host.RaftWorker;
-import io.raftwire.raft.node.internal.proto.MessageExtension;
+import io.raftwire.raft.node.internal.proto.Notice;
 import io.raftwire.raft.node.internal.support.HostConfig;
-import io.raftwire.raft.node.internal.support.MessageExtensions;
+import io.raftwire.raft.node.internal.support.PeerMessages;
 import io.raftwire.raftpb.Message;
-import io.raftwire.raftpb.MessageType;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -67,6 +69,8 @@ public final class HostRouter implements HostTransport {
   private final long memoryBytes;
   private final LogLimiter remoteLines;
   private final Map<Long, Route> routes = new ConcurrentHashMap<>();
+  // The references to each host by URLs, which differ while it moves. Guarded by this.
+  private final Map<MemberId, Map<PeerUrls, Integer>> references = new HashMap<>();
   private final Disposable.Composite subscriptions = Disposables.composite();
   private volatile PeerRecorder drops;
   private volatile @Nullable MultiplexTransport transport;
@@ -109,7 +113,7 @@ public final class HostRouter implements HostTransport {
                 config.clusterName()));
   }
 
-  /** Starts the transport and the host's heartbeats. */
+  /** Starts the transport and the host's reports. */
   public Mono<Void> start() {
     FrameSubscriber frames =
         new FrameSubscriber(
@@ -120,7 +124,7 @@ public final class HostRouter implements HostTransport {
             config.environment()::escalate);
     subscriptions.add(transport().inbound().subscribeWith(frames));
     subscriptions.add(transport().events().subscribe(this::onEvent));
-    return transport().start().doOnSuccess(started -> monitor.start(transport()));
+    return transport().start().doOnSuccess(started -> monitor.start(this));
   }
 
   /** Stops the transport, if it is open. */
@@ -151,14 +155,14 @@ public final class HostRouter implements HostTransport {
   private void deliver(MemberId host, GroupMessage received) {
     Message message = received.message();
     if (received.group() == HostMonitor.GROUP) {
-      monitor.receive(host, message);
+      monitor.receive(host, PeerMessages.notice(message));
       return;
     }
     Route route = routes.get(received.group());
     DropReason refusal = check(route, host, received);
     if (route == null || refusal != null) {
       dropped(host, received, Objects.requireNonNull(refusal));
-    } else if (MessageExtensions.of(message).getRemoved()) {
+    } else if (PeerMessages.notice(message).getRemoved()) {
       route.replica().raft().reportError(new MemberRemovedException(route.replica().id()));
     } else {
       int size = message.getSerializedSize();
@@ -185,7 +189,7 @@ public final class HostRouter implements HostTransport {
       return DropReason.WRONG_ADDRESS;
     }
     // Two removed members would otherwise respond to each other's notices for ever.
-    if (!replica.raft().isIdRemoved(from) || MessageExtensions.of(message).getRemoved()) {
+    if (!replica.raft().isIdRemoved(from) || PeerMessages.notice(message).getRemoved()) {
       return null;
     }
     ban(replica, from);
@@ -240,6 +244,7 @@ public final class HostRouter implements HostTransport {
       monitor.interrupted(event.peer());
     }
     if (lost) {
+      monitor.lost(event.peer(), 0);
       // The order is fixed, so that a simulation can be repeated.
       new TreeMap<>(routes)
           .values()
@@ -248,9 +253,10 @@ public final class HostRouter implements HostTransport {
   }
 
   private static PeerChannel channel(Message message) {
-    return message.getType() == MessageType.MsgApp || message.getType() == MessageType.MsgProp
-        ? PeerChannel.MSGAPP
-        : PeerChannel.MESSAGE;
+    return switch (message.getType()) {
+      case MsgApp, MsgProp, MsgBulkPayload -> PeerChannel.MSGAPP;
+      default -> PeerChannel.MESSAGE;
+    };
   }
 
   // ---- the replicas
@@ -283,28 +289,50 @@ public final class HostRouter implements HostTransport {
   public void retain(ReplicaEndpoint from, MemberId member, PeerUrls urls) {
     // Addresses belong to hosts, and the members of the reserved catalog are all hosts.
     if (from.group() < 0) {
-      monitor.retain(member, urls);
+      count(RaftHost.hostOf(member), urls, 1);
     }
   }
 
   @Override
   public void release(ReplicaEndpoint from, MemberId member, PeerUrls urls) {
     if (from.group() < 0) {
-      monitor.release(member, urls);
+      count(RaftHost.hostOf(member), urls, -1);
+    }
+  }
+
+  /** Dials and monitors a host for as long as it has references. */
+  private synchronized void count(MemberId host, PeerUrls urls, int change) {
+    if (host.value() == 0 || host.equals(config.id())) {
+      return;
+    }
+    Map<PeerUrls, Integer> counts = references.computeIfAbsent(host, key -> new LinkedHashMap<>());
+    counts.merge(urls, change, Integer::sum);
+    counts.values().removeIf(count -> count <= 0);
+    List<PeerUrl> all = new ArrayList<>();
+    // The latest URLs come first, because a host that has moved is no longer at the earlier ones.
+    counts.keySet().forEach(each -> all.addAll(0, each.urls()));
+    if (all.isEmpty()) {
+      references.remove(host);
+      monitor.remove(host);
+      transport().removePeer(host);
+    } else {
+      transport().addPeer(host, PeerUrls.of(all.toArray(PeerUrl[]::new)));
+      monitor.add(host);
     }
   }
 
   // A removed learner sends nothing by itself, so it would not be notified otherwise.
   @Override
   public void ban(ReplicaEndpoint from, MemberId member) {
-    Message.Builder notice =
-        Message.newBuilder()
-            .setType(MessageType.MsgHeartbeatResp)
-            .setFrom(from.id().value())
-            .setTo(member.value());
-    offer(
-        from,
-        MessageExtensions.add(notice, MessageExtension.newBuilder().setRemoved(true)).build());
+    offer(from, PeerMessages.of(from.id(), member, Notice.newBuilder().setRemoved(true)).build());
+  }
+
+  @Override
+  public void sendNotice(Message notice) {
+    HostPeer host = hostOf(MemberId.of(notice.getTo()));
+    if (host != null) {
+      host.send(new GroupMessage(HostMonitor.GROUP, 0, notice));
+    }
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
+import io.raftwire.raft.node.internal.host.HostMonitor;
 import io.raftwire.raftpb.Message;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -15,7 +16,7 @@ import reactor.core.publisher.Mono;
  * The transport of a host, as its replicas use it. Losses and results are reported to the {@link
  * ReplicaEndpoint}'s callbacks. Methods may be called from any thread.
  */
-public interface HostTransport {
+public interface HostTransport extends HostMonitor.Transport {
 
   /** Connects a group's replica, in place of its previous endpoint. */
   Mono<Void> attach(ReplicaEndpoint replica);
@@ -39,9 +40,6 @@ public interface HostTransport {
 
   /** Returns whether an append of a size would be accepted at present. */
   boolean hasCapacity(ReplicaEndpoint from, MemberId to, long bytes);
-
-  /** Returns a count that grows while an append from a member's process is arriving, or 0. */
-  long receiveProgress(MemberId from);
 
   /** Returns whether there is a connection to a member's process. */
   boolean isConnected(MemberId member);

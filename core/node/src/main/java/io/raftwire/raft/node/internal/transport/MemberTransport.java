@@ -11,6 +11,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.RaftBinding;
 import io.raftwire.RaftTransport;
 import io.raftwire.TransportFactory;
+import io.raftwire.raft.node.internal.host.HostMonitor;
 import io.raftwire.raft.node.internal.support.Blocking;
 import io.raftwire.raft.node.internal.support.HostConfig;
 import io.raftwire.raft.node.spi.Environment;
@@ -36,13 +37,20 @@ public final class MemberTransport implements HostTransport {
   private final HostConfig config;
   private final TransportFactory factory;
   private final @Nullable Function<ByteString, Flux<ByteString>> controlHandler;
+  private final @Nullable HostMonitor monitor;
   private volatile @Nullable Connection connection;
 
-  /** Creates a transport that listens from the first {@link #attach} on. */
+  /**
+   * Creates a transport that listens from the first {@link #attach} on.
+   *
+   * @param monitor null in a foreign cluster, whose members exchange no reports
+   */
   public MemberTransport(
       HostConfig config,
       TransportFactory factory,
-      @Nullable Function<ByteString, Flux<ByteString>> controlHandler) {
+      @Nullable Function<ByteString, Flux<ByteString>> controlHandler,
+      @Nullable HostMonitor monitor) {
+    this.monitor = monitor;
     this.config = config;
     this.factory = factory;
     this.controlHandler = controlHandler;
@@ -95,6 +103,9 @@ public final class MemberTransport implements HostTransport {
     if (!connection().transport().addPeer(member, urls)) {
       connection().transport().updatePeer(member, urls);
     }
+    if (monitor != null) {
+      monitor.add(member);
+    }
   }
 
   // The peer stays until the transport stops, so that the last messages of a replica are sent.
@@ -105,11 +116,19 @@ public final class MemberTransport implements HostTransport {
   @Override
   public void ban(ReplicaEndpoint from, MemberId member) {
     connection().transport().removePeer(member);
+    if (monitor != null) {
+      monitor.remove(member);
+    }
   }
 
   @Override
   public void send(ReplicaEndpoint from, Message message) {
     connection().binding().send(message);
+  }
+
+  @Override
+  public void sendNotice(Message notice) {
+    connection().transport().send(notice);
   }
 
   @Override

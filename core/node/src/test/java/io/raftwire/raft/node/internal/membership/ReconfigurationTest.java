@@ -398,8 +398,8 @@ class ReconfigurationTest {
     public void postponePriorities() {}
 
     @Override
-    public boolean leave(Set<MemberId> excluded) {
-      return steps.add("transfer");
+    public void leave(Set<MemberId> excluded) {
+      steps.add("transfer");
     }
   }
 }

@@ -15,6 +15,7 @@ import io.raftwire.raft.node.internal.NodeContexts;
 import io.raftwire.raft.node.internal.apply.SessionCommand;
 import io.raftwire.raft.node.internal.cluster.ClusterMode;
 import io.raftwire.raft.node.internal.cluster.ProposalDelivery;
+import io.raftwire.raft.node.internal.proto.ProposalCheck;
 import io.raftwire.raft.node.internal.state.RaftState;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raft.node.internal.support.Request;
@@ -89,8 +90,8 @@ class ProposalsTest {
     Proposals.LeaderLink link =
         new Proposals.LeaderLink() {
           @Override
-          public void probe() {
-            probedAt = now;
+          public void check(ProposalCheck check) {
+            probedAt = check.getSentNanos();
             events.add("probe");
           }
 
@@ -161,11 +162,11 @@ class ProposalsTest {
       case "timeout" -> requests.get(name).fail(RequestException.Reason.TIMEOUT, "late", null);
       case "drop" -> proposals.dropped(messages.get(name));
       case "respond" ->
-          proposals.probeReturned(
-              Message.newBuilder()
-                  .setCommit(probedAt)
-                  .setLogTerm(state.term)
-                  .setIndex(Long.parseLong(name))
+          proposals.checked(
+              ProposalCheck.newBuilder()
+                  .setSentNanos(probedAt)
+                  .setTerm(state.term)
+                  .setLastIndex(Long.parseLong(name))
                   .build());
       case "snapshot" -> proposals.skipEntries((sent, onDone) -> finishSearch = onDone).run();
       case "searched" -> finishSearch.run();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.node.internal.TestReplica;
+import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
 import io.raftwire.raft.node.internal.state.RaftState;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
@@ -17,6 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A follower promises 800 ms, so a lease lasts for 700 ms. The member is in term 5. */
 class LeaseTest {
+
+  private static final HeartbeatExtension NONE = HeartbeatExtension.getDefaultInstance();
 
   private static final long PROMISE = TimeUnit.MILLISECONDS.toNanos(800);
 
@@ -54,10 +57,11 @@ class LeaseTest {
       boolean transfer,
       boolean admitted) {
     Lease lease = start(false);
-    assertThat(lease.admit(message(received, term, false), replica.nanoTime())).isTrue();
+    assertThat(lease.admit(message(received, term, false), NONE, replica.nanoTime())).isTrue();
     replica.advance(millis);
 
-    assertThat(lease.admit(message(request, 7, transfer), replica.nanoTime())).isEqualTo(admitted);
+    assertThat(lease.admit(message(request, 7, transfer), NONE, replica.nanoTime()))
+        .isEqualTo(admitted);
   }
 
   @ParameterizedTest
@@ -66,7 +70,7 @@ class LeaseTest {
     Lease lease = start(restarted);
     replica.advance(millis);
 
-    assertThat(lease.admit(message(MessageType.MsgVote, 7, false), replica.nanoTime()))
+    assertThat(lease.admit(message(MessageType.MsgVote, 7, false), NONE, replica.nanoTime()))
         .isEqualTo(admitted);
   }
 
@@ -74,7 +78,7 @@ class LeaseTest {
   void aLongerPromiseOfAnEarlierStartOutlastsTheLeadersMessages() {
     state.term = 5;
     Lease lease = new Lease(replica.node, PROMISE, state, 10 * PROMISE);
-    assertThat(lease.admit(message(MessageType.MsgHeartbeat, 5, false), replica.nanoTime()))
+    assertThat(lease.admit(message(MessageType.MsgHeartbeat, 5, false), NONE, replica.nanoTime()))
         .isTrue();
 
     replica.advance(7999);
@@ -154,7 +158,9 @@ class LeaseTest {
             .setContext(ByteString.copyFrom(new byte[Long.BYTES]))
             .build();
     Lease follower = new Lease(replica.node, promiseNanos, state, 0);
-    assertThat(leader.admit(follower.report(response), replica.nanoTime())).isTrue();
+    HeartbeatExtension.Builder extension = HeartbeatExtension.newBuilder();
+    follower.describe(response, extension);
+    assertThat(leader.admit(response, extension.build(), replica.nanoTime())).isTrue();
   }
 
   private static Message message(MessageType type, long term, boolean transfer) {

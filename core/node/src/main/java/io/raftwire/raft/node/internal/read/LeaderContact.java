@@ -5,29 +5,28 @@ package io.raftwire.raft.node.internal.read;
 import io.raftwire.MemberId;
 import io.raftwire.raft.RawNode;
 import io.raftwire.raft.node.internal.host.HostMonitor;
-import io.raftwire.raft.node.internal.proto.LeaderReport;
-import io.raftwire.raft.node.internal.proto.MessageExtension;
+import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
 import io.raftwire.raft.node.internal.replication.Divergence;
 import io.raftwire.raft.node.internal.state.Peers;
 import io.raftwire.raft.node.internal.state.RaftState;
-import io.raftwire.raft.node.internal.support.MessageExtensions;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.util.List;
 
 /**
- * Decides whether a linearizable read would succeed, without sending one. Raft never depends on the
- * result. Accessed on the Raft thread.
+ * Observes whether this member is in contact with a leader that has a quorum, and keeps up with its
+ * log. A linearizable read would then succeed. Raft never depends on the result. Accessed on the
+ * Raft thread.
  *
  * <p>Raft's heartbeat is not enough: its commit index is capped at what the recipient has, and a
- * leader also sends it without a quorum. So the leader adds a {@link LeaderReport}. In a foreign
- * cluster, the commit indexes of Raft's own messages stand in for it.
+ * leader also sends it without a quorum. So the leader adds a {@link HeartbeatExtension}. In a
+ * foreign cluster, the commit indexes of Raft's own messages stand in for it.
  *
  * <p>Under load, the applied index always trails the commit index. So lag is measured in time: this
  * class notes the leader's commit index, as a read would, and times how long it takes to apply it.
  */
-public final class Readiness {
+public final class LeaderContact {
 
   // In election timeouts. A member becomes ready at a lag of one, so that it does not flap.
   private static final int MAX_LAG = 2;
@@ -37,13 +36,12 @@ public final class Readiness {
   private final Peers peers;
   private final HostMonitor monitor;
   private final Divergence divergence;
-  private final boolean hasReports;
+  private final boolean extended;
 
-  // The last message from a leader, and its last report.
+  // The last message from a leader, and what its last heartbeat stated.
   private long contactTerm;
   private long contactAt;
   private boolean leaderHasQuorum;
-  private boolean silentToLeader;
   private long readIndex;
   private long readIndexAt;
 
@@ -59,45 +57,32 @@ public final class Readiness {
   private long targetAt;
   private boolean caughtUp;
 
-  public Readiness(
+  public LeaderContact(
       NodeContext node,
       RaftState state,
       Peers peers,
       HostMonitor monitor,
       Divergence divergence,
-      boolean hasReports) {
+      boolean extended) {
     this.node = node;
     this.state = state;
     this.peers = peers;
     this.monitor = monitor;
     this.divergence = divergence;
-    this.hasReports = hasReports;
+    this.extended = extended;
   }
 
-  /** Adds the report to an outgoing heartbeat, and returns any other message as it is. */
-  public Message report(Message message) {
-    if (!hasReports || !carriesReport(message)) {
-      return message;
-    }
+  /** Adds the leader's part to a heartbeat for a member. */
+  public void describe(long to, HeartbeatExtension.Builder extension) {
     boolean quorum = leadsQuorum();
-    boolean silent = !isInContact(MemberId.of(message.getTo()));
-    LeaderReport.Builder report =
-        divergence
-            .describe(LeaderReport.newBuilder())
-            .setQuorum(quorum)
-            .setSilent(silent)
-            .setReadIndex(quorum && !silent ? ownReadIndex() : 0);
-    return MessageExtensions.add(
-            message.toBuilder(), MessageExtension.newBuilder().setLeaderReport(report))
-        .build();
-  }
-
-  private static boolean carriesReport(Message message) {
-    return message.getType() == MessageType.MsgHeartbeat && !RawNode.isCommitNotice(message);
+    extension
+        .setNoQuorum(!quorum)
+        .setReadIndex(quorum && isInContact(MemberId.of(to)) ? ownReadIndex() : 0);
+    divergence.describe(extension);
   }
 
   /** Notes a received message, if it is from a current leader. */
-  public void received(Message message, long now) {
+  public void received(Message message, HeartbeatExtension extension, long now) {
     MessageType type = message.getType();
     boolean fromLeader =
         type == MessageType.MsgHeartbeat
@@ -109,25 +94,22 @@ public final class Readiness {
     if (message.getTerm() != contactTerm) {
       contactTerm = message.getTerm();
       leaderHasQuorum = true;
-      silentToLeader = false;
       readIndex = 0;
     }
     contactAt = now;
-    if (!hasReports) {
+    if (!extended) {
       long snapshot = message.getSnapshot().getMetadata().getIndex();
       readIndex = Math.max(readIndex, Math.max(message.getCommit(), snapshot));
       readIndexAt = now;
-    } else if (carriesReport(message)) {
-      MessageExtension extension = MessageExtensions.of(message);
-      leaderHasQuorum = !extension.hasLeaderReport() || extension.getLeaderReport().getQuorum();
-      silentToLeader = extension.getLeaderReport().getSilent();
-      readIndex = extension.getLeaderReport().getReadIndex();
-      divergence.reported(extension.getLeaderReport());
+    } else if (type == MessageType.MsgHeartbeat && !RawNode.isCommitNotice(message)) {
+      leaderHasQuorum = !extension.getNoQuorum();
+      readIndex = extension.getReadIndex();
+      divergence.reported(extension);
       readIndexAt = now;
     } else if (RawNode.isCommitNotice(message)
         || (readIndex != 0 && message.getCommit() > readIndex)) {
       // A leader that omits heartbeats has just committed. A notice also shows that it has received
-      // this member's response, and an append that its last report still holds.
+      // this member's response, and an append that its last heartbeat still holds.
       leaderHasQuorum = true;
       readIndex = message.getCommit();
       readIndexAt = now;
@@ -166,38 +148,18 @@ public final class Readiness {
     if (state.isLeader()) {
       return leadsQuorum();
     }
-    return leaderHasQuorum && receivesFromLeader();
-  }
-
-  /** Returns whether this member is the leader, or messages pass between the two in both ways. */
-  public boolean isServed() {
-    return state.isLeader() || (receivesFromLeader() && !silentToLeader);
-  }
-
-  private boolean receivesFromLeader() {
-    return state.leader != 0
+    return leaderHasQuorum
+        && state.leader != 0
         && contactTerm == state.term
         && (isRecent(contactAt) || isCoveredByHost(state.leader));
   }
 
-  /**
-   * Returns whether the status names the leader. Without reports, it names the one that Raft has.
-   */
-  public boolean namesLeader(boolean hasLeader) {
-    return hasReports ? hasLeader : state.leader != 0;
-  }
-
-  /** Returns whether this member is ready; called after each change of the applied index. */
-  public boolean update(boolean hasLeader, long appliedIndex, boolean applyDelayed) {
+  /** Times the lag, given the result of {@link #hasLeader}. */
+  public void update(boolean hasLeader, long appliedIndex) {
     long index = !hasLeader ? 0 : state.isLeader() ? ownReadIndex() : leadersReadIndex();
-    if (index == 0) {
-      target = 0;
-      caughtUp = false;
-      return false;
-    }
     long now = node.now();
-    if (appliedIndex >= index) {
-      caughtUp = true;
+    if (index == 0 || appliedIndex >= index) {
+      caughtUp = index != 0;
       target = 0;
     } else if (appliedIndex >= target) {
       caughtUp |= target != 0 && isRecent(targetAt);
@@ -206,8 +168,6 @@ public final class Readiness {
     } else if (now - targetAt > MAX_LAG * node.electionNanos()) {
       caughtUp = false;
     }
-    // A query that hangs blocks all reads, even if no entry waits.
-    return caughtUp && !applyDelayed;
   }
 
   /** Returns whether this member kept up with a leader at the last {@link #update}. */
@@ -228,11 +188,13 @@ public final class Readiness {
     return 0;
   }
 
-  private boolean isInContact(MemberId member) {
+  /** Returns whether a member has sent a message recently, or sleeps on a live host. */
+  public boolean isInContact(MemberId member) {
     return peers.isActive(member) || isCoveredByHost(member.value());
   }
 
-  // The hosts' heartbeats stand in for the group's during sleep, and until those have resumed.
+  // The hosts' reports stand in for the group's heartbeats during sleep, and until those have
+  // resumed.
   private boolean isCoveredByHost(long member) {
     return (asleep || (sleptInTerm == state.term && isRecent(wokeAt)))
         && monitor.generation(member) != 0;
