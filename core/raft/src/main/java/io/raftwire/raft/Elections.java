@@ -126,7 +126,7 @@ final class Elections {
     if (!(request || rejection)
         || !core.config().catchUpByPreVote()
         || core.role().name() == RaftRole.LEADER
-        || (core.leader() != 0 && core.timer().leaseTicksLeft() > 0)
+        || hasLiveLeader()
         || !Unsigned.less(core.log().committed(), message.getCommit())
         || !core.log().contains(new EntryId(message.getRejectHint(), message.getCommit()))) {
       return;
@@ -136,6 +136,11 @@ final class Elections {
     long term = request ? message.getTerm() - 1 : message.getTerm();
     core.becomeFollower(Unsigned.less(core.term(), term) ? term : core.term(), 0);
     core.log().commitTo(message.getCommit());
+  }
+
+  // A member that may not campaign remembers its leader for ever.
+  private boolean hasLiveLeader() {
+    return core.leader() != 0 && core.timer().leaseTicksLeft() > 0;
   }
 
   /**
@@ -197,7 +202,7 @@ final class Elections {
     EntryId last = request(request).last();
     if (request.getType() != MessageType.MsgPreVote
         || !core.config().catchUpByPreVote()
-        || core.leader() != 0
+        || hasLiveLeader()
         || last.isUpToDateWith(log.last())) {
       return;
     }

@@ -59,6 +59,9 @@ public final class RunSettings {
   /** Whether some commands are so large that the log splits a write into several records. */
   public boolean largeCommands;
 
+  /** Whether the connections compress what they carry. */
+  public boolean compression;
+
   public double clockDrift;
   public double restoreFailure;
   public long threadLatency;
@@ -101,6 +104,7 @@ public final class RunSettings {
     stragglers = loop.pick(List.of(0.0, 0.1, 0.7));
     largeCommands =
         smallCommands && maxCommandBytes > 512 && memoryBytes > 16_384 && loop.chance(0.4);
+    compression = loop.chance(0.5);
     clockDrift = loop.pick(List.of(0.0, 0.01, 0.045));
     restoreFailure = loop.pick(List.of(0.0, 0.0, 0.0, 0.3));
     threadLatency = heartbeat / loop.pick(List.of(50, 1000));
@@ -298,7 +302,7 @@ public final class RunSettings {
             + " memoryBytes=%d retainedRequestIds=%d snapshotCount=%d snapshotCatchUpEntries=%d"
             + " maxLogBytes=%d laneCapacity=%d loss=%.2f duplication=%.2f reordering=%.2f"
             + " stragglers=%.2f largeCommands=%b threads=%d quiescence=%b balanceLeaders=%b"
-            + " mixed=%b",
+            + " mixed=%b compression=%b",
         size,
         heartbeat / 1_000_000,
         electionTimeout / 1_000_000,
@@ -318,6 +322,7 @@ public final class RunSettings {
         threads,
         quiescence,
         balanceLeaders,
-        mixed);
+        mixed,
+        compression);
   }
 }

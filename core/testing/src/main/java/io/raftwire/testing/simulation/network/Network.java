@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -176,7 +177,7 @@ public final class Network {
     }
     observer.accept(sender.process(), sent);
     stragglers.sending(sender, sent.group(), message);
-    boolean tooLarge = link.losesLarge && message.getSerializedSize() > MTU;
+    boolean tooLarge = link.losesLarge && wireBytes(message) > MTU;
     if (tooLarge) {
       loop.count(Statistic.LARGE_MESSAGE_LOST);
     }
@@ -207,6 +208,18 @@ public final class Network {
       travel(sender, url, to, sent);
     }
     return SendOutcome.QUEUED;
+  }
+
+  /**
+   * Returns the size of a message on the wire. Compression removes repeated bytes, except in
+   * entries, whose padding stands for data that cannot be compressed.
+   */
+  private int wireBytes(Message message) {
+    if (!settings.compression || message.getEntriesCount() > 0) {
+      return message.getSerializedSize();
+    }
+    byte[] bytes = message.toByteArray();
+    return (int) IntStream.range(1, bytes.length).filter(i -> bytes[i] != bytes[i - 1]).count();
   }
 
   /**

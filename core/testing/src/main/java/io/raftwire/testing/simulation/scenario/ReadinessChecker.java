@@ -7,6 +7,7 @@ import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.testing.simulation.model.Cluster;
 import io.raftwire.testing.simulation.model.Group;
 import io.raftwire.testing.simulation.model.NodeInstance;
+import io.raftwire.testing.simulation.network.Network;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +26,6 @@ final class ReadinessChecker {
   // In election timeouts: a leader's quorum check has a period of one, and may have just passed.
   private static final int MAX_LEADING = 3;
   private static final int SAMPLES_PER_TIMEOUT = 4;
-
-  // The group in which hosts exchange their own heartbeats.
-  private static final long HOSTS = -1;
 
   // A new term shows that a quorum has met, possibly between two samples.
   private record NodeInTerm(NodeInstance node, long term) {}
@@ -108,7 +106,7 @@ final class ReadinessChecker {
     }
     MemberId from = cluster.host(member).id;
     long direct = cluster.network.lastReceived(from, node.host.id, node.group.id);
-    long host = cluster.network.lastReceived(from, node.host.id, HOSTS);
+    long host = cluster.network.lastReceived(from, node.host.id, Network.REPORTS);
     // A node that wakes counts a host that it has not given up yet as a contact at that time.
     long atWakeUp =
         Math.min(host + cluster.timeouts(1) * 5 / 4, node.wokeAt) + cluster.settings.heartbeat;
