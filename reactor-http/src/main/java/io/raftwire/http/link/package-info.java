@@ -21,7 +21,7 @@
  *
  * <pre>
  * GET stream/control               heartbeats, votes and responses
- * GET stream/data                  MsgApp and MsgProp
+ * GET stream/data                  MsgApp, MsgProp and MsgBulkPayload
  * POST snapshot/{group}/{cluster}  as /raft/snapshot; status 429 if the host is at its limit
  * </pre>
  *

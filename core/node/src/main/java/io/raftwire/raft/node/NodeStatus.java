@@ -42,10 +42,9 @@ public record NodeStatus(
     /** Heartbeats pass between it and its leader or quorum, but larger messages do not. */
     COMMANDS_LOST("the network loses commands"),
     /**
-     * It refuses commands, because it or a quorum is short of disk space. The same holds if the
-     * state machines of too many other voters hang, and their logs have reached the limit.
+     * It refuses commands, because it, its leader or a quorum is short of disk space.
      */
-    NO_DISK_SPACE("short of disk or log space"),
+    NO_DISK_SPACE("short of disk space"),
     /**
      * It does not apply what the leader commits within two election timeouts, or its disk hangs.
      */

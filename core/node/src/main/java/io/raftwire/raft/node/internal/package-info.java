@@ -10,7 +10,7 @@
  * on the proposer, here a follower
  *   caller   AbstractReplica.propose   encodes the command, and returns a ProposalMono
  *            ProposalMono.subscribe    Mailbox.propose; Requests.admit charges the memory budget
- *   raft     ReadyLoop.propose         SpaceGuard may refuse; Proposals.add numbers and queues it
+ *   raft     ReadyLoop.propose         the last Decision may refuse; Proposals.add queues it
  *            Proposals.send            within Throttle's window: SessionCommand; RawNode.propose
  *            ReadyLoop.send            MsgProp (a); a leader skips this line and the next two
  * on the leader
@@ -46,6 +46,12 @@
  * for another. A {@code RaftWorker} runs a burst of tasks, and then calls {@code
  * ReadyLoop.afterBurst} for each group that they have touched. That call sends the proposals and
  * processes the {@code Ready}, so the writes of one burst share messages and an fsync.
+ *
+ * <h2>Who leads, refuses, and is ready</h2>
+ *
+ * <p>{@code HostMonitor} exchanges one report per process with all peers. On each tick, {@code
+ * Leadership} passes the reports and the replica's own observations to the pure function {@code
+ * Decision.of}, and carries out the result. The path of a write only reads that result.
  *
  * <h2>Packages</h2>
  *

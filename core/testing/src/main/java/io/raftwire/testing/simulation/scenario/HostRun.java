@@ -243,7 +243,7 @@ final class HostRun {
       hosts.awaitSleep();
       loop.count(HostStatistic.ASLEEP_BESIDE_DEAD_HOST);
     } else if (loop.chance(0.25)) {
-      // The host's heartbeats go on, so they do not reveal it.
+      // The host's reports go on, so they do not reveal it.
       cluster.restarting = false;
       hosts.live().forEach(each -> each.group().leaders().forEach(this::stopAbruptly));
       loop.run(cluster.timeouts(1));

@@ -1,7 +1,7 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the groups of a process share: threads, budgets, the log and the host heartbeats. The log
+ * What the groups of a process share: threads, budgets, the log and the reports. The log
  * thread owns {@code LogWriter}, each {@code RaftWorker} owns a {@code Ticker}, and the first one
  * runs {@code HostMonitor}. The host sees a replica only as a {@code HostedGroup}.
  *
@@ -14,8 +14,8 @@
  * memoryBytes}.
  *
  * <p>Quiescent replicas wake when a host that they rely on is silent, restarts or reconnects. At
- * most 200 wake per worker and heartbeat interval. A host whose log or Raft thread is stalled stays
- * silent on purpose. A restarted host wakes no group in which it has missed nothing. The next
+ * most 200 wake per worker and heartbeat interval. A host whose log or Raft thread is stalled
+ * counts as silent. A restarted host wakes no group in which it has missed nothing. The next
  * request or a sweep repairs a lost wake-up. The sweep visits about 16 replicas per heartbeat
  * interval, each at most once in ten election timeouts.
  */

@@ -1,7 +1,7 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Linearizable and lease reads, and whether a read would succeed now. The group's Raft worker owns
+ * Linearizable and lease reads, and the contact with the leader that they need. The group's Raft worker owns
  * these classes.
  */
 @NullMarked
