@@ -25,7 +25,7 @@ import java.util.stream.LongStream;
 /**
  * Simulates a cluster with message loss, delay, reordering and duplication, crashes and
  * configuration changes, all from one seed. Checks Raft's safety properties after each step (paper,
- * figure 3).
+ * figure 3). Even seeds run the extensions of a Raftwire cluster, and odd ones etcd's algorithm.
  */
 final class ClusterSimulation {
 
@@ -35,6 +35,8 @@ final class ClusterSimulation {
   private final List<SimulatedMember> members = new ArrayList<>();
   private final List<Message> network = new ArrayList<>();
   private final boolean async;
+  private final boolean extensions;
+  private final boolean piggyback;
   private final boolean preVote;
   private final boolean checkQuorum;
   private final boolean stepDownOnRemoval;
@@ -55,11 +57,15 @@ final class ClusterSimulation {
   int refusedChanges;
   int elections;
   int confirmedReads;
+  // How often a pre-candidate has appended the entries that came with a response.
+  int fetches;
 
   ClusterSimulation(long seed) {
     random = new Random(seed);
     async = random.nextBoolean();
-    preVote = random.nextBoolean();
+    extensions = seed % 2 == 0;
+    piggyback = extensions && random.nextBoolean();
+    preVote = extensions || random.nextBoolean();
     checkQuorum = random.nextBoolean();
     stepDownOnRemoval = random.nextBoolean();
     limit = random.nextBoolean() ? 100 : Integer.MAX_VALUE;
@@ -87,6 +93,9 @@ final class ClusterSimulation {
         .electionTicks(3)
         .asyncStorageWrites(async)
         .preVote(preVote)
+        .catchUpByPreVote(extensions)
+        .emptyProbes(extensions)
+        .piggyback(piggyback)
         .checkQuorum(checkQuorum)
         .stepDownOnRemoval(stepDownOnRemoval)
         .maxMessageBytes(limit)
@@ -145,7 +154,14 @@ final class ClusterSimulation {
     if (!calm && random.nextInt(20) == 0) {
       network.add(message);
     }
-    StepResult result = member(message.getTo()).node.step(message);
+    SimulatedMember receiver = member(message.getTo());
+    EntryId last = receiver.core().log().last();
+    StepResult result = receiver.node.step(message);
+    if (message.getType() == MessageType.MsgPreVoteResp
+        && receiver.core().role().name() != RaftRole.LEADER
+        && !last.equals(receiver.core().log().last())) {
+      fetches++;
+    }
     if (result == StepResult.INVALID_MESSAGE || result == StepResult.LOCAL_MESSAGE) {
       throw new AssertionError(result + " (expected: a correct message): " + message);
     }

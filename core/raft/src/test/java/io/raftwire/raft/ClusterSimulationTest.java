@@ -33,6 +33,7 @@ class ClusterSimulationTest {
     long committed = 0;
     int elections = 0;
     int reads = 0;
+    int fetches = 0;
     for (long seed = first; seed < first + clusters; seed++) {
       ClusterSimulation cluster = new ClusterSimulation(seed);
       try {
@@ -48,10 +49,12 @@ class ClusterSimulationTest {
       committed += cluster.committed();
       elections += cluster.elections;
       reads += cluster.confirmedReads;
+      fetches += cluster.fetches;
     }
     System.out.printf(
-        "%d clusters with %d steps each before recovery: %d entries committed, %d leaders, %d reads%n",
-        clusters, STEPS, committed, elections, reads);
+        "%d clusters with %d steps each before recovery: %d entries committed, %d leaders, %d reads, %d fetches%n",
+        clusters, STEPS, committed, elections, reads, fetches);
     assertThat(reads).isPositive();
+    assertThat(fetches).as("fetches by pre-vote").isPositive();
   }
 }
