@@ -93,8 +93,8 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
 
   /**
    * Sets how many snapshots this host takes at a time, and also how many it sends and receives, 1
-   * to 256. Default 4. A snapshot writer no longer counts once its files have kept their size for
-   * 60 to 120 election timeouts.
+   * to 256. Default 4. A snapshot counts until its writer has returned, so a state machine or
+   * writer that hangs can keep other groups from their snapshots. That is logged as a warning.
    */
   public RaftHostBuilder<C, R, S> maxConcurrentSnapshots(int count) {
     check(count >= 1 && count <= 256, "maxConcurrentSnapshots", count, "1 to 256");
@@ -105,7 +105,7 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
   /**
    * Sets the number of threads each for Raft, the state machines, file operations and results, 1 to
    * 256. Default: the number of processors, but 2 to 8. Spare threads stand in for those that state
-   * machines block.
+   * machines or subscribers block.
    */
   public RaftHostBuilder<C, R, S> threads(int count) {
     check(count >= 1 && count <= 256, "threads", count, "1 to 256");

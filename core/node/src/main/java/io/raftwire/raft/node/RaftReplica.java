@@ -23,7 +23,7 @@ import reactor.core.publisher.Mono;
  * its command. They signal on the node's {@code raftwire-results} thread, or on the subscriber's
  * thread if they fail at once. That thread is non-blocking: use {@code publishOn} before blocking.
  * A subscriber that blocks it nevertheless is logged with its stack after a second, and another
- * thread then signals the other subscribers. The node terminates if 128 block at once.
+ * thread then signals the other subscribers. While 256 block it at once, the others wait.
  *
  * <p>The state machine and queries see no caller's thread-local values. With Reactor's automatic
  * context propagation, a subscriber sees its own.

@@ -122,6 +122,9 @@ public interface StateMachine<C, R extends @Nullable Object> {
      * exist yet. The node adds checksums and calls fsync. Use the path through {@link
      * java.nio.file.Files}: in a simulation it is not on the default file system.
      *
+     * <p>This method must return: it has no timeout, and the log grows until then. Each member's
+     * volume needs enough free inodes for the files.
+     *
      * <p>A node that terminates interrupts this method, waits for it for one second at most, and
      * never uses what it writes afterwards.
      *

@@ -5,7 +5,6 @@ package io.raftwire.raft.node;
 import static io.raftwire.raft.node.ClusterFixture.assertFails;
 import static io.raftwire.raft.node.ClusterFixture.await;
 import static io.raftwire.raft.node.ClusterFixture.get;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -24,7 +23,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,43 +80,6 @@ class RaftHostBoundsTest extends HostFixture {
     assertThat(hung).isNotDone();
     gate.countDown();
     hung.join();
-  }
-
-  @Test
-  @Tag("long")
-  void aSlowWriterKeepsItsPermitAndAHungOnePassesItOn() {
-    // A writer's progress is checked every 60 election timeouts, which is 2.4 s.
-    settings = builder -> builder.maxConcurrentSnapshots(1).electionTimeout(Duration.ofMillis(40));
-    AtomicLong lastWrite = new AtomicLong();
-    AtomicLong maxSilence = new AtomicLong();
-    Runnable noteSilence =
-        () -> maxSilence.accumulateAndGet(System.nanoTime() - lastWrite.get(), Math::max);
-    Sum slow =
-        new Sum() {
-          @Override
-          public SnapshotWriter snapshot() {
-            return file -> {
-              lastWrite.set(System.nanoTime());
-              for (int i = 0; i < 60 && !gate.await(100, MILLISECONDS); i++) {
-                Files.write(file, new byte[i]);
-                noteSilence.run();
-                lastWrite.set(System.nanoTime());
-              }
-              gate.await();
-            };
-          }
-        };
-    machines = group -> group == 0 ? slow : new Sum();
-    start(1);
-    create(2, 1);
-    CompletableFuture<?> hung = node(1, 0).snapshot().toFuture();
-    await(() -> lastWrite.get() != 0);
-
-    get(node(1, 1).snapshot());
-
-    noteSilence.run();
-    assertThat(Duration.ofNanos(maxSilence.get())).isGreaterThan(Duration.ofSeconds(1));
-    assertThat(hung).isNotDone();
   }
 
   @Test

@@ -103,7 +103,7 @@ class RaftHostSharingTest extends HostFixture {
   @Test
   @Tag("long")
   void blockedStateMachinesOnAllThreadsDoNotStallTheOthers() {
-    // One spare thread per inspection would take twice the request timeout.
+    // Half an election timeout for each would take twice the request timeout.
     settings = builder -> builder.threads(1).electionTimeout(Duration.ofMillis(600));
     start(1);
     create(201, 1);
@@ -309,7 +309,7 @@ class RaftHostSharingTest extends HostFixture {
   }
 
   @Test
-  void snapshotsAreTakenAFewAtATimeEvenIfAStateMachineHangs() {
+  void snapshotsAreTakenAFewAtATime() {
     settings = builder -> builder.maxConcurrentSnapshots(1);
     AtomicInteger open = new AtomicInteger();
     AtomicInteger maxOpen = new AtomicInteger();
@@ -325,13 +325,10 @@ class RaftHostSharingTest extends HostFixture {
             };
     start(1);
     create(10, 1);
-    block(1, 0);
-    node(1, 0).snapshot().onErrorComplete().subscribe();
-    get(node(1, 0).log().progress());
 
-    get(Flux.range(1, 9).flatMap(group -> node(1, group).snapshot()).then());
+    get(Flux.range(0, 10).flatMap(group -> node(1, group).snapshot()).then());
 
-    assertThat(maxOpen).hasValueLessThanOrEqualTo(2);
+    assertThat(maxOpen).hasValue(1);
   }
 
   @Test

@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -95,28 +94,8 @@ class SubscriberIsolationTest extends ClusterFixture {
     cluster.configure((id, builder) -> builder.requestTimeout(Duration.ofSeconds(5)));
     cluster.start(1);
     RaftNode<Long, Long, Sum> node = node(1);
-    List<String> stacks = new CopyOnWriteArrayList<>();
-    AppenderBase<ILoggingEvent> appender =
-        new AppenderBase<>() {
-          @Override
-          protected void append(ILoggingEvent event) {
-            if (event.getLevel().equals(Level.WARN) && event.getThrowableProxy() != null) {
-              stacks.add(ThrowableProxyUtil.asString(event.getThrowableProxy()));
-            }
-          }
-        };
-    Logger logger = (Logger) LoggerFactory.getLogger(RaftNode.class);
-    Level level = logger.getLevel();
-    appender.start();
-    logger.setLevel(Level.WARN);
-    logger.addAppender(appender);
-    try {
-      node.statuses().subscribe(status -> blockUntilGateOpens());
-      await(() -> stacks.stream().anyMatch(stack -> stack.contains("blockUntilGateOpens")));
-    } finally {
-      logger.detachAppender(appender);
-      logger.setLevel(level);
-    }
+    awaitWarning(
+        "blockUntilGateOpens", () -> node.statuses().subscribe(status -> blockUntilGateOpens()));
     node.onTermination().subscribe(null, null, this::blockUntilGateOpens);
     node.applied().subscribe(applied -> blockUntilGateOpens());
     CompletableFuture<NodeStatus> lastStatus = node.statuses().last().toFuture();
@@ -161,38 +140,35 @@ class SubscriberIsolationTest extends ClusterFixture {
 
   @Test
   @Tag("long")
-  void theNodeTerminatesIfTooManySubscribersBlock() {
+  void subscribersBeyondTheCapWaitAndTerminateNothing() {
     cluster.start(1);
 
-    for (int i = 0; i < 130; i++) {
-      node(1).statuses().subscribe(status -> blockUntilGateOpens());
-    }
+    awaitWarning(
+        "256 threads of the pool RESULTS are blocked",
+        () -> {
+          for (int i = 0; i < 260; i++) {
+            node(1).statuses().take(1).subscribe(status -> blockUntilGateOpens());
+          }
+        });
 
-    assertFails(node(1).onTermination()).hasMessageContaining("128 subscribers block");
+    assertThat(blocked.get()).isLessThanOrEqualTo(256);
+    gate.countDown();
+    await(() -> blocked.get() == 260);
+    assertThat(add(1, 1)).isEqualTo(1);
   }
 
   @Test
   @Tag("long")
-  void manySubscribersThatEachBlockBrieflyDoNotHoldUpTheOthers() {
+  void aBlockedStateMachineIsLoggedAndKeepsItsThread() {
     cluster.start(1);
-    AtomicInteger begun = new AtomicInteger();
-    AtomicBoolean overlapped = new AtomicBoolean();
-    for (int i = 0; i < 40; i++) {
-      node(1)
-          .propose(1L)
-          .subscribe(
-              sum -> {
-                begun.incrementAndGet();
-                overlapped.compareAndSet(false, blocked.incrementAndGet() > 1);
-                LockSupport.parkNanos(Duration.ofMillis(300).toNanos());
-                blocked.decrementAndGet();
-              });
-    }
+    String thread = get(node(1).read(sum -> Thread.currentThread().getName()));
+    cluster.stateMachine(1).beforeApply = this::blockUntilGateOpens;
 
-    await(() -> begun.get() == 40);
+    awaitWarning("Sum.apply", () -> node(1).propose(1L).onErrorComplete().subscribe());
 
-    assertThat(overlapped).as("another thread has taken over").isTrue();
-    assertThat(read(1)).isEqualTo(40);
+    gate.countDown();
+    assertThat(get(node(1).read(sum -> Thread.currentThread().getName()).retry()))
+        .isEqualTo(thread);
   }
 
   @Test
@@ -217,6 +193,35 @@ class SubscriberIsolationTest extends ClusterFixture {
 
     assertThat(query.join()).isZero();
     assertThat(write.join()).isEqualTo(5);
+  }
+
+  /** Runs an action, and waits for a warning whose message or stack contains a text. */
+  private void awaitWarning(String text, Runnable action) {
+    AtomicBoolean found = new AtomicBoolean();
+    AppenderBase<ILoggingEvent> appender =
+        new AppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            String line =
+                event.getFormattedMessage()
+                    + ThrowableProxyUtil.asString(event.getThrowableProxy());
+            if (event.getLevel().equals(Level.WARN) && line.contains(text)) {
+              found.set(true);
+            }
+          }
+        };
+    Logger logger = (Logger) LoggerFactory.getLogger(RaftNode.class);
+    Level level = logger.getLevel();
+    appender.start();
+    logger.setLevel(Level.WARN);
+    logger.addAppender(appender);
+    try {
+      action.run();
+      await(found::get);
+    } finally {
+      logger.detachAppender(appender);
+      logger.setLevel(level);
+    }
   }
 
   private void blockUntilGateOpens() {

@@ -22,7 +22,6 @@ import io.raftwire.raft.node.internal.host.LogWriter;
 import io.raftwire.raft.node.internal.host.RaftWorker;
 import io.raftwire.raft.node.internal.host.RunningClock;
 import io.raftwire.raft.node.internal.host.RunningGroups;
-import io.raftwire.raft.node.internal.host.SharedPool;
 import io.raftwire.raft.node.internal.host.Ticker;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
@@ -31,6 +30,7 @@ import io.raftwire.raft.node.internal.startup.DirectoryCheck;
 import io.raftwire.raft.node.internal.support.Addressing;
 import io.raftwire.raft.node.internal.support.Arguments;
 import io.raftwire.raft.node.internal.support.Blocking;
+import io.raftwire.raft.node.internal.support.ElasticPool;
 import io.raftwire.raft.node.internal.support.HostConfig;
 import io.raftwire.raft.node.internal.support.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.support.Permits;
@@ -76,6 +76,9 @@ final class Host implements Service {
    */
   static final int PACE = 128;
 
+  // The cap on the apply threads, and on the snapshot threads.
+  private static final int MAX_THREADS = 1024;
+
   /** The steps that depend on the groups and the transport. */
   interface Groups {
 
@@ -91,14 +94,14 @@ final class Host implements Service {
 
   final HostConfig config;
   final LogWriter log;
-  final SharedPool applyPool;
+  final ElasticPool applyPool;
   final RunningGroups running = new RunningGroups();
 
   private final Groups groups;
   private final String remedy;
   private final List<RaftWorker> workers;
   private final HostMemory memory;
-  private final SharedPool snapshotPool;
+  private final ElasticPool snapshotPool;
   private final SharedParts shared;
 
   private final Scheduler results;
@@ -126,8 +129,8 @@ final class Host implements Service {
         IntStream.range(0, threads).mapToObj(each -> new RaftWorker(config, clock, each)).toList();
     log = new LogWriter(config, clock, this::fail, running::shrinkLog);
     memory = new HostMemory(config, running::size);
-    applyPool = new SharedPool(config, Environment.Pool.APPLY, threads, maxGroups);
-    snapshotPool = new SharedPool(config, Environment.Pool.SNAPSHOT, snapshots, maxGroups);
+    applyPool = newPool(Environment.Pool.APPLY, threads, maxGroups, 2);
+    snapshotPool = newPool(Environment.Pool.SNAPSHOT, snapshots, maxGroups, 60);
     shared =
         new SharedParts(
             log,
@@ -143,6 +146,21 @@ final class Host implements Service {
 
     results = config.environment().scheduler(Environment.Pool.RESULTS);
     config.environment().supervise(this::fail);
+  }
+
+  // A single node gets no spare thread, because its state machine may be confined to the first.
+  private ElasticPool newPool(
+      Environment.Pool pool, int size, int maxGroups, int timeoutsToWarning) {
+    Duration timeout = config.electionTimeout();
+    return new ElasticPool(
+        config.environment(),
+        pool,
+        thread -> thread,
+        new ElasticPool.Limits(
+            size,
+            Math.max(size, Math.min(maxGroups, MAX_THREADS)),
+            timeout.dividedBy(2),
+            timeout.multipliedBy(timeoutsToWarning)));
   }
 
   // ---- parts

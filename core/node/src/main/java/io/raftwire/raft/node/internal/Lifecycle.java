@@ -16,7 +16,6 @@ import io.raftwire.raft.node.internal.control.MembershipService;
 import io.raftwire.raft.node.internal.host.LogWriter;
 import io.raftwire.raft.node.internal.host.RaftWorker;
 import io.raftwire.raft.node.internal.host.RunningGroups;
-import io.raftwire.raft.node.internal.host.SharedPool;
 import io.raftwire.raft.node.internal.replica.Mailbox;
 import io.raftwire.raft.node.internal.replica.ReplicaParts;
 import io.raftwire.raft.node.internal.replica.SharedParts;
@@ -25,6 +24,7 @@ import io.raftwire.raft.node.internal.startup.LocalIdentity;
 import io.raftwire.raft.node.internal.startup.Recovery;
 import io.raftwire.raft.node.internal.startup.Restore;
 import io.raftwire.raft.node.internal.support.Blocking;
+import io.raftwire.raft.node.internal.support.ElasticPool;
 import io.raftwire.raft.node.internal.support.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raft.node.internal.support.SupervisedEnvironment;
@@ -93,7 +93,7 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
       SharedParts shared,
       RaftWorker worker,
       RunningGroups groups,
-      SharedPool applyPool,
+      ElasticPool applyPool,
       Executor snapshotPool,
       BiFunction<Lifecycle<?, ?>, Termination, Mono<Void>> onReleased) {
     this.spec = spec;

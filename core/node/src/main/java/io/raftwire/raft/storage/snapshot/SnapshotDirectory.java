@@ -176,21 +176,6 @@ public final class SnapshotDirectory {
     }
   }
 
-  /** Returns the size of the snapshots that are being saved, or -1 if their files are changing. */
-  public long temporaryBytes() {
-    try {
-      AtomicLong bytes = new AtomicLong();
-      for (Path path : list(directory)) {
-        if (DurableFiles.name(path).endsWith(TEMPORARY)) {
-          DurableFiles.walk(path, (file, attributes) -> bytes.addAndGet(attributes.size()));
-        }
-      }
-      return bytes.get();
-    } catch (IOException e) {
-      return -1;
-    }
-  }
-
   /** Returns whether there is a durable snapshot with data at an index. Does not block. */
   public boolean hasData(long index) {
     return withData.contains(index);

@@ -31,13 +31,6 @@ final class SnapshotExtractor implements Closeable {
   // What a file or directory takes on the disk in addition to its content, at most.
   private static final int BLOCK_BYTES = 4096;
 
-  // By default, ext4 has one inode for this much space. Small files must not use up the inodes.
-  private static final int INODE_BYTES = 16 << 10;
-
-  // The first files are charged only for their size, or else a small volume would refuse an
-  // ordinary snapshot for ever.
-  private static final int FEW_FILES = 1000;
-
   // Installing a snapshot holds its header twice, besides the sessions that it replaces.
   private static final long MAX_HEADER_BYTES = Runtime.getRuntime().maxMemory() / 4;
 
@@ -154,8 +147,7 @@ final class SnapshotExtractor implements Closeable {
                 .formatted(next.size(), MAX_HEADER_BYTES));
       }
       long bytes = Operators.addCap(Math.max(0, next.size()), BLOCK_BYTES);
-      announced =
-          Operators.addCap(announced, count < FEW_FILES ? bytes : Math.max(bytes, INODE_BYTES));
+      announced = Operators.addCap(announced, bytes);
     }
     space.require(announced);
     reader.rewind();

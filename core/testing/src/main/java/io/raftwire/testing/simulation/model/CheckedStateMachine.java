@@ -282,11 +282,6 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
     return writers.size();
   }
 
-  /** Returns the number of open writers that were opened after a time. */
-  final long writersSince(long time) {
-    return writers.stream().filter(writer -> writer.openedAt > time).count();
-  }
-
   /** Returns whether everything that the node opened was closed. */
   boolean released() {
     return writers.isEmpty();
@@ -302,7 +297,6 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
   private final class Writer implements SnapshotWriter {
     private final SnapshotWriter writer;
     private final long index;
-    private final long openedAt = cluster.loop.now();
 
     Writer(SnapshotWriter writer, long index) {
       this.writer = writer;

@@ -173,12 +173,10 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
   @Override
   void onSnapshot() {
     // A group that stops interrupts its writer, and returns the permit without waiting for it.
-    // A writer that hangs passes its permit on after 60 election timeouts at the earliest.
-    long since = loop.now() - 60 * settings.electionTimeout;
     long writers =
         open.values().stream()
             .filter(node -> raft.group(node.group.id).isPresent())
-            .mapToLong(node -> node.replica.writersSince(since))
+            .mapToLong(node -> node.replica.openWriters())
             .sum();
     if (writers > settings.maxConcurrentSnapshots) {
       process.violation("takes " + writers + " snapshots at a time, which exceeds its limit");

@@ -11,10 +11,10 @@ import io.raftwire.raft.node.CommandRejectedException;
 import io.raftwire.raft.node.DurableStateMachine;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.StateMachine;
-import io.raftwire.raft.node.internal.host.SharedPool;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
 import io.raftwire.raft.node.internal.support.Blocking;
+import io.raftwire.raft.node.internal.support.ElasticPool;
 import io.raftwire.raft.node.internal.support.Isolation;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raft.node.internal.support.Request;
@@ -39,7 +39,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -113,7 +112,7 @@ public final class Applier<C, R extends @Nullable Object> {
   }
 
   private final NodeContext node;
-  private final SharedPool applyPool;
+  private final ElasticPool applyPool;
   private final Executor snapshotPool;
   private final LongSupplier resultBytes;
   private final StateMachine<C, R> machine;
@@ -157,7 +156,7 @@ public final class Applier<C, R extends @Nullable Object> {
 
   public Applier(
       NodeContext node,
-      SharedPool applyPool,
+      ElasticPool applyPool,
       Executor snapshotPool,
       LongSupplier resultBytes,
       StateMachine<C, R> machine,
@@ -299,19 +298,12 @@ public final class Applier<C, R extends @Nullable Object> {
   /**
    * Captures the state after the entries submitted so far.
    *
-   * @param proceed called first; nothing is captured if it returns false
    * @param onCaptured returns the task for a snapshot thread, which must close the writer
    */
   public void capture(
-      boolean withData,
-      BooleanSupplier proceed,
-      Function<Capture, Runnable> onCaptured,
-      Consumer<Exception> onError) {
+      boolean withData, Function<Capture, Runnable> onCaptured, Consumer<Exception> onError) {
     submit(
         () -> {
-          if (!proceed.getAsBoolean()) {
-            return true;
-          }
           if (durable != null) {
             durable.sync();
           }

@@ -6,8 +6,8 @@
  * runs {@code HostMonitor}. The host sees a replica only as a {@code HostedGroup}.
  *
  * <p>A group is pinned to one Raft worker. State machines run on whichever apply thread is free, in
- * turns of 10 ms. A spare thread stands in for one that has been blocked for an election timeout
- * while others wait. So a blocked state machine costs one thread.
+ * turns of 10 ms. A spare thread of the {@code ElasticPool} stands in for one that has been blocked
+ * for half an election timeout. So a blocked state machine costs one thread.
  *
  * <p>No memory is allocated in advance. For requests and unwritten entries, each group has a right
  * to an equal part of half the share. It may borrow from the other half, up to 1/16 of {@code

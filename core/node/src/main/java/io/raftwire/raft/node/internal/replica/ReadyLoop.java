@@ -232,7 +232,6 @@ final class ReadyLoop {
             sender,
             state,
             appender,
-            health,
             raftThread);
     contact = new LeaderContact(node, state, peers, monitor, divergence, clusterMode.isNative());
     leadership =

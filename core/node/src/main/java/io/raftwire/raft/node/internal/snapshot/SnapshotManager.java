@@ -13,7 +13,6 @@ import io.raftwire.raft.node.internal.cluster.ClusterMode;
 import io.raftwire.raft.node.internal.host.Volume;
 import io.raftwire.raft.node.internal.replication.LogAppender;
 import io.raftwire.raft.node.internal.startup.Recovery;
-import io.raftwire.raft.node.internal.state.Health;
 import io.raftwire.raft.node.internal.state.Peers;
 import io.raftwire.raft.node.internal.state.RaftState;
 import io.raftwire.raft.node.internal.support.Isolation;
@@ -69,7 +68,6 @@ public final class SnapshotManager {
   private final RaftState state;
   private final Peers peers;
   private final LogAppender appender;
-  private final Health health;
   private final Applier<?, ?> applier;
   private final SnapshotDirectory directory;
   private final Executor raftThread;
@@ -84,11 +82,6 @@ public final class SnapshotManager {
   private boolean inProgress;
   // When to warn next of the snapshot in progress.
   private long warnAt;
-  // Whether the snapshot in progress waits for the state machine. The apply thread clears it.
-  private volatile boolean capturing;
-  // Whether the application's writer runs, and the size of its files at the last check, or -1.
-  private volatile boolean writing;
-  private volatile long writtenBytes;
   private Snapshot latest;
   private long bytesSince;
 
@@ -109,7 +102,6 @@ public final class SnapshotManager {
       SnapshotReplicator sender,
       RaftState state,
       LogAppender appender,
-      Health health,
       Executor raftThread) {
     this.clusterMode = clusterMode;
     this.permits = permits;
@@ -118,7 +110,6 @@ public final class SnapshotManager {
     this.state = state;
     this.peers = peers;
     this.appender = appender;
-    this.health = health;
     this.applier = applier;
     this.directory = recovered.snapshots();
     this.raftThread = raftThread;
@@ -205,19 +196,12 @@ public final class SnapshotManager {
         state.dispatchedIndex >= Math.max(1, storedIndex) && node.now() - retries.notBefore >= 0;
     long entriesSince = state.dispatchedIndex - latestIndex();
     if (inProgress) {
-      // A state machine that hangs must not keep the other groups from their snapshots.
-      if (capturing && takePermit != null && health.isApplyDelayed()) {
-        takePermit.pass();
-      }
       if (node.now() - warnAt >= 0) {
         warnLater();
         remoteLines.warn(
             log,
-            "{}: a snapshot is still in progress; the log grows until its writer returns",
+            "{}: a snapshot is still in progress; until the state machine and its writer return, the log grows, and on a host it counts towards maxConcurrentSnapshots",
             node);
-        if (writing && takePermit != null && permits.hasWaiting()) {
-          passIfHung(takePermit);
-        }
       }
       return;
     }
@@ -240,19 +224,6 @@ public final class SnapshotManager {
       return;
     }
     releaseTakePermit();
-  }
-
-  // Writers that hang must not keep the other groups from their snapshots for ever.
-  private void passIfHung(Permits.Permit permit) {
-    node.scheduler(Environment.Pool.IO)
-        .schedule(
-            () -> {
-              long before = writtenBytes;
-              writtenBytes = directory.temporaryBytes();
-              if (writing && writtenBytes >= 0 && writtenBytes == before) {
-                permit.pass();
-              }
-            });
   }
 
   private void warnLater() {
@@ -287,7 +258,6 @@ public final class SnapshotManager {
   private void take(boolean withData, Permits.Permit permit) {
     inProgress = true;
     warnLater();
-    capturing = true;
     bytesSince = 0;
     retries.due = false;
     Snapshot snapshot =
@@ -301,34 +271,8 @@ public final class SnapshotManager {
             .build();
     applier.capture(
         withData,
-        () -> holdsPermit(permit),
-        capture -> {
-          capturing = false;
-          return () -> write(snapshot, capture, permit);
-        },
+        capture -> () -> write(snapshot, capture, permit),
         cause -> raftThread.execute(() -> failed(snapshot, cause)));
-  }
-
-  /**
-   * Returns whether the state may be captured. If not, the group queues again. On the apply thread.
-   */
-  private boolean holdsPermit(Permits.Permit permit) {
-    if (permit.tryHold()) {
-      return true;
-    }
-    raftThread.execute(
-        () -> {
-          abandon();
-          serve();
-        });
-    return false;
-  }
-
-  private void abandon() {
-    inProgress = false;
-    capturing = false;
-    releaseTakePermit();
-    retries.due = true;
   }
 
   // On the snapshot thread.
@@ -343,11 +287,8 @@ public final class SnapshotManager {
               ? null
               : target -> {
                 try {
-                  writtenBytes = -1;
-                  writing = true;
                   writer.write(target);
                 } finally {
-                  writing = false;
                   Isolation.clearInterrupt();
                 }
               });
@@ -365,7 +306,9 @@ public final class SnapshotManager {
     log.warn(
         "{}: the snapshot at index {} failed, keeping the log: {}", node, index, cause.toString());
     node.recorder().event(NodeRecorder.Event.SNAPSHOT_FAILED);
-    abandon();
+    inProgress = false;
+    releaseTakePermit();
+    retries.due = true;
     retries.notBefore =
         node.now() + (node.electionNanos() << Math.min(retries.failures++, MAX_BACKOFF_SHIFT));
     RaftwireException failure =

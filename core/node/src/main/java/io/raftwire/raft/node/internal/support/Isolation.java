@@ -2,10 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.support;
 
-import io.raftwire.RaftwireException;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.node.RaftNode;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,16 +45,6 @@ public final class Isolation {
   /** Returns whether the current thread is one that runs subscribers; never in a simulation. */
   public static boolean isOnResultsThread() {
     return Thread.currentThread().getName().startsWith(RESULTS_THREAD);
-  }
-
-  /** Returns a function with which another thread gets the stack that this one has by then. */
-  static Supplier<Throwable> stackOfThisThread() {
-    Thread thread = Thread.currentThread();
-    return () -> {
-      Throwable stack = new RaftwireException("the stack of " + thread.getName());
-      stack.setStackTrace(thread.getStackTrace());
-      return stack;
-    };
   }
 
   static boolean isInterrupted() {

@@ -33,10 +33,6 @@ public final class Permits {
     return permit;
   }
 
-  public synchronized boolean hasWaiting() {
-    return !waiting.isEmpty();
-  }
-
   private synchronized @Nullable Permit passOn(Permit permit) {
     if (waiting.remove(permit) || !permit.granted) {
       return null;
@@ -57,7 +53,6 @@ public final class Permits {
 
     private final Runnable onGranted;
     private volatile boolean granted;
-    private volatile boolean released;
 
     private Permit(Runnable onGranted) {
       this.onGranted = onGranted;
@@ -67,25 +62,8 @@ public final class Permits {
       return granted;
     }
 
-    /** Returns whether the permit is held, after taking a free one if it was passed on. */
-    public boolean tryHold() {
-      synchronized (Permits.this) {
-        if (!granted && !released && available > 0) {
-          available--;
-          granted = true;
-        }
-        return granted;
-      }
-    }
-
-    /** Gives the permit up for good. Idempotent. */
+    /** Gives the permit up. Idempotent. */
     public void release() {
-      released = true;
-      pass();
-    }
-
-    /** Lets the next in the queue go ahead, while the holder cannot use the permit. Idempotent. */
-    public void pass() {
       Permit next = passOn(this);
       if (next != null) {
         next.onGranted.run();

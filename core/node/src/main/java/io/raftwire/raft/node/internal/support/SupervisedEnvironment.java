@@ -3,38 +3,52 @@
 package io.raftwire.raft.node.internal.support;
 
 import io.raftwire.raft.node.spi.Environment;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.scheduler.Scheduler;
 
 /**
  * An environment in which no error is lost. Executors and Reactor's schedulers swallow what a task
  * throws. Here, that error terminates the owner, which is a single node or a host. So does a
- * failure to schedule a task. Only the tasks of the {@link ResultsPool} may fail, or block, without
- * that consequence. Thread-safe.
+ * failure to schedule a task. Only the tasks that run subscribers may fail without that
+ * consequence. Thread-safe.
  *
  * <p>A full heap is the JVM's failure. The shutdown needs memory too, so it may not complete.
  */
 public final class SupervisedEnvironment implements Environment {
 
-  private final Environment delegate;
+  private static final int MAX_RESULTS_QUEUES = 64;
+  private static final ElasticPool.Limits RESULTS_LIMITS =
+      new ElasticPool.Limits(1, 256, Duration.ofSeconds(1), Duration.ofSeconds(1));
 
+  // It only queues the delayed results tasks, so stop() times out even if the Raft thread hangs.
+  private static final int RESULTS_TIMER = MAX_RESULTS_QUEUES * RESULTS_LIMITS.maxThreads();
+
+  // A results task cannot be withdrawn. Reactor's operators ignore theirs after a cancellation.
+  private static final Disposable QUEUED = Disposables.never();
+
+  private final Environment delegate;
+  private final String owner;
   private final Isolation subscribers;
   private final Map<Scheduler, Scheduler> schedulers = new ConcurrentHashMap<>();
-  private final ResultsPool results;
+  private final Map<Integer, Scheduler> results = new ConcurrentHashMap<>();
   private volatile Consumer<Throwable> terminate = cause -> {};
 
   /** Wraps an environment, given the name with which log lines start. */
   public SupervisedEnvironment(Environment delegate, String owner) {
     this.delegate = delegate;
     this.subscribers = new Isolation(owner, "a subscriber");
-    this.results =
-        new ResultsPool(
-            owner, delegate::nanoTime, this::thread, this::subscriberFailed, this::escalate);
+    this.owner = owner;
+  }
+
+  String owner() {
+    return owner;
   }
 
   /** Sets the callback that starts the owner's shutdown. */
@@ -60,16 +74,18 @@ public final class SupervisedEnvironment implements Environment {
 
   @Override
   public Scheduler scheduler(Pool pool) {
-    return pool == Pool.RESULTS ? results.queue(0) : supervised(delegate.scheduler(pool));
+    return pool == Pool.RESULTS ? scheduler(pool, 0) : supervised(delegate.scheduler(pool));
   }
 
   @Override
   public Scheduler scheduler(Pool pool, int worker) {
-    return pool == Pool.RESULTS ? results.queue(worker) : thread(pool, worker);
+    return pool == Pool.RESULTS
+        ? results.computeIfAbsent(worker % MAX_RESULTS_QUEUES, ResultsQueue::new)
+        : thread(pool, worker);
   }
 
   /** Returns a worker itself, where {@link #scheduler} may return a queue in front of it. */
-  private Scheduler thread(Pool pool, int worker) {
+  Scheduler thread(Pool pool, int worker) {
     return supervised(delegate.scheduler(pool, worker));
   }
 
@@ -102,8 +118,49 @@ public final class SupervisedEnvironment implements Environment {
 
   @Override
   public void release() {
-
     delegate.release();
+  }
+
+  /**
+   * Runs subscribers. Its tasks overlap if one blocks. So a task must signal only one subscriber,
+   * and a publisher with several signals must not schedule a task until its previous one has
+   * returned, as {@code publishOn} does.
+   */
+  private final class ResultsQueue implements Scheduler {
+    private final ElasticPool threads;
+
+    ResultsQueue(int queue) {
+      threads =
+          new ElasticPool(
+              SupervisedEnvironment.this,
+              Pool.RESULTS,
+              thread -> thread * MAX_RESULTS_QUEUES + queue,
+              RESULTS_LIMITS);
+    }
+
+    @Override
+    public Disposable schedule(Runnable task) {
+      threads.execute(task);
+      return QUEUED;
+    }
+
+    @Override
+    public Disposable schedule(Runnable task, long delay, TimeUnit unit) {
+      return thread(Pool.RESULTS, RESULTS_TIMER).schedule(() -> threads.execute(task), delay, unit);
+    }
+
+    @Override
+    public Worker createWorker() {
+      return new Worker() {
+        @Override
+        public Disposable schedule(Runnable task) {
+          return ResultsQueue.this.schedule(task);
+        }
+
+        @Override
+        public void dispose() {}
+      };
+    }
   }
 
   /** One of the {@code schedule} methods of a scheduler or worker. */
