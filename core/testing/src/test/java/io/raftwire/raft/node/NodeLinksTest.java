@@ -21,6 +21,10 @@ import reactor.core.publisher.Mono;
 @Tag("long")
 class NodeLinksTest extends ClusterFixture {
 
+  private static final MessageType[] WITH_COMMANDS = {
+    MessageType.MsgProp, MessageType.MsgBulkPayload
+  };
+
   @ParameterizedTest
   @ValueSource(strings = {"both ways", "to the follower", "from the follower"})
   void theMemberThatReachesAllLeadsDespiteItsLowerPriority(String cut) {
@@ -148,7 +152,7 @@ class NodeLinksTest extends ClusterFixture {
     read(2);
     long term = node(1).status().term();
     Duration tenElectionTimeouts = Duration.ofSeconds(2);
-    cluster.transport(2).faults(Faults.none().delay(tenElectionTimeouts).only(MessageType.MsgProp));
+    cluster.transport(2).faults(Faults.none().delay(tenElectionTimeouts).only(WITH_COMMANDS));
 
     assertThat(add(2, 1)).isEqualTo(1);
 
@@ -162,7 +166,7 @@ class NodeLinksTest extends ClusterFixture {
     cluster.configure((id, builder) -> builder.requestTimeout(Duration.ofHours(1)));
     startLedByOne(3);
     read(2);
-    cluster.transport(2).faults(Faults.none().delay(Duration.ofHours(1)).only(MessageType.MsgProp));
+    cluster.transport(2).faults(Faults.none().delay(Duration.ofHours(1)).only(WITH_COMMANDS));
     padding = 256 << 10;
     node(2).propose(1L).onErrorComplete().subscribe();
 

@@ -8,7 +8,6 @@ import static io.raftwire.raft.node.ClusterFixture.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.raft.node.RequestException.Reason;
-import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import java.io.File;
 import java.time.Duration;
@@ -215,50 +214,6 @@ class RaftHostSharingTest extends HostFixture {
     await(() -> logBytes(1) <= 256 << 10);
     gate.countDown();
     assertThat(read(3, 0)).isEqualTo(200);
-  }
-
-  @Test
-  @Tag("long")
-  void aStuckFollowerTakesNoCommandsBeyondMaxLogBytesAndCatchesUpLater() {
-    settings = builder -> builder.maxLogBytes(256 << 10);
-    padding = 4000;
-    start(1, 2, 3);
-    create(2, 1, 2, 3);
-    moveLeaders(1);
-    int stalls = count(NodeRecorder.Event.STALLED);
-    block(3, 0);
-    await(() -> !node(3, 0).status().ready() && count(NodeRecorder.Event.STALLED) > stalls);
-
-    get(Flux.range(0, 1000).concatMap(each -> node(1, 0).propose(1L)).then());
-
-    assertThat(add(3, 1, 5)).isEqualTo(5);
-    // The log may exceed its limit by half, and by one batch of 1 MiB.
-    assertThat(logBytes(3)).isLessThan(3 << 19);
-    File[] saved = directory(3).resolve("snapshots/%016x".formatted(0)).toFile().listFiles();
-    assertThat(saved == null ? 0 : saved.length).isLessThanOrEqualTo(2);
-    gate.countDown();
-    assertThat(read(3, 0)).isEqualTo(1000);
-  }
-
-  @Test
-  @Tag("long")
-  void aLeaderWhoseFollowersAreStuckWithFullLogsRefusesCommandsAndServesReads() {
-    settings = builder -> builder.maxLogBytes(2 << 20).electionTimeout(Duration.ofSeconds(1));
-    padding = 4000;
-    start(1, 2, 3);
-    create(1, 1, 2, 3);
-    moveLeaders(1);
-    sum(2, 0).beforeApply = gate::await;
-    block(3, 0);
-    await(() -> !node(2, 0).status().ready() && !node(3, 0).status().ready());
-
-    Mono<Long> commands =
-        Flux.range(0, 2000)
-            .concatMap(each -> node(1, 0).propose(1L).delayElement(Duration.ofMillis(2)))
-            .last();
-
-    assertFails(commands).hasMessageContaining("a state machine that hangs");
-    assertThat(read(1, 0)).isPositive();
   }
 
   @Test

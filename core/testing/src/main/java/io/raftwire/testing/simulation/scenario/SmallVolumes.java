@@ -96,6 +96,10 @@ final class SmallVolumes {
     for (int i = 0; i < MAX_ROUNDS && isAnyReady(group) && !cluster.loop.failed(); i++) {
       voters(group).forEach(node -> workload.proposePadded(node, padding));
       cluster.loop.run(cluster.timeouts(1) / 8);
+      if (!isAnyReady(group)) {
+        // All members refuse while a leader that is short of space has yet to find its successor.
+        cluster.loop.run(cluster.timeouts(2));
+      }
     }
   }
 

@@ -364,7 +364,7 @@ class QuiescenceTest {
           // Only the calls from an earlier term get through, and only by way of the follower.
           s.lose =
               message ->
-                  message.getType() != MessageType.MsgHeartbeatResp
+                  message.getType() != MessageType.MsgUrgentPayload
                       || !Set.of(message.getFrom(), message.getTo()).contains(relay.id.value());
           stale.raft().readIndex().onErrorComplete().subscribe();
           s.within(3000, "stepping down", () -> !leader.leads());

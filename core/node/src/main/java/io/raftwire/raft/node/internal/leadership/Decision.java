@@ -8,7 +8,6 @@ import io.raftwire.raft.node.internal.proto.MemberReport;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -126,12 +125,6 @@ record Decision(
           && !report.getSilentList().contains(other.process)
           && !other.report.getSilentList().contains(process);
     }
-
-    /** Returns whether a probe has confirmed {@link #reaches}. An unused link may be broken. */
-    boolean hasVerified(Replica other) {
-      return reaches(other)
-          && (id.equals(other.id) || report.getVerifiedList().contains(other.process));
-    }
   }
 
   /**
@@ -175,8 +168,25 @@ record Decision(
     }
 
     /** Returns the number of members that a member reaches, or 0 if they include no quorum. */
-    long reach(Replica from, BiPredicate<Replica, Replica> link) {
-      Predicate<Replica> reached = to -> link.test(from, to);
+    long reach(Replica from) {
+      return count(from::reaches);
+    }
+
+    /**
+     * Like {@link #reach}, but counts only the links that a probe has confirmed, since an unused
+     * link may be broken. The link to this member counts for both of them alike.
+     */
+    long verifiedReach(Replica from) {
+      List<Long> verified = from.report.getVerifiedList();
+      return count(
+          to ->
+              from.reaches(to)
+                  && (to.id.equals(from.id)
+                      || to.id.equals(self.id)
+                      || verified.contains(to.process)));
+    }
+
+    private long count(Predicate<Replica> reached) {
       return isQuorum(reached) ? members.stream().filter(reached).count() : 0;
     }
 
@@ -266,8 +276,8 @@ record Decision(
   /** Returns the first respect in which a member would be a better leader than this one. */
   private static Cause advantage(Facts facts, Replica member) {
     Replica self = facts.self;
-    long reach = facts.reach(self, Replica::reaches);
-    boolean reachesMore = facts.reach(member, Replica::hasVerified) > reach;
+    long reach = facts.reach(self);
+    boolean reachesMore = facts.verifiedReach(member) > reach;
     if (reach == 0) {
       return reachesMore ? Cause.NO_QUORUM : Cause.NONE;
     } else if (!self.reaches(member)) {
@@ -276,7 +286,7 @@ record Decision(
       return facts.canServe(self) ? Cause.NONE : Cause.NO_SPACE;
     } else if (reachesMore) {
       return Cause.REACH;
-    } else if (facts.reach(member, Replica::reaches) < reach) {
+    } else if (facts.reach(member) < reach) {
       // That member would only give the leadership back.
       return Cause.NONE;
     } else if (member.priority > self.priority) {
@@ -297,8 +307,8 @@ record Decision(
         .sorted(
             Comparator.comparing(facts::canServe)
                 .thenComparing(Replica::caughtUp)
-                .thenComparingLong(member -> facts.reach(member, Replica::hasVerified))
-                .thenComparingLong(member -> facts.reach(member, Replica::reaches))
+                .thenComparingLong(facts::verifiedReach)
+                .thenComparingLong(facts::reach)
                 .thenComparing(facts.self::reaches)
                 .thenComparingInt(Replica::priority)
                 .reversed())
