@@ -13,11 +13,13 @@ import io.raftwire.raft.node.internal.support.HostConfig;
 import io.raftwire.raft.node.internal.support.PeerMessages;
 import io.raftwire.raftpb.Message;
 import java.time.InstantSource;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -53,6 +55,9 @@ public final class HostMonitor {
 
   // This keeps a report within one packet.
   private static final int MAX_LISTED_GROUPS = 32;
+
+  // Every decision of every group searches a report's lists, so longer ones would stall Raft.
+  private static final int MAX_REPORT_BYTES = 8 << 10;
 
   /** The connections to the peers. */
   public interface Transport {
@@ -236,16 +241,15 @@ public final class HostMonitor {
 
   /** Processes a report or a probe. */
   public void receive(MemberId from, Notice notice) {
-    onWorker(
-        from,
-        remote -> {
-          switch (notice.getKindCase()) {
-            case REPORT -> received(processOf(from), remote, notice.getReport());
-            case PROBE -> send(from, Notice.newBuilder().setProbeResponse(notice.getProbe()));
-            case PROBE_RESPONSE -> remote.link.returned(notice.getProbeResponse().size());
-            default -> {}
-          }
-        });
+    // A probe is not queued for the first worker, where no budget would limit its memory.
+    if (notice.hasProbe() && remote(from) != null) {
+      send(from, Notice.newBuilder().setProbeResponse(notice.getProbe()));
+    } else if (notice.hasProbeResponse()) {
+      int bytes = notice.getProbeResponse().size();
+      onWorker(from, remote -> remote.link.returned(bytes));
+    } else if (notice.hasReport() && notice.getSerializedSize() <= MAX_REPORT_BYTES) {
+      onWorker(from, remote -> received(processOf(from), remote, notice.getReport()));
+    }
   }
 
   /** Notes that a connection to a peer has failed or was replaced. */
@@ -290,7 +294,11 @@ public final class HostMonitor {
     remote.ticksToSilence =
         Math.max(electionTicks, report.getMaxSilenceNanos() / config.heartbeatInterval().toNanos());
     remote.clockOffsetMillis = report.getClockMillis() - elapsedMillis();
-    remote.link.enlarge(report.getProbeBytes());
+    remote.link.reported();
+    // One large probe suffices for a healthy link, which may be thin.
+    if (before == null || before.getProbeBytes() != report.getProbeBytes()) {
+      remote.link.enlarge(report.getProbeBytes());
+    }
     merge(report.getStoppedGroups(), remote.stopped);
     remote.report = report;
     if (before == null || generation != remote.generation || differ(before, report)) {
@@ -304,7 +312,7 @@ public final class HostMonitor {
   }
 
   private static void merge(GroupRange range, NavigableSet<Long> known) {
-    List<Long> listed = range.getGroupsList();
+    Set<Long> listed = new HashSet<>(range.getGroupsList());
     known.addAll(listed);
     known
         .tailSet(range.getFrom())
@@ -314,6 +322,7 @@ public final class HostMonitor {
   /** Returns whether a report changes what a quiescent group would decide. */
   private static boolean differ(MemberReport before, MemberReport now) {
     return before.getShortOfSpace() != now.getShortOfSpace()
+        || before.getHung() != now.getHung()
         || !before.getSilentList().equals(now.getSilentList())
         || !before.getBrokenList().equals(now.getBrokenList())
         || !before.getVerifiedList().equals(now.getVerifiedList());
@@ -368,7 +377,6 @@ public final class HostMonitor {
   private void observeLink(
       MemberId peer, Remote remote, boolean survey, MemberReport report, MemberReport.Builder own) {
     LinkProbe link = remote.link;
-    boolean wasBroken = link.isBroken();
     if (link.tick(survey, report.getReceiveProgress() + transport().receiveProgress(peer))) {
       probe(peer, remote);
     }
@@ -380,7 +388,7 @@ public final class HostMonitor {
     } else if (link.isVerified() && survey) {
       own.addVerified(peer.value());
     }
-    if (link.isBroken() && !wasBroken) {
+    if (link.isBroken() && !own().getBrokenList().contains(peer.value())) {
       warnings.warn(
           log,
           "{}: heartbeats pass between this {} and {}, but commands are lost; check the MTU, and"

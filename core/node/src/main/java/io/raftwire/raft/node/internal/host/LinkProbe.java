@@ -19,13 +19,12 @@ final class LinkProbe {
   private static final int MIN_BYTES = 2 << 10;
   private static final int MAX_BYTES = 64 << 10;
 
-  private static final int PROBES_PER_ELECTION_TIMEOUT = 4;
-
   private final int electionTicks;
 
   private int bytes = MIN_BYTES;
   // The ticks since the first loss after a probe has returned; null without such a loss.
   private @Nullable Integer sinceLoss;
+  private boolean broken;
   private int ticksVerified;
   private int ticksToProbe;
   private long progress;
@@ -43,11 +42,16 @@ final class LinkProbe {
   }
 
   boolean isBroken() {
-    return sinceLoss != null && sinceLoss > electionTicks;
+    return broken;
   }
 
   boolean isVerified() {
     return ticksVerified > 0 && !isBroken();
+  }
+
+  /** Notes a report from the peer. Without a recent one, the peer's crash may explain the loss. */
+  void reported() {
+    broken = sinceLoss != null && sinceLoss >= electionTicks;
   }
 
   /** Notes a lost message, and returns whether it is the first one since a probe has returned. */
@@ -67,6 +71,7 @@ final class LinkProbe {
   void returned(int probeBytes) {
     if (probeBytes >= bytes) {
       sinceLoss = null;
+      broken = false;
       bytes = MIN_BYTES;
       ticksVerified = electionTicks + 1;
     }
@@ -75,6 +80,7 @@ final class LinkProbe {
   /** Forgets what is known about a peer that has become silent, which explains any loss. */
   void reset() {
     sinceLoss = null;
+    broken = false;
     ticksVerified = 0;
   }
 
@@ -95,7 +101,7 @@ final class LinkProbe {
     ticksToProbe = Math.max(0, ticksToProbe - 1);
     boolean due = ticksToProbe == 0 && (survey || sinceLoss != null);
     if (due) {
-      ticksToProbe = electionTicks / PROBES_PER_ELECTION_TIMEOUT;
+      ticksToProbe = electionTicks / (sinceLoss != null ? 4 : 2);
     }
     return due;
   }

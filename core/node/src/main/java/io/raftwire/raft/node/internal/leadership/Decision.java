@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Who should lead a group, whether this member accepts commands, and why it is not ready. {@link
- * #of} is a pure function of the members' reports, and the only place that decides any of this.
- * Raft's safety does not depend on it.
+ * #of} is a pure function of the members' reports. Raft's safety does not depend on it. A single
+ * command that does not fit into memory, a window or the volume is refused besides.
  *
  * <p>For example, the link between the leader A and the follower C is cut. Both report the other as
  * silent. B receives both reports, probes its links, and reports that it has verified them. So B
@@ -39,7 +39,7 @@ record Decision(
     boolean stepsDown,
     History history) {
 
-  // The backoff doubles up to 16 election timeouts.
+  // The backoff doubles this many times.
   private static final int MAX_BACKOFF_SHIFT = 5;
 
   // In multiples of the time that a slow disk may take for a write.
@@ -48,7 +48,8 @@ record Decision(
   /**
    * Why a leader gives up the leadership (Raft thesis, section 3.10). The first cause that holds
    * counts. Its two numbers are in election timeouts: for how long it must hold before the first
-   * transfer, and before the leader steps down.
+   * transfer, and before the leader steps down. For an optional cause, the first number is the time
+   * for which the leader and the members must not have changed.
    */
   enum Cause {
     /** The leader stops. */
@@ -78,6 +79,11 @@ record Decision(
     Cause(double hysteresis, double patience) {
       this.hysteresis = hysteresis;
       this.patience = patience;
+    }
+
+    /** Returns whether the leader must leave, even for a member that is no better. */
+    boolean isUrgent() {
+      return hysteresis == 0;
     }
 
     /** Returns whether the group serves as well without the transfer. */
@@ -286,8 +292,8 @@ record Decision(
       return facts.canServe(self) ? Cause.NONE : Cause.NO_SPACE;
     } else if (reachesMore) {
       return Cause.REACH;
-    } else if (facts.reach(member) < reach) {
-      // That member would only give the leadership back.
+    } else if (facts.reach(member) < reach || member.report.getStarting()) {
+      // That member would give the leadership back, or is busy with the start of its other groups.
       return Cause.NONE;
     } else if (member.priority > self.priority) {
       return Cause.PRIORITY;
@@ -297,19 +303,19 @@ record Decision(
 
   /** Returns the members that could take over for a cause, the best one first. */
   private static List<Replica> successors(Facts facts, Cause cause) {
-    boolean mustLeave = cause.hysteresis == 0;
     // No command is accepted while a successor catches up, so a leader that serves waits for one.
     boolean serves = cause == Cause.REACH || cause.isOptional();
     return facts.others().stream()
         .filter(member -> member.mayLead() && member.inContact && (member.caughtUp || !serves))
         .filter(member -> !facts.request.leaving.contains(member.id))
-        .filter(member -> mustLeave || advantage(facts, member) == cause)
+        .filter(member -> cause.isUrgent() || advantage(facts, member) == cause)
         .sorted(
             Comparator.comparing(facts::canServe)
                 .thenComparing(Replica::caughtUp)
                 .thenComparingLong(facts::verifiedReach)
                 .thenComparingLong(facts::reach)
                 .thenComparing(facts.self::reaches)
+                .thenComparing(member -> !member.report.getStarting())
                 .thenComparingInt(Replica::priority)
                 .reversed())
         .toList();
@@ -331,17 +337,16 @@ record Decision(
     }
     int failures = history.failures();
     // A leader that must leave has nothing to lose by further attempts.
-    int shift = cause.hysteresis == 0 ? 0 : Math.min(failures - 1, MAX_BACKOFF_SHIFT);
-    return held >= hysteresis
-        && (failures == 0 || facts.now - history.attemptedAt >= (ownElection / 2) << shift);
+    int shift = cause.isUrgent() ? 0 : Math.min(failures - 1, MAX_BACKOFF_SHIFT);
+    // A transfer that fails blocks the commands for an election timeout.
+    long backoff = (cause.isOptional() ? 4 * ownElection : ownElection / 2) << shift;
+    return held >= hysteresis && (failures == 0 || facts.now - history.attemptedAt >= backoff);
   }
 
   // The member that could take over may be out of reach, while heartbeats prevent its election.
   private static boolean stepsDown(Facts facts, History history) {
     long election =
-        history.cause.hysteresis == 0
-            ? facts.self.report.getElectionNanos()
-            : facts.electionNanos();
+        history.cause.isUrgent() ? facts.self.report.getElectionNanos() : facts.electionNanos();
     return facts.now - history.since >= history.cause.patience * election && hasAlternative(facts);
   }
 

@@ -61,12 +61,13 @@ class DecisionTest {
           no member reaches a quorum     | leader broken=23 / broken=3 / .                      | NONE          |
           no space                       | leader short / lagging / short / . / .               | NO_SPACE      | 5>4 10>5 20>2 40>4
           no quorum has space            | leader short / short / .                             | NONE          |
-          priority                       | leader / priority=2 / priority=3                     | PRIORITY      | 20>3 25>2 35>3
+          priority                       | leader / priority=2 / priority=3                     | PRIORITY      | 20>3
           priority, lagging              | leader / priority=2 lagging / .                      | PRIORITY      |
+          priority, starting             | leader / priority=2 starting / .                     | NONE          |
           priority, stalled              | leader / priority=2 stalled / .                      | NONE          |
           priority, short of space       | leader / priority=2 short / .                        | NONE          |
           priority, on a slow disk       | leader slow / priority=2 / .                         | PRIORITY      |
-          balance                        | leader offered=3 / . / .                             | BALANCE       | 20>3 25>3 35>3
+          balance                        | leader offered=3 / . / .                             | BALANCE       | 20>3
           balance, over a cut link       | leader offered=3 / . / silent=2                      | NONE          |
           etcd members                   | leader stalled / etcd / etcd lagging                 | STALLED       | 0>2 5>3 10>2 15>3 20>2!
           a follower                     | stalled / leader / priority=2                        | NONE          |
@@ -171,6 +172,7 @@ class DecisionTest {
     MemberReport report =
         MemberReport.newBuilder()
             .setElectionNanos(Long.parseLong(value(words, "timeout", "10")) * TENTH)
+            .setStarting(words.contains("starting"))
             .addAllSilent(ids(words, "silent"))
             .addAllBroken(ids(words, "broken"))
             .addAllVerified(ids(words, "verified"))
