@@ -23,6 +23,7 @@ import io.raftwire.raft.node.internal.host.RaftWorker;
 import io.raftwire.raft.node.internal.host.RunningClock;
 import io.raftwire.raft.node.internal.host.RunningGroups;
 import io.raftwire.raft.node.internal.host.Ticker;
+import io.raftwire.raft.node.internal.proposal.LinkWindows;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
 import io.raftwire.raft.node.internal.replica.SharedParts;
@@ -139,6 +140,7 @@ final class Host implements Service {
                 2 * threads,
                 (long) threads * config.batchBytes()),
             memory,
+            new LinkWindows(),
             new Permits(snapshots),
             new Permits(snapshots),
             new HostMonitor(config, workers, running, log),

@@ -3,6 +3,7 @@
 package io.raftwire.raft.node.internal.proposal;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.MemberId;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.RaftEvent;
 import io.raftwire.raft.StepResult;
@@ -34,6 +35,7 @@ import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -89,6 +91,8 @@ public final class Proposals {
   private final ProposalDelivery delivery;
   private final RaftState state;
   private final Throttle throttle;
+  private final LinkWindows.Share window;
+  private final Supplier<List<MemberId>> voters;
   private final LeaderLink leader;
   private final LogLimiter warnings;
 
@@ -112,6 +116,13 @@ public final class Proposals {
   // How many more bytes may join the queue until the next tick.
   private long spareBytes = Long.MAX_VALUE;
   private long bytesInFlight;
+  // The member on whose link the commands depend, or 0.
+  private long via;
+  // When a command was last committed, or none was in flight.
+  private long progressAt;
+  private boolean hasCommitted;
+  // Whether the bytes in flight wait for something else than the link.
+  private boolean stuck;
   private long probedAt;
   // The leader's response to a probe, until this member has reached its index.
   private @Nullable ProposalCheck probe;
@@ -123,10 +134,14 @@ public final class Proposals {
       RaftState state,
       LongSupplier appliedIndex,
       IntSupplier minVersion,
+      LinkWindows.Share window,
+      Supplier<List<MemberId>> voters,
       LeaderLink leader,
       LogLimiter warnings) {
     this.leader = leader;
     this.minVersion = minVersion;
+    this.window = window;
+    this.voters = voters;
     this.warnings = warnings;
     this.probedAt = node.now();
     this.throttledSince = probedAt;
@@ -247,6 +262,16 @@ public final class Proposals {
     return pending.size();
   }
 
+  /** Returns whether the proposals need no ticks. */
+  public boolean isIdle() {
+    return pending.isEmpty() && window.isEmpty();
+  }
+
+  /** Gives up the group's share of its link's window. */
+  public void close() {
+    window.leave();
+  }
+
   /**
    * Returns whether earlier proposals await their commit, and the queued ones are a small batch.
    */
@@ -268,14 +293,21 @@ public final class Proposals {
    */
   public boolean send() {
     boolean sent = false;
+    holdWindow();
     // A new member knows no commit index yet, so its commands could look expired.
     while (!blocked && state.leader != 0 && state.commitIndex > 0 && !queue.isEmpty()) {
       List<Proposal> batch = nextBatch();
       if (batch.isEmpty()) {
         break;
       }
-      blocked = propose(batch).isDropped();
-      if (blocked) {
+      long bytes = 0;
+      for (Proposal proposal : batch) {
+        bytes += proposal.data.size() + ENTRY_OVERHEAD_BYTES;
+      }
+      boolean waits = !window.tryAcquire(bytes);
+      throttled |= waits;
+      blocked = !waits && propose(batch).isDropped();
+      if (waits || blocked) {
         for (int i = batch.size() - 1; i >= 0; i--) {
           queue.addFirst(batch.get(i));
         }
@@ -294,8 +326,53 @@ public final class Proposals {
         }
         proposal.sent();
       }
+      holdWindow();
+      window.pass();
+    }
+    if (blocked || queue.isEmpty()) {
+      window.pass();
     }
     return sent || !blocked;
+  }
+
+  private void holdWindow() {
+    window.hold(stuck ? 0 : bytesInFlight);
+  }
+
+  /** Chooses the link whose window applies: the one to the leader, or to a follower of a quorum. */
+  private void chooseLink(long now) {
+    if (state.leader == 0) {
+      window.leave();
+      return;
+    }
+    if (!state.isLeader()) {
+      via = state.leader;
+    } else if (via == state.leader || state.raft.match(via) < state.commitIndex) {
+      // A follower that is slow or down must not limit the groups that commit without it.
+      via = state.leader;
+      for (MemberId voter : voters.get()) {
+        if (voter.value() != state.leader && state.raft.match(voter.value()) >= state.commitIndex) {
+          via = voter.value();
+        }
+      }
+    }
+    MemberId host = node.settings().addressing().hostOf(MemberId.of(via));
+    window.use(host, now, throttle.period(), throttle.minWindowBytes());
+  }
+
+  // A group that waits for its state machine or commits nothing would otherwise hold the window
+  // against the others. Its own throttle still limits it.
+  private void tickWindow(long now) {
+    if (bytesInFlight == 0 || hasCommitted) {
+      progressAt = now;
+    }
+    hasCommitted = false;
+    stuck =
+        state.dispatchedIndex < state.commitIndex
+            || now - progressAt > node.settings().requestTimeout().toNanos() / 2;
+    chooseLink(now);
+    holdWindow();
+    window.pass();
   }
 
   private List<Proposal> nextBatch() {
@@ -307,6 +384,7 @@ public final class Proposals {
     // The leader passes on a batch only once it has all of it. So one that filled the window would
     // leave each link idle while it crosses the other.
     long batchBytes = Math.min(node.settings().batchBytes(), throttle.windowBytes() / 4);
+    long allowance = window.allowance();
     for (Proposal next; (next = queue.peek()) != null; ) {
       if (!next.queued) {
         queue.remove();
@@ -320,14 +398,15 @@ public final class Proposals {
         continue;
       }
       throttled =
-          delivery.isFull(
-              Math.min(capacity - batch.size(), capacityBytes - bytes), next.sequence - floor);
+          allowance == 0
+              || delivery.isFull(
+                  Math.min(capacity - batch.size(), capacityBytes - bytes), next.sequence - floor);
       if (throttled) {
         break;
       }
       encode(next, floor);
       bytes += next.data.size() + ENTRY_OVERHEAD_BYTES;
-      if (!batch.isEmpty() && (next.change != null || bytes > batchBytes)) {
+      if (!batch.isEmpty() && (next.change != null || bytes > Math.min(batchBytes, allowance))) {
         break;
       }
       batch.add(queue.remove());
@@ -393,6 +472,7 @@ public final class Proposals {
     probe = null;
     // Within a term, this member has only lost contact with the leader for a while.
     sendAgain(proposal -> proposal.sentInTerm != state.term && maySend(proposal));
+    chooseLink(node.now());
   }
 
   /** Notes the leader's response to a check. */
@@ -433,6 +513,7 @@ public final class Proposals {
     blocked = false;
     long now = node.now();
     throttle.tick();
+    tickWindow(now);
     shedLoad(now);
     if (!held.isEmpty()) {
       int version = minVersion.getAsInt();
@@ -551,6 +632,8 @@ public final class Proposals {
     }
     if (proposal != null) {
       throttle.committed(entry.getData().size());
+      window.committed(entry.getData().size());
+      hasCommitted = true;
       proposal.committed();
     }
     return proposal;

@@ -10,7 +10,8 @@ import java.util.function.LongSupplier;
  * Limits the proposals in flight to what has recently been done in a third of the request timeout:
  * their number to what the state machine has applied, and their bytes to those of this member that
  * were committed. A command cannot be withdrawn from a connection or from the log, so a larger
- * backlog would make all later requests time out, reads included. Accessed on the Raft thread.
+ * backlog would make all later requests time out, reads included. {@link LinkWindows} limits the
+ * sum of a host's groups. Accessed on the Raft thread.
  */
 final class Throttle {
 
@@ -58,9 +59,11 @@ final class Throttle {
   /** Returns the bytes in flight at which no further command is sent. */
   long windowBytes() {
     // The leader drops proposals beyond groupBytes, and several members may fill their windows.
-    return Math.min(
-        Math.max(node.limit("window bytes", MIN_WINDOW_BYTES), recentBytes()),
-        node.settings().groupBytes() / 3);
+    return Math.min(Math.max(minWindowBytes(), recentBytes()), node.settings().groupBytes() / 3);
+  }
+
+  int minWindowBytes() {
+    return node.limit("window bytes", MIN_WINDOW_BYTES);
   }
 
   /** Returns the bytes that would be committed in some nanoseconds, at the recent rate. */

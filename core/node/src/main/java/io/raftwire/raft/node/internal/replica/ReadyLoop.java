@@ -200,6 +200,8 @@ final class ReadyLoop {
             state,
             applier::appliedIndex,
             this::minVersion,
+            shared.windows().share(() -> raftThread.execute(() -> {})),
+            peers::voters,
             new ToLeader(),
             remoteLines);
     forwarded =
@@ -306,7 +308,7 @@ final class ReadyLoop {
         new Periodic(reconfiguration::tick, reconfiguration::isIdle),
         // Otherwise a follower could sleep on after a heartbeat that stated a lost quorum.
         new Periodic(this::campaignEarly, () -> !state.isLeader() || contact.leadsQuorum()),
-        new Periodic(proposals::tick, () -> proposals.size() == 0),
+        new Periodic(proposals::tick, proposals::isIdle),
         new Periodic(this::tickApplier, () -> applier.progress() < 0),
         new Periodic(this::tickSnapshots, snapshots::isIdle),
         new Periodic(appender::tick, appender::isIdle),
@@ -1058,6 +1060,7 @@ final class ReadyLoop {
     quiescence.close();
     peers.close();
     appender.release();
+    proposals.close();
     forwarded.clear();
     space.flushed();
     applying.close();

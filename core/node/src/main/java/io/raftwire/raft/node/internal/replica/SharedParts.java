@@ -7,6 +7,7 @@ import io.raftwire.raft.node.internal.host.HostMemory;
 import io.raftwire.raft.node.internal.host.HostMonitor;
 import io.raftwire.raft.node.internal.host.LogReader;
 import io.raftwire.raft.node.internal.host.LogWriter;
+import io.raftwire.raft.node.internal.proposal.LinkWindows;
 import io.raftwire.raft.node.internal.support.Permits;
 
 /**
@@ -16,6 +17,7 @@ public record SharedParts(
     LogWriter log,
     LogReader reader,
     HostMemory memory,
+    LinkWindows windows,
     Permits snapshotsTaken,
     Permits snapshotsSent,
     HostMonitor monitor,

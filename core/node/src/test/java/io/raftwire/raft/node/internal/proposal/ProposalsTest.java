@@ -101,7 +101,16 @@ class ProposalsTest {
           }
         };
     Proposals proposals =
-        new Proposals(node, mode, state, () -> 1, () -> 0, link, new LogLimiter());
+        new Proposals(
+            node,
+            mode,
+            state,
+            () -> 1,
+            () -> 0,
+            new LinkWindows().share(() -> {}),
+            List::of,
+            link,
+            new LogLimiter());
 
     for (String step : script.split(", ", -1)) {
       String[] words = step.split(" ", 2);
