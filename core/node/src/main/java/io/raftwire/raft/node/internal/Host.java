@@ -140,7 +140,7 @@ final class Host implements Service {
                 2 * threads,
                 (long) threads * config.batchBytes()),
             memory,
-            new LinkWindows(),
+            new LinkWindows(memory.transportBytes() / 2),
             new Permits(snapshots),
             new Permits(snapshots),
             new HostMonitor(config, workers, running, log),

@@ -12,9 +12,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The windows that a host's groups share, one for the link to each other host. A window admits the
- * bytes that all of its groups together have committed in the {@link Throttle}'s period. Without
- * it, the minimum windows of many groups would add up to more than a link carries in time.
+ * The windows that a host's groups share, one for the link to each other host. Without them, the
+ * minimum windows of many groups would add up to more than a link carries in time. A window admits
+ * half of what its groups have committed in the {@link Throttle}'s period; the other half is the
+ * margin for appends that wait on the same link although a quorum already has them.
  *
  * <p>While a window is full, the groups take turns by self-clocked fair queueing (Golestani). So
  * they send equal bytes, and a small command overtakes the large batches that wait. A group takes
@@ -25,7 +26,17 @@ public final class LinkWindows {
 
   private static final int SAMPLES_PER_PERIOD = 32;
 
+  // No window limits a link whose commands are committed within this part of the period.
+  private static final int FAST_COMMITS_PER_PERIOD = 16;
+
   private final Map<MemberId, Window> windows = new ConcurrentHashMap<>();
+  private final long queueBytes;
+
+  /** Creates the windows, given the bytes that the transport can queue for sending. */
+  public LinkWindows(long sendBytes) {
+    // A leader queues a command for two followers, and the transport keeps as much free as for one.
+    this.queueBytes = sendBytes / 3;
+  }
 
   /**
    * Returns a group's share, which has no link yet.
@@ -55,7 +66,7 @@ public final class LinkWindows {
         leave();
         window = next;
       }
-      next.sample(now, period, minBytes);
+      next.sample(now, period, minBytes, queueBytes / windows.size());
     }
 
     /** Gives up the bytes and the turn, until the next {@link #use}. */
@@ -136,6 +147,7 @@ public final class LinkWindows {
     private final AtomicLong committed = new AtomicLong();
     private volatile long committedBeforePeriod;
     private volatile int minBytes;
+    private volatile long queueBytes;
     private volatile boolean hasWaiting;
 
     // Guarded by this.
@@ -148,14 +160,18 @@ public final class LinkWindows {
     private long turns;
 
     long size() {
-      return Math.max(minBytes, committed.get() - committedBeforePeriod);
+      long recent = committed.get() - committedBeforePeriod;
+      // A slow link would overflow the transport's queues, and what is dropped would time out. On a
+      // fast link, the bytes in flight are not in those queues, and may exceed them.
+      long max = Math.max(queueBytes, recent / FAST_COMMITS_PER_PERIOD);
+      return Math.max(minBytes, Math.min(recent / 2, max));
     }
 
     boolean isOpen() {
       return used.get() < size();
     }
 
-    synchronized void sample(long now, long period, int minBytes) {
+    synchronized void sample(long now, long period, int minBytes, long queueBytes) {
       if (samples.isEmpty() || now - samples.getLast().time() > period / SAMPLES_PER_PERIOD) {
         samples.add(new Sample(now, committed.get()));
         while (now - samples.element().time() > period) {
@@ -163,6 +179,7 @@ public final class LinkWindows {
         }
         committedBeforePeriod = samples.element().committed();
         this.minBytes = minBytes;
+        this.queueBytes = queueBytes;
       }
     }
 

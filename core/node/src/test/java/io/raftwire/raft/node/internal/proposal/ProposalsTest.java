@@ -107,7 +107,7 @@ class ProposalsTest {
             state,
             () -> 1,
             () -> 0,
-            new LinkWindows().share(() -> {}),
+            new LinkWindows(1 << 20).share(() -> {}),
             List::of,
             link,
             new LogLimiter());
