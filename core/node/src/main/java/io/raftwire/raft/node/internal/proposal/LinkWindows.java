@@ -27,7 +27,7 @@ public final class LinkWindows {
   private static final int SAMPLES_PER_PERIOD = 32;
 
   // No window limits a link whose commands are committed within this part of the period.
-  private static final int FAST_COMMITS_PER_PERIOD = 16;
+  private static final int FAST_COMMITS_PER_PERIOD = 8;
 
   private final Map<MemberId, Window> windows = new ConcurrentHashMap<>();
   private final long queueBytes;
