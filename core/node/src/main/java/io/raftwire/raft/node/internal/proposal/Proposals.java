@@ -304,7 +304,8 @@ public final class Proposals {
       for (Proposal proposal : batch) {
         bytes += proposal.data.size() + ENTRY_OVERHEAD_BYTES;
       }
-      boolean waits = !window.tryAcquire(bytes);
+      // A command that was sent before can no longer be refused, and would time out in the queue.
+      boolean waits = batch.get(0).sends() == 0 && !window.tryAcquire(bytes);
       throttled |= waits;
       blocked = !waits && propose(batch).isDropped();
       if (waits || blocked) {
@@ -398,7 +399,7 @@ public final class Proposals {
         continue;
       }
       throttled =
-          allowance == 0
+          (allowance == 0 && next.sends() == 0)
               || delivery.isFull(
                   Math.min(capacity - batch.size(), capacityBytes - bytes), next.sequence - floor);
       if (throttled) {
