@@ -15,16 +15,17 @@ import java.util.TreeSet;
  * @param voters the hosts whose replicas vote and stay
  * @param joining the hosts whose replicas are not known to vote yet
  * @param leaving the hosts whose replicas are being removed
- * @param atRisk whether the group has no quorum, or would lose it if one more host failed. A
- *     replica counts if its host sends heartbeats to the reporting host, and does not name it there
- *     as stopped or failed. A heartbeat names up to 64 of them; the host itself knows all.
+ * @param replicas the number of replicas that the group should have
+ * @param health the group's health, judged from the reports of all hosts. A voter runs unless its
+ *     host is down, or has reported the replica as stopped or failed.
  */
 public record Placement(
     ClusterId cluster,
     Set<MemberId> voters,
     Set<MemberId> joining,
     Set<MemberId> leaving,
-    boolean atRisk) {
+    int replicas,
+    GroupHealth health) {
 
   /** Copies the sets. */
   public Placement {

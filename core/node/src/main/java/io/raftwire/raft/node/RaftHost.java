@@ -130,11 +130,15 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
   Mono<Void> found();
 
   /**
-   * Returns whether this host votes in the catalog and in every group that has or should have a
-   * replica on it, and whether all of them are {@linkplain NodeStatus#ready ready}. A host that is
-   * restoring a backup is not ready. Nor is the successor of a lost host, while a group is still
-   * moving away from the lost one. It sends no message, so use it as a readiness probe. A rolling
-   * update that waits for it loses no quorum.
+   * Returns whether this host should get traffic. It sends no message, so use it as a readiness
+   * probe. A rolling update or replacement that waits for it stops no group.
+   *
+   * <p>A host becomes ready once its replicas vote and have caught up after its start: that of the
+   * catalog, and those for which the catalog then has a place. A group does not count while it is
+   * {@linkplain GroupHealth#STOPPED stopped}. The host then stays ready while it can serve, also
+   * while it gets new replicas or groups fail. It cannot serve while it is stopping, it is short of
+   * disk space, its write-ahead log hangs, or none of its replicas is {@linkplain NodeStatus#ready
+   * ready}, not even that of the catalog. {@link #placements} has the health of the groups.
    */
   boolean isReady();
 

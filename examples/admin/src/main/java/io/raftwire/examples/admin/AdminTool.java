@@ -2,12 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.admin;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.TextFormat;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.node.BackupInfo;
+import io.raftwire.raft.node.Placement;
 import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.admin.GroupStatus;
 import io.raftwire.raft.node.admin.Inspection;
@@ -22,7 +24,9 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -46,7 +50,7 @@ import picocli.CommandLine.ScopeType;
 public final class AdminTool {
 
   private static final int DECLINED = 3;
-  private static final int NOT_READY = 4;
+  private static final int CHECK_FAILED = 4;
   private static final int MAX_SHOWN_BYTES = 64;
 
   @Option(
@@ -130,13 +134,10 @@ public final class AdminTool {
 
   @Command(
       description =
-          "Show each member's role, readiness, lag and commit index; on a host, all hosts and the groups at risk.")
+          "Show each member's role, readiness, lag and commit index; on a host, all hosts and the health of the groups.")
   int status(
       @Mixin Connection to,
-      @Option(
-              names = "--check",
-              description =
-                  "Exit with 4 unless all are ready, and no replica is joining or leaving.")
+      @Option(names = "--check", description = "Exit with 4 if anything needs an operator.")
           boolean check,
       @Option(
               names = "--watch",
@@ -150,23 +151,26 @@ public final class AdminTool {
       to.watch().run(terminal);
     }
     RaftAdmin admin = to.process();
-    boolean ready;
+    ObjectNode result;
+    List<String> problems;
     if (admin.isHost() && to.groups.isEmpty()) {
       GroupStatus status = admin.status().blockOptional().orElseThrow();
-      ObjectNode hosts =
-          Reports.hosts(status, admin.hosts().blockOptional().orElseThrow(), listGroups(admin));
-      terminal.print(hosts);
-      ready =
-          status.leader().isPresent()
-              && hosts.get("changing").asLong() == 0
-              && hosts.get("hosts").findValuesAsText("state").stream()
-                  .allMatch(Reports.READY::equals);
+      Map<MemberId, PeerUrls> hosts = admin.hosts().blockOptional().orElseThrow();
+      List<GroupStatus> groups = listGroups(admin);
+      Map<Long, Placement> placements = new TreeMap<>();
+      groups.forEach(group -> placements.put(group.group(), Reports.placement(group)));
+      result = Reports.hosts(status, hosts, groups);
+      problems = Verdict.ofHosts(status, hosts.keySet(), placements);
     } else {
       GroupStatus status = to.select(admin).status().blockOptional().orElseThrow();
-      terminal.print(Reports.status(status, admin.isHost(), true));
-      ready = status.leader().isPresent() && status.members().stream().allMatch(Reports::isReady);
+      result = Reports.status(status, admin.isHost(), true);
+      problems =
+          Verdict.ofMembers(status, admin.isHost() ? "group " + status.group() : "the cluster");
     }
-    return check && !ready ? NOT_READY : CommandLine.ExitCode.OK;
+    ArrayNode rows = result.putArray("problems");
+    problems.forEach(problem -> rows.addObject().put("problem", problem));
+    terminal.print(result);
+    return check && !problems.isEmpty() ? CHECK_FAILED : CommandLine.ExitCode.OK;
   }
 
   @Command(

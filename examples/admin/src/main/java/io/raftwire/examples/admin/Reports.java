@@ -8,6 +8,7 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.node.BackupInfo;
+import io.raftwire.raft.node.GroupHealth;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Placement;
 import io.raftwire.raft.node.RaftHost;
@@ -24,8 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The fields of each result, which are the same in tables and in JSON. */
 final class Reports {
-
-  static final String READY = "ready";
 
   private Reports() {}
 
@@ -77,10 +76,6 @@ final class Reports {
     return !status.running() ? "not running" : status.leader().isEmpty() ? "no leader" : "running";
   }
 
-  static boolean isReady(GroupStatus.MemberDetail member) {
-    return member.own().filter(GroupStatus.OwnState::ready).isPresent();
-  }
-
   /** Describes the cluster of hosts, given its status, the catalog's hosts, and all groups. */
   static ObjectNode hosts(
       GroupStatus status, Map<MemberId, PeerUrls> listed, List<GroupStatus> groups) {
@@ -92,10 +87,16 @@ final class Reports {
             .put("state", state(status))
             .put("groups", groups.size())
             .put("changing", places.stream().filter(place -> !place.isSettled()).count());
-    ArrayNode atRisk = result.putArray("atRisk");
-    groups.stream()
-        .filter(group -> placement(group).atRisk())
-        .forEach(group -> atRisk.add(group.group()));
+    for (Map.Entry<String, GroupHealth> list :
+        List.of(
+            Map.entry("stopped", GroupHealth.STOPPED),
+            Map.entry("atRisk", GroupHealth.AT_RISK),
+            Map.entry("lackingAReplica", GroupHealth.LACKS_REPLICA))) {
+      ArrayNode ids = result.putArray(list.getKey());
+      groups.stream()
+          .filter(group -> placement(group).health() == list.getValue())
+          .forEach(group -> ids.add(group.group()));
+    }
     // The catalog lacks a host that has yet to vote, and keeps a lost one while it has replicas.
     Map<MemberId, PeerUrls> urls = new TreeMap<>(listed);
     Map<MemberId, String> states = new TreeMap<>();
@@ -103,7 +104,7 @@ final class Reports {
       urls.put(RaftHost.hostOf(member.id()), member.urls());
       states.put(
           RaftHost.hostOf(member.id()),
-          member.own().isEmpty() ? "down" : isReady(member) ? READY : "not ready");
+          member.own().map(own -> own.ready() ? "ready" : "not ready").orElse("down"));
     }
     ArrayNode hosts = result.putArray("hosts");
     urls.forEach(
@@ -132,7 +133,8 @@ final class Reports {
     place.voters().stream().map(MemberId::toString).forEach(row.putArray("voters")::add);
     place.joining().stream().map(MemberId::toString).forEach(row.putArray("joining")::add);
     place.leaving().stream().map(MemberId::toString).forEach(row.putArray("leaving")::add);
-    return row.put("atRisk", place.atRisk())
+    return row.put("replicas", place.replicas())
+        .put("health", place.health().name().toLowerCase(Locale.ROOT).replace('_', ' '))
         .put("here", status.cluster().value() == 0 ? null : state(status))
         .put("leader", status.leader().map(id -> RaftHost.hostOf(id).toString()).orElse(null))
         .put(

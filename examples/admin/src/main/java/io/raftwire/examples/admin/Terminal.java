@@ -20,6 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 import reactor.core.Disposable;
@@ -30,6 +31,7 @@ import reactor.core.publisher.Mono;
 final class Terminal {
 
   private static final long PROGRESS_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final int MAX_LISTED = 10;
 
   @Option(
       names = "--json",
@@ -196,9 +198,15 @@ final class Terminal {
     if (value.isContainerNode()) {
       List<String> parts = new ArrayList<>();
       value.forEach(part -> parts.add(cell(part)));
-      return String.join(value.isArray() ? ", " : " ", parts);
+      return value.isArray() ? shorten(parts) : String.join(" ", parts);
     }
     return value.isBoolean() ? (value.asBoolean() ? "yes" : "no") : printable(value.asText());
+  }
+
+  /** Returns the first elements of a list, and the number of the others. */
+  static String shorten(List<?> all) {
+    return all.stream().limit(MAX_LISTED).map(String::valueOf).collect(Collectors.joining(", "))
+        + (all.size() > MAX_LISTED ? " and " + (all.size() - MAX_LISTED) + " more" : "");
   }
 
   /** Keeps text from a member or a file from controlling the terminal. */

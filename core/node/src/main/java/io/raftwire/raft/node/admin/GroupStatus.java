@@ -64,11 +64,27 @@ public record GroupStatus(
    *
    * @param ready whether a linearizable read on it would succeed, and it awaits no promotion. In
    *     the cluster of hosts, {@link io.raftwire.raft.node.RaftHost#isReady}.
-   * @param reason the label of its {@link io.raftwire.raft.node.NodeStatus.Condition}, or empty
+   * @param reason why it is not ready, such as the label of its {@link NodeStatus.Condition}, or
+   *     empty
    * @param commitIndex the highest index that it knows to be committed
    * @param appliedIndex the highest index that it has applied
+   * @param unreadyGroups in the cluster of hosts, the first 1,000 groups that have a place for this
+   *     host, but no ready voter in it. A negative id is the catalog.
+   * @param draining in the cluster of hosts, whether this host's removal has begun
    */
-  public record OwnState(boolean ready, String reason, long commitIndex, long appliedIndex) {}
+  public record OwnState(
+      boolean ready,
+      String reason,
+      long commitIndex,
+      long appliedIndex,
+      List<Long> unreadyGroups,
+      boolean draining) {
+
+    /** Copies the groups. */
+    public OwnState {
+      unreadyGroups = List.copyOf(unreadyGroups);
+    }
+  }
 
   /** Returns the lowest application version of the members, or 0 if there are none. */
   public int minApplicationVersion() {

@@ -10,6 +10,7 @@ import io.raftwire.RaftwireException;
 import io.raftwire.TransportFactory;
 import io.raftwire.raft.node.BackupInfo;
 import io.raftwire.raft.node.ClusterStatus;
+import io.raftwire.raft.node.GroupHealth;
 import io.raftwire.raft.node.Membership;
 import io.raftwire.raft.node.Placement;
 import io.raftwire.raft.node.RaftHost;
@@ -402,7 +403,13 @@ public final class RaftAdmin {
         ids(places.getVotersList()),
         ids(places.getJoiningList()),
         ids(places.getLeavingList()),
-        places.getAtRisk());
+        places.getReplicas(),
+        switch (places.getHealth()) {
+          case HEALTHY -> GroupHealth.HEALTHY;
+          case LACKS_REPLICA -> GroupHealth.LACKS_REPLICA;
+          case AT_RISK, UNRECOGNIZED -> GroupHealth.AT_RISK;
+          case STOPPED -> GroupHealth.STOPPED;
+        });
   }
 
   private static Set<MemberId> ids(List<Long> values) {
@@ -415,7 +422,9 @@ public final class RaftAdmin {
             report.getReady(),
             report.getReason(),
             report.getCommitIndex(),
-            report.getAppliedIndex()));
+            report.getAppliedIndex(),
+            report.getUnreadyGroupsList(),
+            report.getDraining()));
   }
 
   private static GroupStatus toStatus(GroupReport report) {

@@ -8,6 +8,7 @@ import io.raftwire.MemberId;
 import io.raftwire.MultiplexTransport;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.node.GroupHealth;
 import io.raftwire.raft.node.GroupType;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
@@ -18,6 +19,7 @@ import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.admin.BackupTask;
+import io.raftwire.raft.node.internal.admin.ManagedHost;
 import io.raftwire.raft.node.internal.admin.ManagedReplica;
 import io.raftwire.raft.node.internal.cluster.ClusterMode;
 import io.raftwire.raft.node.internal.cluster.InitialMembers;
@@ -28,6 +30,7 @@ import io.raftwire.raft.node.internal.placement.Catalog;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.CatalogCommand;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
+import io.raftwire.raft.node.internal.proto.GroupReport;
 import io.raftwire.raft.node.internal.proto.Operation;
 import io.raftwire.raft.node.internal.startup.GroupStore;
 import io.raftwire.raft.node.internal.support.Arguments;
@@ -73,6 +76,9 @@ public final class DefaultRaftHost implements Host.Groups {
   private static final String REMEDY =
       "start this host with an empty directory; it then gets its replicas back (if the other hosts are no majority, see \"Hosts\" in the operations guide)";
 
+  // This keeps a status within one control response.
+  private static final int MAX_REPORTED_GROUPS = 1000;
+
   private final HostConfig config;
   private final MultiplexTransport.Factory transports;
   private final InitialMembers initialHosts;
@@ -110,7 +116,8 @@ public final class DefaultRaftHost implements Host.Groups {
     balancer = host.newBalancer();
     controlHandler =
         host.newAdminService(
-                new View<Object, Object, StateMachine<Object, Object>>(null),
+                new ManagedHost(
+                    new View<Object, Object, StateMachine<Object, Object>>(null), this::describe),
                 selected -> selected.isEmpty() ? fullBackup() : backupOf(selected))
             .around(this::control);
     timers = config.environment().scheduler(Environment.Pool.RAFT);
@@ -149,7 +156,7 @@ public final class DefaultRaftHost implements Host.Groups {
 
   // The transport serves reports at once, and one without a condition would look healthy.
   private Mono<Void> startTransport() {
-    config.recorder().readiness(this::condition);
+    config.recorder().readiness(reconciler::condition);
     config
         .recorder()
         .cluster(() -> Objects.requireNonNull(store.identity(Catalog.GROUP)).cluster());
@@ -230,14 +237,8 @@ public final class DefaultRaftHost implements Host.Groups {
     }
     log.info("{}: opened {} with {} groups", config, config.directory(), store.groups().size());
     reconciler.start(node);
-    config
-        .recorder()
-        .groupsAtRisk(
-            () ->
-                catalog.groups().stream()
-                    .filter(this::isAtRisk)
-                    .map(GroupRecord::getGroup)
-                    .toList());
+    config.recorder().groupsAtRisk(() -> groupsThatAre(GroupHealth.AT_RISK));
+    config.recorder().groupsStopped(() -> groupsThatAre(GroupHealth.STOPPED));
     if (config.balanceLeaders()) {
       balancer.start();
     }
@@ -388,12 +389,17 @@ public final class DefaultRaftHost implements Host.Groups {
     return value;
   }
 
-  private String condition() {
-    if (host.running.isDraining()) {
-      return host.running.isStopping() ? "stopping" : "starting";
+  private void describe(GroupReport.Builder report) {
+    if (!report.getReady()) {
+      report.addUnreadyGroups(Catalog.GROUP);
     }
-    // Thousands of quiescent groups take seconds to show a shortage of space in their status.
-    return host.log.volume().isShort() ? Condition.NO_DISK_SPACE.label() : reconciler.condition();
+    String condition = reconciler.condition();
+    boolean ready = condition.equals(Condition.READY.label());
+    report
+        .setReady(ready)
+        .setReason(ready ? "" : condition)
+        .setDraining(catalog.isDraining(config.id()))
+        .addAllUnreadyGroups(reconciler.unready().limit(MAX_REPORTED_GROUPS).toList());
   }
 
   private Placement placement(GroupRecord group) {
@@ -402,23 +408,19 @@ public final class DefaultRaftHost implements Host.Groups {
         hostsOf(group.getVotersList()),
         hostsOf(group.getJoiningList()),
         hostsOf(group.getLeavingList()),
-        isAtRisk(group));
+        group.getReplicas(),
+        reconciler.health(group));
   }
 
   private static Set<MemberId> hostsOf(List<Long> members) {
     return members.stream().map(Catalog::hostOf).collect(Collectors.toSet());
   }
 
-  private boolean isAtRisk(GroupRecord group) {
-    List<MemberId> voters =
-        Stream.concat(group.getVotersList().stream(), group.getLeavingList().stream())
-            .map(Catalog::hostOf)
-            .toList();
-    long live =
-        voters.stream()
-            .filter(id -> catalog.host(id) != null && host.runs(id, group.getGroup()))
-            .count();
-    return group.getClusterId() != 0 && live - 1 <= voters.size() / 2;
+  private List<Long> groupsThatAre(GroupHealth health) {
+    return catalog.groups().stream()
+        .filter(group -> group.getClusterId() != 0 && reconciler.health(group) == health)
+        .map(GroupRecord::getGroup)
+        .toList();
   }
 
   /**
@@ -470,7 +472,7 @@ public final class DefaultRaftHost implements Host.Groups {
 
     @Override
     public boolean isReady() {
-      return condition().equals(Condition.READY.label());
+      return reconciler.condition().equals(Condition.READY.label());
     }
 
     @Override

@@ -112,6 +112,15 @@ final class GroupRegistry {
     return running;
   }
 
+  boolean isReady(long group) {
+    DefaultRaftNode<?, ?, ?> node = running(group);
+    return node != null && node.status().ready();
+  }
+
+  boolean isAnyReady() {
+    return nodes.keySet().stream().anyMatch(this::isReady);
+  }
+
   /** Runs an operation after the group's earlier ones. It continues if the caller cancels. */
   <T> Mono<T> serially(long group, Supplier<Mono<T>> operation) {
     Scheduler worker = host.config.scheduler(Environment.Pool.RAFT, group);

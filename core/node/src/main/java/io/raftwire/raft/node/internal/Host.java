@@ -12,6 +12,7 @@ import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.internal.admin.AdminService;
+import io.raftwire.raft.node.internal.admin.ManagedHost;
 import io.raftwire.raft.node.internal.admin.ManagedReplica;
 import io.raftwire.raft.node.internal.control.MembershipService;
 import io.raftwire.raft.node.internal.host.HostMemory;
@@ -182,7 +183,7 @@ final class Host implements Service {
 
   /** Returns the service for admin requests, given the API of a host of many groups. */
   AdminService newAdminService(
-      @Nullable RaftHost<?, ?, ?> api, Function<Set<Long>, Flux<AdminEvent>> backupOf) {
+      @Nullable ManagedHost api, Function<Set<Long>, Flux<AdminEvent>> backupOf) {
     return new AdminService(
         config, log, shared.remoteLines(), this::managed, api, backupOf, terminating.asMono());
   }
@@ -291,6 +292,10 @@ final class Host implements Service {
    */
   boolean runs(MemberId other, long group) {
     return shared.monitor().runs(other, group);
+  }
+
+  boolean isLogHung() {
+    return log.pace() == LogWriter.Pace.HUNG;
   }
 
   <T> Mono<T> onIoThread(Callable<T> work) {

@@ -8,12 +8,16 @@ import io.raftwire.MemberId;
 import io.raftwire.RaftwireException;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.node.CommandRejectedException;
+import io.raftwire.raft.node.GroupHealth;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.internal.host.Ticker;
 import io.raftwire.raft.node.internal.placement.Catalog;
+import io.raftwire.raft.node.internal.placement.HostReadiness;
+import io.raftwire.raft.node.internal.placement.HostReadiness.Phase;
+import io.raftwire.raft.node.internal.placement.HostReadiness.Place;
 import io.raftwire.raft.node.internal.proto.CatalogCommand;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.Operation;
@@ -33,7 +37,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,6 +81,9 @@ final class Reconciler implements Ticker.Target {
   private volatile @Nullable DefaultRaftNode<CatalogCommand, ByteString, Catalog> node;
   // A restart replays old states of the catalog, on which this host must not act.
   private volatile boolean caughtUp;
+  // The groups whose places this host has yet to take after its start. Only a tick removes any.
+  private final Set<Long> awaited = new ConcurrentSkipListSet<>();
+  private volatile boolean knowsPlaces;
 
   // Accessed on the worker.
   private final Map<Long, Change> changes = new TreeMap<>();
@@ -108,6 +117,7 @@ final class Reconciler implements Ticker.Target {
             .repeatWhenEmpty(attempts -> attempts.delayElements(config.heartbeatInterval(), worker))
             .doOnNext(self -> followAll())
             .then(Mono.defer(this::restorePlaced))
+            .doOnSuccess(done -> awaitPlaces())
             .subscribe(null, this::failed, restored::tryEmitEmpty));
     subscriptions.add(host.tick(this));
   }
@@ -126,35 +136,6 @@ final class Reconciler implements Ticker.Target {
   /** Returns the catalog's node on a host that has started. */
   DefaultRaftNode<CatalogCommand, ByteString, Catalog> node() {
     return Objects.requireNonNull(node);
-  }
-
-  /**
-   * Returns "ready" if this host votes in the catalog, and in each group that has a place for it.
-   * Otherwise it returns the reason.
-   */
-  String condition() {
-    NodeStatus status = node().status();
-    if (!status.ready() || !caughtUp) {
-      return "catalog: " + (status.ready() ? "catching up" : status.condition().label());
-    } else if (store.hasPlaced()) {
-      return "restoring a backup";
-    }
-    return catalog.groups().stream()
-        .filter(group -> !hasOwnPlace(group))
-        .findFirst()
-        .map(group -> "the replica of group " + group.getGroup() + " is missing or not ready")
-        .orElse(NodeStatus.Condition.READY.label());
-  }
-
-  private boolean hasOwnPlace(GroupRecord group) {
-    // A leaving replica counts too. If it replaces a lost one, the group still lacks that voter.
-    if (!Catalog.isOn(group, config.id())) {
-      return !group.getSuccessorsList().contains(config.id().value());
-    }
-    RaftNode<?, ?, ?> replica = groups.running(group.getGroup());
-    return !group.getJoiningList().contains(Catalog.wantedOn(group, config.id()))
-        && replica != null
-        && replica.status().ready();
   }
 
   /** Completes once this host has applied all that the catalog had committed before. */
@@ -185,6 +166,71 @@ final class Reconciler implements Ticker.Target {
                 () ->
                     new RequestException(RequestException.Reason.NO_LEADER, false, problem, null)),
             worker);
+  }
+
+  // ---- readiness and health
+
+  /** Returns "ready", or else the reason why this host is not. */
+  String condition() {
+    Phase phase = phase();
+    DefaultRaftNode<?, ?, ?> started = node;
+    NodeStatus.Condition own =
+        started == null ? NodeStatus.Condition.NO_LEADER : started.status().condition();
+    return new HostReadiness(
+            phase,
+            phase != Phase.STARTING && host.log.volume().isShort(),
+            host.isLogHung(),
+            awaited.stream().filter(group -> place(group) != Place.DEFERRED).findFirst(),
+            own,
+            own == NodeStatus.Condition.READY || groups.isAnyReady())
+        .condition();
+  }
+
+  private Phase phase() {
+    if (host.running.isDraining()) {
+      return host.running.isStopping() ? Phase.STOPPING : Phase.STARTING;
+    } else if (knowsPlaces) {
+      return Phase.RUNNING;
+    }
+    return caughtUp && store.hasPlaced() ? Phase.RESTORING : Phase.CATCHING_UP;
+  }
+
+  private void awaitPlaces() {
+    unready().forEach(awaited::add);
+    knowsPlaces = true;
+  }
+
+  /** Returns the groups that have a place for this host, but no ready voter in it. */
+  Stream<Long> unready() {
+    return catalog.groups().stream()
+        .filter(
+            group -> !HostReadiness.isTaken(group, config.id(), groups.isReady(group.getGroup())))
+        .map(GroupRecord::getGroup);
+  }
+
+  private Place place(long id) {
+    GroupRecord group = Objects.requireNonNull(catalog.group(id));
+    return HostReadiness.place(group, health(group), config.id(), groups.isReady(id));
+  }
+
+  private void updateAwaited() {
+    awaited.removeIf(group -> place(group) == Place.TAKEN);
+    if (!awaited.isEmpty()
+        && awaited.stream().noneMatch(group -> place(group) == Place.AWAITED)
+        && reachesMostHosts()) {
+      awaited.removeIf(group -> place(group) == Place.EXCUSED);
+    }
+  }
+
+  // To a host that is cut off, all groups seem to have stopped.
+  private boolean reachesMostHosts() {
+    List<MemberId> all = node().status().members().voters();
+    return all.stream().filter(id -> host.runs(RaftHost.hostOf(id), Catalog.GROUP)).count()
+        > all.size() / 2;
+  }
+
+  GroupHealth health(GroupRecord group) {
+    return Catalog.health(group, id -> catalog.host(id) != null && host.runs(id, group.getGroup()));
   }
 
   // ---- this host's replicas
@@ -421,6 +467,7 @@ final class Reconciler implements Ticker.Target {
 
   @Override
   public void tick() {
+    updateAwaited();
     changes.entrySet().removeIf(change -> isOver(change.getKey(), change.getValue()));
     // Groups take turns, so that those that cannot change do not hold up the others.
     NavigableSet<Long> unsettled = catalog.unsettled();

@@ -4,7 +4,7 @@ package io.raftwire.raft.node.spi;
 
 import io.raftwire.ClusterId;
 import io.raftwire.TransportRecorder;
-import io.raftwire.raft.node.Placement;
+import io.raftwire.raft.node.GroupHealth;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -50,10 +50,16 @@ public interface HostRecorder {
   default void groupRemoved(long group) {}
 
   /**
-   * Provides the ids of all hosts' groups that are {@linkplain Placement#atRisk at risk}, in order.
-   * Called once; the supplier may be called on any thread.
+   * Provides the ids of all hosts' groups that are {@linkplain GroupHealth#AT_RISK at risk}, in
+   * order. Called once; the supplier may be called on any thread.
    */
   default void groupsAtRisk(Supplier<List<Long>> ids) {}
+
+  /**
+   * Provides the ids of all hosts' groups that have {@linkplain GroupHealth#STOPPED stopped}, in
+   * order. They are not among those at risk. Called once; the supplier may be called on any thread.
+   */
+  default void groupsStopped(Supplier<List<Long>> ids) {}
 
   /**
    * Provides "ready" while {@code RaftHost.isReady} is true, and otherwise the reason, such as

@@ -70,7 +70,7 @@ public final class AdminService {
   private final LogWriter writer;
   private final LogLimiter remoteLines;
   private final LongFunction<@Nullable ManagedReplica> replicas;
-  private final @Nullable RaftHost<?, ?, ?> host;
+  private final @Nullable ManagedHost host;
   private final Function<Set<Long>, Flux<AdminEvent>> backupOf;
   private final Mono<?> terminating;
   private final Semaphore tasks = new Semaphore(MAX_TASKS);
@@ -90,7 +90,7 @@ public final class AdminService {
       LogWriter writer,
       LogLimiter remoteLines,
       LongFunction<@Nullable ManagedReplica> replicas,
-      @Nullable RaftHost<?, ?, ?> host,
+      @Nullable ManagedHost host,
       Function<Set<Long>, Flux<AdminEvent>> backupOf,
       Mono<?> terminating) {
     this.config = config;
@@ -163,7 +163,7 @@ public final class AdminService {
       throw new IllegalArgumentException(
           id() + " is a single node (expected: a host of many groups)");
     }
-    return host;
+    return host.api();
   }
 
   /** Returns the group whose members are the nodes or the hosts. */
@@ -206,8 +206,9 @@ public final class AdminService {
             report -> {
               AdminResponse.Builder response = AdminResponse.newBuilder().addGroups(report);
               if (host != null && !request.hasGroup()) {
-                response.getGroupsBuilder(0).setReady(host.isReady());
-                host.hosts()
+                host.describe().accept(response.getGroupsBuilder(0));
+                host.api()
+                    .hosts()
                     .forEach(
                         (id, urls) ->
                             response.addHosts(
@@ -236,7 +237,10 @@ public final class AdminService {
 
   private static Places places(Placement placement) {
     Places.Builder places =
-        Places.newBuilder().setClusterId(placement.cluster().value()).setAtRisk(placement.atRisk());
+        Places.newBuilder()
+            .setClusterId(placement.cluster().value())
+            .setReplicas(placement.replicas())
+            .setHealth(Places.Health.valueOf(placement.health().name()));
     placement.voters().forEach(id -> places.addVoters(id.value()));
     placement.joining().forEach(id -> places.addJoining(id.value()));
     placement.leaving().forEach(id -> places.addLeaving(id.value()));

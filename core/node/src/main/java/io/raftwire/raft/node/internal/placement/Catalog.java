@@ -8,6 +8,7 @@ import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.raft.node.CommandRejectedException;
+import io.raftwire.raft.node.GroupHealth;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.RaftHost;
@@ -34,7 +35,6 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.LongConsumer;
@@ -71,7 +71,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
   private final Map<MemberId, Member> hosts = new ConcurrentSkipListMap<>();
   // The hosts that the catalog's group has removed. Their replicas wait for a successor.
   private final Set<MemberId> lost = new ConcurrentSkipListSet<>();
-  private final Set<MemberId> draining = new TreeSet<>();
+  private final Set<MemberId> draining = new ConcurrentSkipListSet<>();
   private final Map<MemberId, Integer> load = new HashMap<>();
   private long index;
 
@@ -107,6 +107,21 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
     Map<MemberId, PeerUrls> all = new TreeMap<>();
     hosts.forEach((id, host) -> all.put(id, host.urls()));
     return Collections.unmodifiableMap(all);
+  }
+
+  /** Returns whether the removal of a host has begun, and is not complete. */
+  public boolean isDraining(MemberId host) {
+    return draining.contains(host);
+  }
+
+  /** Returns a group's health, given the hosts on which its replicas run. */
+  public static GroupHealth health(GroupRecord group, Predicate<MemberId> runs) {
+    List<MemberId> voters =
+        Stream.concat(group.getVotersList().stream(), group.getLeavingList().stream())
+            .map(Catalog::hostOf)
+            .toList();
+    return GroupHealth.of(
+        group.getReplicas(), voters.size(), (int) voters.stream().filter(runs).count());
   }
 
   /** Returns the members that a group should have, with the URLs and versions of their hosts. */

@@ -193,6 +193,11 @@ public final class IsolatedRecorder {
     }
 
     @Override
+    public void groupsStopped(Supplier<List<Long>> ids) {
+      run(() -> delegate.groupsStopped(ids));
+    }
+
+    @Override
     public void readiness(Supplier<String> condition) {
       run(() -> delegate.readiness(condition));
     }

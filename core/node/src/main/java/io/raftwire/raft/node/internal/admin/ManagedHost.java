@@ -1,0 +1,15 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node.internal.admin;
+
+import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.node.internal.proto.GroupReport;
+import java.util.function.Consumer;
+
+/**
+ * The parts of a host of many groups that admin requests use. From any thread.
+ *
+ * @param api includes the groups of all types
+ * @param describe adds the host's own state to the report of its replica of the catalog
+ */
+public record ManagedHost(RaftHost<?, ?, ?> api, Consumer<GroupReport.Builder> describe) {}

@@ -1,0 +1,133 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.admin;
+
+import io.raftwire.MemberId;
+import io.raftwire.raft.node.ClusterStatus;
+import io.raftwire.raft.node.GroupHealth;
+import io.raftwire.raft.node.Placement;
+import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.node.admin.GroupStatus;
+import io.raftwire.raft.node.admin.GroupStatus.MemberDetail;
+import io.raftwire.raft.node.admin.GroupStatus.OwnState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Names all that needs an operator, as pure functions. The check passes if there is nothing. */
+final class Verdict {
+
+  private Verdict() {}
+
+  /** Returns the problems of a cluster of nodes or of one group, given its name. */
+  static List<String> ofMembers(GroupStatus status, String name) {
+    List<String> problems = new ArrayList<>(ofQuorum(status, name));
+    status.members().forEach(member -> problems.addAll(ofProcess("member " + member.id(), member)));
+    return problems;
+  }
+
+  /** Returns the problems of a cluster of hosts, given the catalog's hosts and groups. */
+  static List<String> ofHosts(
+      GroupStatus status, Set<MemberId> hosts, Map<Long, Placement> groups) {
+    List<String> problems = new ArrayList<>(ofQuorum(status, "the catalog"));
+    Set<MemberId> lost = new TreeSet<>(hosts);
+    for (MemberDetail member : status.members()) {
+      MemberId id = RaftHost.hostOf(member.id());
+      lost.remove(id);
+      problems.addAll(ofProcess("host " + id, member));
+      member.own().ifPresent(own -> problems.addAll(ofReplicas(id, own, groups)));
+    }
+    // A host that does not run the catalog knows no members.
+    if (!status.members().isEmpty()) {
+      lost.forEach(
+          id -> problems.add("host " + id + " is lost, and groups still have places on it"));
+    }
+    problems.addAll(ofGroups("have stopped", groups, group -> is(GroupHealth.STOPPED, group)));
+    problems.addAll(ofGroups("are at risk", groups, group -> is(GroupHealth.AT_RISK, group)));
+    problems.addAll(ofGroups("lack a replica", groups, Verdict::lacksReplica));
+    problems.addAll(ofGroups("have yet to complete a move", groups, group -> !group.isSettled()));
+    return problems;
+  }
+
+  private static List<String> ofQuorum(GroupStatus status, String name) {
+    if (status.cluster().value() == 0) {
+      return List.of("the responder waits for a cluster");
+    } else if (!status.running()) {
+      return List.of(name + " does not run on the responder");
+    }
+    List<MemberDetail> voters =
+        status.members().stream()
+            .filter(member -> member.status().role() != ClusterStatus.MemberRole.LEARNER)
+            .toList();
+    int running = (int) voters.stream().filter(member -> member.own().isPresent()).count();
+    String count = "%s of %s voters respond".formatted(running, voters.size());
+    GroupHealth health = GroupHealth.of(voters.size(), voters.size(), running);
+    if (status.leader().isEmpty()) {
+      return List.of(
+          name + (health == GroupHealth.STOPPED ? " has stopped: " : " has no leader: ") + count);
+    }
+    return switch (health) {
+      case HEALTHY -> List.of();
+      case LACKS_REPLICA -> List.of(name + " lacks a replica: " + count);
+      case AT_RISK ->
+          List.of(name + " is at risk: " + count + ", and one more failure would stop it");
+      // The leader has a quorum, which this tool does not reach.
+      case STOPPED -> List.of(name + " has a leader, but only " + count);
+    };
+  }
+
+  private static List<String> ofProcess(String name, MemberDetail member) {
+    OwnState own = member.own().orElse(null);
+    if (own == null) {
+      return List.of(name + " is down, or does not respond at " + member.urls());
+    }
+    List<String> problems = new ArrayList<>();
+    if (!own.ready()) {
+      problems.add(
+          name + " is not ready: " + (own.reason().isEmpty() ? "not running" : own.reason()));
+    }
+    if (own.draining()) {
+      problems.add("the removal of " + name + " is unfinished; wait for it, or repeat it");
+    }
+    return problems;
+  }
+
+  // A host stays ready beside a replica that has failed or lags.
+  private static List<String> ofReplicas(MemberId host, OwnState own, Map<Long, Placement> groups) {
+    List<String> unready =
+        own.unreadyGroups().stream()
+            .filter(id -> !is(GroupHealth.STOPPED, groups.get(id)))
+            .map(id -> id < 0 ? "the catalog" : "group " + id)
+            .toList();
+    return unready.isEmpty() || !own.ready()
+        ? List.of()
+        : List.of("host " + host + " has no ready voter of " + Terminal.shorten(unready));
+  }
+
+  private static List<String> ofGroups(
+      String problem, Map<Long, Placement> groups, Predicate<Placement> has) {
+    List<Long> ids =
+        groups.entrySet().stream()
+            .filter(group -> has.test(group.getValue()))
+            .map(Map.Entry::getKey)
+            .sorted()
+            .toList();
+    return ids.isEmpty()
+        ? List.of()
+        : List.of("groups that " + problem + ": " + Terminal.shorten(ids));
+  }
+
+  // A group that has too few places needs another host, even if its health is worse.
+  private static boolean lacksReplica(Placement group) {
+    return is(GroupHealth.LACKS_REPLICA, group)
+        || group.voters().size() + group.joining().size() < group.replicas();
+  }
+
+  private static boolean is(GroupHealth health, @Nullable Placement group) {
+    return group != null && group.health() == health;
+  }
+}
