@@ -58,10 +58,7 @@ class HostReportTest {
     eventually(() -> assertThat(reported("condition")).isEqualTo("ready"));
 
     host.stopGroup(7).block(WAIT);
-    eventually(
-        () ->
-            assertThat(reported("condition"))
-                .isEqualTo("the replica of group 7 is missing or not ready"));
+    assertThat(reported("condition")).isEqualTo("ready");
 
     host.stop().block(WAIT);
     assertThat(reported("condition")).isEqualTo("stopping");

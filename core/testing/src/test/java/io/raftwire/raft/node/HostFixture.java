@@ -177,6 +177,14 @@ abstract class HostFixture {
     }
   }
 
+  final void awaitHealth(int host, long group, GroupHealth health) {
+    await(
+        () -> {
+          Placement placement = host(host).placements().get(group);
+          return placement != null && placement.health() == health;
+        });
+  }
+
   static Set<MemberId> on(int... ids) {
     return Set.copyOf(ClusterFixture.ids(ids));
   }

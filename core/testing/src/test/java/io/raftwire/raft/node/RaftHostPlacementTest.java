@@ -38,28 +38,13 @@ class RaftHostPlacementTest extends HostFixture {
 
     await(() -> host(1).group(0).isPresent());
     assertThat(add(1, 0, 5)).isEqualTo(5);
-    await(() -> host(4).placements().get(0L).atRisk());
+    awaitHealth(4, 0, GroupHealth.AT_RISK);
     start(3);
     awaitPlaced(0, 1, 2, 3);
     assertThat(read(3, 0)).isEqualTo(5);
-    await(() -> !host(4).placements().get(0L).atRisk());
+    awaitHealth(4, 0, GroupHealth.HEALTHY);
     assertThat(host(4).hosts()).containsOnlyKeys(on(1, 2, 3, 4));
     assertThat(host(4).storedGroups()).isEmpty();
-  }
-
-  @Test
-  void aGroupIsAtRiskWhileAReplicaOnALiveHostIsStopped() {
-    start(1, 2, 3);
-    create(2, 1, 2, 3);
-
-    get(host(3).stopGroup(1));
-    for (int id : new int[] {1, 3}) {
-      await(
-          () -> host(id).placements().get(1L).atRisk() && !host(id).placements().get(0L).atRisk());
-    }
-
-    get(host(3).startGroup(1));
-    await(() -> !host(1).placements().get(1L).atRisk());
   }
 
   @Test
@@ -102,7 +87,7 @@ class RaftHostPlacementTest extends HostFixture {
 
   @Test
   @Tag("long")
-  void aHostThatHasLostItsDirectoryIsReadyOnlyWhenItsReplicasVote() throws Exception {
+  void aHostThatHasLostItsDirectoryGetsItsReplicasBackOnceTheirGroupsRun() throws Exception {
     start(1, 2, 3);
     create(2, 1, 2, 3);
     add(3, 0, 5);
@@ -118,9 +103,11 @@ class RaftHostPlacementTest extends HostFixture {
     assertThat(node(3, 0).id()).isEqualTo(MemberId.of(1L << 48 | 3));
     assertThat(node(3, 0).status().members().removed()).containsExactly(id(3));
     assertThat(host(3).placements().get(1L).joining()).isEqualTo(on(3));
-    assertThat(host(3).isReady()).isFalse();
+    // A stopped group counts against no host.
+    awaitReady(3);
 
     get(host(2).startGroup(1));
+    awaitHealth(3, 1, GroupHealth.HEALTHY);
     awaitReady(3);
     // The next host of a rolling replacement.
     wipe(1);

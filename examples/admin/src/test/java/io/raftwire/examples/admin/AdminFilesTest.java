@@ -137,7 +137,8 @@ class AdminFilesTest {
       lab.ok("restore", file, lab.directory(3));
       RaftNode<Long, Long, Lab.Sum> restored =
           lab.start(lab.node(1, 0).directory(lab.directory(3)).initialMembers(lab.members(1, 2)));
-      lab.awaitCheck(1);
+      lab.awaitProblems(
+          1, "the cluster is at risk: 1 of 1 voters respond, and one more failure would stop it");
       assertThat(restored.propose("last", 10L).block(Lab.PATIENCE)).isEqualTo(100);
       assertThat(restored.propose(1L).block(Lab.PATIENCE)).isEqualTo(101);
       assertThat(lab.admin(1).cluster()).isNotEqualTo(former);

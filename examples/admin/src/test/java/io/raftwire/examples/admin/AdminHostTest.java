@@ -158,7 +158,31 @@ class AdminHostTest {
       lab.awaitCheck(1);
       host(3).stopGroup(2).block(Lab.PATIENCE);
       lab.fails(4, "status", "@1", "--check");
-      assertThat(lab.json("status", "@1").at("/hosts/2/state").asText()).isEqualTo("not ready");
+      lab.awaitProblems(1, "host 3 has no ready voter of group 2", "groups that are at risk: 2");
+      assertThat(lab.json("status", "@1").at("/hosts/2/state").asText()).isEqualTo("ready");
+
+      host(2).stopGroup(2).block(Lab.PATIENCE);
+      for (int id = 1; id <= 3; id++) {
+        lab.awaitProblems(id, "groups that have stopped: 2");
+      }
+      assertThat(lab.json("status", "@1").get("stopped")).hasToString("[2]");
+      assertThat(lab.json("status", "@1").get("atRisk")).isEmpty();
+    }
+  }
+
+  @Test
+  void theCheckFailsAfterARemovalThatFindsNoFreeHost(@TempDir Path root) throws Exception {
+    try (Lab lab = new Lab(root, false)) {
+      deploy(lab, 1, 2, 3, 4, 5);
+      create(1, 1, 1, 2, 3, 4, 5);
+      create(2, 2, 3, 4, 5);
+      lab.awaitCheck(1);
+
+      lab.ok("host", "remove", "@1", "5", "-y");
+
+      lab.awaitProblems(2, "groups that lack a replica: 1");
+      join(lab, 6);
+      lab.awaitCheck(6);
     }
   }
 
@@ -289,7 +313,11 @@ class AdminHostTest {
       lab.fails(4, "status", "@1", "--check");
 
       lab.ok("group", "delete", "@1", "2", "-y");
-      lab.awaitCheck(1);
+      lab.awaitProblems(
+          1,
+          "the catalog is at risk: 1 of 1 voters respond, and one more failure would stop it",
+          "groups that are at risk: 1",
+          "groups that lack a replica: 1");
 
       assertThat(lab.fails(1, "group", "restore", "@1", "2")).doesNotContain(root.toString());
       Files.copy(second, root.resolve("restored/groups.backup"));

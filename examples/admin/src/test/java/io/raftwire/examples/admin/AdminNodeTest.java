@@ -286,7 +286,10 @@ class AdminNodeTest {
         lab.startGenerated(1, 1).start().block(Lab.PATIENCE);
       }
       lab.ok((Object[]) command.get(Lab.PATIENCE.toSeconds(), TimeUnit.SECONDS).split(" ", -1));
-      lab.awaitCheck(1);
+      lab.awaitProblems(
+          1,
+          (host ? "the catalog" : "the cluster")
+              + " is at risk: 1 of 1 voters respond, and one more failure would stop it");
     } finally {
       logger.setLevel(null);
       logger.setAdditive(true);

@@ -212,6 +212,16 @@ final class Lab implements AutoCloseable {
     await(() -> run("", "status", "@" + n, "--check").code() == 0);
   }
 
+  /** Waits until "status --check" fails with exactly these problems. */
+  void awaitProblems(int n, String... problems) {
+    await(
+        () -> {
+          Result result = run("", "status", "@" + n, "--check", "--json");
+          return result.code() == 4
+              && parse(result.out()).findValuesAsText("problem").equals(List.of(problems));
+        });
+  }
+
   /** Starts a host, given the numbers of the initial hosts' URLs. */
   RaftHost<Long, Long, Sum> host(int id, int url, String directory, int... initial) {
     RaftHostBuilder<Long, Long, Sum> builder =

@@ -7,6 +7,8 @@ import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.node.GroupHealth;
+import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.Placement;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftHostBuilder;
@@ -25,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -39,6 +42,9 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
 
   private final Map<Long, NodeInstance> open = new HashMap<>();
   private final Set<Long> stopped = new TreeSet<>();
+  private Supplier<String> condition = () -> "starting";
+  // The reasons for which this host may cease to be ready although it serves; none until it is.
+  private final Set<String> excuses = new HashSet<>();
 
   HostIncarnation(Machine host, String name) {
     super(host, name);
@@ -92,6 +98,7 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
     return placements.size() == cluster.live().size()
         && raft.hosts().equals(hosts)
         && raft.storedGroups().equals(nodes.keySet())
+        && raft.groups().values().stream().allMatch(node -> node.status().ready())
         && nodes.values().stream().allMatch(node -> cluster.groups.containsValue(node.group));
   }
 
@@ -99,7 +106,7 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
   String describe() {
     return super.describe()
         + (running
-            ? ", ready: %b, %s, %s".formatted(raft.isReady(), raft.hosts(), raft.placements())
+            ? ", %s, %s, %s".formatted(condition.get(), raft.hosts(), raft.placements())
             : "");
   }
 
@@ -145,6 +152,39 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
         .filter(group -> group.ended != null && !raft.storedGroups().contains(group.id))
         .forEach(group -> Objects.requireNonNull(group.ended).bury(host));
     loop.repeat(cluster.timeouts(1), () -> running && process.alive(), this::restartGroups);
+    loop.repeat(cluster.timeouts(1) / 4, () -> running && process.alive(), this::checkStaysReady);
+  }
+
+  /** Checks, under all faults, that a host that was ready stays so while it can serve. */
+  private void checkStaysReady() {
+    String now = condition.get();
+    if (excuses.isEmpty() && raft.isReady()) {
+      excuses.addAll(
+          List.of(
+              now,
+              "stopping",
+              "the write-ahead log hangs",
+              NodeStatus.Condition.NO_DISK_SPACE.label()));
+      // A replica that could not join a stopped group is awaited once that runs again.
+      raft.placements()
+          .forEach(
+              (group, placement) -> {
+                if (placement.health() == GroupHealth.STOPPED
+                    && !placement.voters().contains(raft.id())) {
+                  excuses.add("the replica of group " + group + " is missing or not ready");
+                }
+              });
+    } else if (!excuses.isEmpty()
+        && !excuses.contains(now)
+        && (!now.startsWith("catalog: ")
+            || raft.groups().values().stream().anyMatch(node -> node.status().ready()))) {
+      process.violation("was ready and can serve, but reports: " + now);
+    }
+  }
+
+  @Override
+  public void readiness(Supplier<String> reported) {
+    condition = reported;
   }
 
   /** Starts the replicas that have failed or were stopped, as an application would. */

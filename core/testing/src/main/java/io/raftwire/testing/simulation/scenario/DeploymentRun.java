@@ -113,6 +113,11 @@ final class DeploymentRun {
         take(loop.pick(List.of(Step.values())), loop.pick(clusters()));
         settle();
       }
+      if (hosted && !loop.failed() && loop.chance(0.3)) {
+        Cluster drilled = loop.pick(clusters());
+        new SignalDrills(drilled, operator(drilled)).run(false);
+        settle();
+      }
     } finally {
       for (Cluster each : all) {
         each.close();
@@ -302,7 +307,7 @@ final class DeploymentRun {
   private void replaceVolumes(Cluster target) {
     target.initialCount = Math.max(target.initialCount, 2);
     for (Machine host : loop.shuffled(target.hosts).subList(0, (int) loop.between(1, 3))) {
-      await("readiness", target::isReady);
+      await("readiness", operator(target)::mayReplace);
       host.loseDisk();
     }
   }

@@ -4,6 +4,7 @@ package io.raftwire.testing.simulation.scenario;
 
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
+import io.raftwire.raft.node.GroupHealth;
 import io.raftwire.raft.node.Placement;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.testing.simulation.kernel.HostStatistic;
@@ -15,6 +16,7 @@ import io.raftwire.testing.simulation.model.Machine;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -130,10 +132,34 @@ final class HostOperator {
         && cluster.live().stream().allMatch(this::hasItsReplicas);
   }
 
+  /** Returns how many replicas a group should have. Only the catalog knows which resizes won. */
+  int replicas(Group group) {
+    if (resized.contains(group.id)) {
+      return placements().stream()
+          .flatMap(all -> Stream.ofNullable(all.get(group.id)))
+          .mapToInt(Placement::replicas)
+          .max()
+          .orElse(0);
+    }
+    return group.initialMembers.isEmpty() ? 3 : group.initialMembers.size();
+  }
+
+  /** Returns whether the next disk may be replaced: all are ready, and no group has stopped. */
+  boolean mayReplace() {
+    return cluster.isReady()
+        && (!cluster.hosted
+            || placements().stream()
+                .flatMap(all -> all.values().stream())
+                .noneMatch(placement -> placement.health() == GroupHealth.STOPPED));
+  }
+
+  private List<Map<Long, Placement>> placements() {
+    return cluster.up().stream().map(each -> ((HostIncarnation) each).raft.placements()).toList();
+  }
+
   private boolean hasItsReplicas(Group group) {
-    int replicas = group.initialMembers.isEmpty() ? 3 : group.initialMembers.size();
     return !cluster.hosted
         || resized.contains(group.id)
-        || group.up().size() == Math.min(replicas, cluster.hosts.size());
+        || group.up().size() == Math.min(replicas(group), cluster.hosts.size());
   }
 }

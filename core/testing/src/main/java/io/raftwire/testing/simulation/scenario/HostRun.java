@@ -66,6 +66,9 @@ final class HostRun {
       PoisonCommand.run(poisoned.group(), poisoned.workload());
       hosts.awaitConvergence();
     } else if (loop.chance(0.25)) {
+      new SignalDrills(cluster, hosts.operator).run(!removedHost);
+      hosts.awaitConvergence();
+    } else if (loop.chance(0.25)) {
       hosts.stopCleanly(loop.pick(cluster.hosts));
     } else if (loop.chance(0.15)) {
       Map<Group, Workload> groups = new LinkedHashMap<>();
@@ -170,7 +173,7 @@ final class HostRun {
     Group group = hosts.live().get((int) loop.skewed(hosts.live().size() - 1)).group();
     Machine host = loop.pick(cluster.hosts);
     boolean idle = hosts.operator.isIdle();
-    if (losesDisks && idle && cluster.isReady() && loop.chance(0.5)) {
+    if (losesDisks && idle && hosts.operator.mayReplace() && loop.chance(0.5)) {
       loop.count(HostStatistic.HOST_WIPED);
       host.loseDisk();
     } else if (kind == 1 && idle) {

@@ -1,0 +1,200 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.testing.simulation.scenario;
+
+import io.raftwire.raft.node.GroupHealth;
+import io.raftwire.raft.node.NodeStatus;
+import io.raftwire.raft.node.Placement;
+import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.node.RaftNode;
+import io.raftwire.testing.simulation.kernel.HostStatistic;
+import io.raftwire.testing.simulation.kernel.SimulationLoop;
+import io.raftwire.testing.simulation.model.Cluster;
+import io.raftwire.testing.simulation.model.Group;
+import io.raftwire.testing.simulation.model.HostIncarnation;
+import io.raftwire.testing.simulation.model.Machine;
+import io.raftwire.testing.simulation.model.NodeInstance;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Drills that compare the hosts' readiness and the groups' health with what the simulator knows.
+ * Each starts on a settled cluster of hosts without faults, and leaves it healed.
+ */
+final class SignalDrills {
+
+  private final Cluster cluster;
+  private final SimulationLoop loop;
+  private final HostOperator operator;
+  // The number of each group's voters, whether or not they run.
+  private final Map<Group, Integer> voters = new LinkedHashMap<>();
+  private int catalogVoters;
+
+  SignalDrills(Cluster cluster, HostOperator operator) {
+    this.cluster = cluster;
+    this.loop = cluster.loop;
+    this.operator = operator;
+  }
+
+  /** Runs one of the drills, given whether it may remove a host. */
+  void run(boolean mayRemove) {
+    cluster.await(() -> "the placements do not settle", operator::isSettled);
+    if (loop.failed()) {
+      return;
+    }
+    countVoters();
+    awaitTrueSignals();
+    if (mayRemove && cluster.hosts.size() > 2 && loop.chance(0.3)) {
+      removeHost();
+    } else if (loop.chance(0.6)) {
+      failGroupsAndHosts();
+    } else {
+      roll();
+    }
+    cluster.heal();
+  }
+
+  private void countVoters() {
+    cluster.live().forEach(group -> voters.put(group, group.up().size()));
+    catalogVoters = cluster.up().size();
+  }
+
+  private static RaftHost<?, ?, ?> raft(Machine host) {
+    return ((HostIncarnation) Objects.requireNonNull(host.current)).raft;
+  }
+
+  /** Removes a host that stays away, so that some groups may find no other. */
+  private void removeHost() {
+    loop.count(HostStatistic.DRILL_HOST_STAYS_REMOVED);
+    Machine host = loop.pick(cluster.hosts);
+    host.downUntil = Long.MAX_VALUE;
+    Command removal = operator.remove(host, raft(host).id());
+    cluster.await(() -> "the removal does not complete", removal::isDone);
+    host.crash(false);
+    cluster.await(
+        () -> "the groups do not settle after a removal",
+        () -> cluster.live().stream().allMatch(Group::isSettled));
+    countVoters();
+    awaitTrueSignals();
+  }
+
+  /** Fails replicas and hosts for good, and restarts one host beside them. */
+  private void failGroupsAndHosts() {
+    loop.count(HostStatistic.DRILL_GROUPS_FAILED);
+    cluster.restarting = false;
+    for (Group group : cluster.live()) {
+      double share = loop.pick(List.of(0.0, 0.4, 1.0));
+      for (NodeInstance node : group.up()) {
+        if (loop.chance(share)) {
+          loop.note(node + " is killed");
+          node.raft().kill().onErrorComplete().subscribe();
+        }
+      }
+    }
+    List<Machine> hosts = loop.shuffled(cluster.hosts);
+    for (Machine dead : hosts.subList(1, 1 + loop.random.nextInt(hosts.size()))) {
+      dead.downUntil = Long.MAX_VALUE;
+      dead.crash(false);
+    }
+    loop.run(cluster.timeouts(1));
+    awaitTrueSignals();
+    // A host that starts learns its places from the catalog.
+    if (hasQuorum(cluster.up().size(), catalogVoters)) {
+      hosts.get(0).crash(false);
+      awaitReady(hosts.get(0));
+      awaitTrueSignals();
+    }
+  }
+
+  /** Restarts or replaces one host after the other, each as soon as the previous one is ready. */
+  private void roll() {
+    loop.count(HostStatistic.DRILL_ROLLING_UPDATE);
+    boolean replaces =
+        cluster.initialCount > 1
+            && catalogVoters > 2
+            && voters.values().stream().allMatch(count -> count > 2)
+            && loop.chance(0.7);
+    for (Machine host : loop.shuffled(cluster.hosts)) {
+      Map<Long, Long> committed = new LinkedHashMap<>();
+      raft(host).groups().forEach((id, node) -> committed.put(id, node.status().commitIndex()));
+      if (replaces) {
+        host.loseDisk();
+      } else {
+        host.crash(loop.chance(0.5));
+      }
+      awaitReady(host);
+      if (loop.failed()) {
+        return;
+      }
+      committed.forEach((id, index) -> requireVoter(host, id, index));
+    }
+  }
+
+  private void requireVoter(Machine host, long group, long index) {
+    RaftNode<?, ?, ?> node = raft(host).group(group).orElse(null);
+    NodeStatus status = node == null ? null : node.status();
+    if (node == null
+        || status == null
+        || status.appliedIndex() < index
+        || !status.members().voters().contains(node.id())) {
+      loop.violation(
+          "host %s is ready before it votes in group %s and has applied index %s: %s"
+              .formatted(host.id, group, index, status));
+    }
+  }
+
+  private void awaitReady(Machine host) {
+    cluster.await(
+        () -> "host " + host.id + " does not become ready",
+        () -> {
+          for (int i = 0; i < 32 && !isReady(host); i++) {
+            loop.run(cluster.timeouts(1) / 16);
+          }
+          return isReady(host);
+        });
+  }
+
+  private static boolean isReady(Machine host) {
+    return host.current != null && host.current.responds() && raft(host).isReady();
+  }
+
+  private void awaitTrueSignals() {
+    cluster.await(() -> "false signals: " + falseSignals(), () -> falseSignals().isEmpty());
+  }
+
+  private List<String> falseSignals() {
+    List<String> found = new ArrayList<>();
+    for (Machine host : cluster.hosts.stream().filter(each -> each.current != null).toList()) {
+      Map<Long, Placement> placements = raft(host).placements();
+      boolean serves = hasQuorum(cluster.up().size(), catalogVoters);
+      for (Map.Entry<Group, Integer> each : voters.entrySet()) {
+        Group group = each.getKey();
+        serves |= group.node(host) != null && hasQuorum(group.up().size(), each.getValue());
+        GroupHealth health = health(group, each.getValue());
+        Placement placement = placements.get(group.id);
+        if (placement == null || placement.health() != health) {
+          found.add(group + " is " + health + ", but host " + host.id + " reports " + placement);
+        }
+      }
+      if (isReady(host) != serves) {
+        found.add("host " + host.id + (serves ? " serves, but is not ready" : " is ready"));
+      }
+    }
+    return found;
+  }
+
+  private GroupHealth health(Group group, int size) {
+    int running = group.up().size();
+    if (!hasQuorum(running - 1, size)) {
+      return hasQuorum(running, size) ? GroupHealth.AT_RISK : GroupHealth.STOPPED;
+    }
+    return running < operator.replicas(group) ? GroupHealth.LACKS_REPLICA : GroupHealth.HEALTHY;
+  }
+
+  private static boolean hasQuorum(int running, int size) {
+    return 2 * running > size;
+  }
+}

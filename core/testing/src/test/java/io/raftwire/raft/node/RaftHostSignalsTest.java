@@ -1,0 +1,114 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node;
+
+import static io.raftwire.raft.node.ClusterFixture.await;
+import static io.raftwire.raft.node.ClusterFixture.get;
+import static io.raftwire.raft.node.ClusterFixture.id;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
+
+/** The readiness of hosts, and the health of groups. */
+@Tag("long")
+class RaftHostSignalsTest extends HostFixture {
+
+  @Test
+  void aGroupThatFailsCountsAgainstNoHost() {
+    start(1, 2, 3, 4, 5);
+    create(2, 1, 2, 3);
+
+    get(host(3).stopGroup(1));
+    awaitHealth(5, 1, GroupHealth.AT_RISK);
+    awaitReady(3);
+    get(host(2).stopGroup(1).then(host(1).stopGroup(1)));
+    for (int id = 1; id <= 5; id++) {
+      awaitHealth(id, 1, GroupHealth.STOPPED);
+      awaitHealth(id, 0, GroupHealth.HEALTHY);
+    }
+    awaitReady(1, 2, 3, 4, 5);
+
+    get(host(1).stop());
+    start(1);
+    awaitReady(1);
+    awaitHealth(1, 1, GroupHealth.STOPPED);
+  }
+
+  @Test
+  void aReplicaThatFailsOnlyOnARestartedHostHoldsItBack() {
+    // A pause must not make the other hosts seem to be down.
+    settings = builder -> builder.electionTimeout(Duration.ofSeconds(2));
+    start(1, 2, 3);
+    create(2, 1, 2, 3);
+    get(host(3).stop());
+    machines =
+        group -> {
+          if (group == 1) {
+            throw new IllegalStateException("a faulty release");
+          }
+          return new Sum();
+        };
+
+    start(3);
+    get(host(3).createGroup(2, on(3)).flatMap(RaftNode::readIndex));
+
+    assertThat(host(3).isReady()).isFalse();
+    machines = group -> new Sum();
+    get(host(3).startGroup(1));
+    awaitReady(3);
+  }
+
+  @Test
+  void aHostStaysReadyWhileItsNewReplicaCatchesUp() {
+    start(1, 2, 3, 4);
+    create(1, 1, 2, 3);
+    get(host(2).stopGroup(0).then(host(3).stopGroup(0)));
+    awaitReady(4);
+
+    CompletableFuture<Void> removal = host(1).removeHost(id(3)).toFuture();
+    await(() -> host(4).group(0).isPresent());
+
+    awaitReady(4);
+    get(host(2).startGroup(0));
+    get(Mono.fromFuture(removal));
+  }
+
+  @Test
+  void aReplacementIsAwaitedAgainOnceItsStoppedGroupRuns() throws IOException {
+    settings = builder -> builder.electionTimeout(Duration.ofSeconds(2));
+    start(1, 2, 3);
+    create(1, 1, 2, 3);
+    wipe(3);
+    get(host(2).stopGroup(0));
+    start(3);
+    awaitReady(3);
+    get(host(3).stopGroup(0));
+
+    get(host(2).startGroup(0));
+
+    await(() -> !host(3).isReady());
+    get(host(3).startGroup(0));
+    awaitReady(3);
+    assertThat(node(3, 0).status().members().voters()).contains(node(3, 0).id());
+  }
+
+  @Test
+  void withoutTheCatalogAHostIsReadyWhileOneOfItsGroupsServes() {
+    start(1, 2, 3, 4, 5);
+    create(1, 1, 2, 3);
+
+    get(Mono.when(host(3).kill(), host(4).kill(), host(5).kill()));
+    awaitHealth(1, 0, GroupHealth.AT_RISK);
+    awaitReady(1, 2);
+
+    get(host(2).stopGroup(0));
+    await(() -> !host(1).isReady() && !host(2).isReady());
+    get(host(2).startGroup(0));
+    awaitReady(1, 2);
+  }
+}

@@ -1,0 +1,130 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftwire.ClusterId;
+import io.raftwire.MemberId;
+import io.raftwire.PeerUrls;
+import io.raftwire.raft.node.ClusterStatus.MemberRole;
+import io.raftwire.raft.node.ClusterStatus.MemberStatus;
+import io.raftwire.raft.node.GroupHealth;
+import io.raftwire.raft.node.Placement;
+import io.raftwire.raft.node.admin.GroupStatus;
+import io.raftwire.raft.node.admin.GroupStatus.MemberDetail;
+import io.raftwire.raft.node.admin.GroupStatus.OwnState;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Each letter is a member: ready (r), down (d), not ready (n), a ready learner (l), being removed
+ * (x), or ready without its replica of group 7 (g) or of the catalog (c).
+ */
+class VerdictTest {
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          rrr   | true  | ''
+          rrrl  | true  | ''
+          rrn   | true  | member 3 is not ready: lagging
+          rrl   | true  | it is at risk: 2 of 2 voters respond, and one more failure would stop it
+          rrrrd | true  | it lacks a replica: 4 of 5 voters respond / member 5 is down, or does not respond at http://h5:1
+          nnn   | false | it has no leader: 3 of 3 voters respond / member 1 is not ready: lagging / member 2 is not ready: lagging / member 3 is not ready: lagging
+          nd    | false | it has stopped: 1 of 2 voters respond / member 1 is not ready: lagging / member 2 is down, or does not respond at http://h2:1
+          """)
+  void namesTheProblemsOfMembers(String members, boolean leader, String problems) {
+    assertThat(String.join(" / ", Verdict.ofMembers(status(members, leader), "it")))
+        .isEqualTo(problems);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          rrr  | 123  | HEALTHY       | 123  | '' | 3 | ''
+          rrg  | 123  | STOPPED       | 123  | '' | 3 | groups that have stopped: 7
+          rrg  | 123  | AT_RISK       | 123  | '' | 3 | host 3 has no ready voter of group 7 / groups that are at risk: 7
+          rrg  | 123  | HEALTHY       | 123  | '' | 3 | host 3 has no ready voter of group 7
+          rrc  | 123  | HEALTHY       | 123  | '' | 3 | host 3 has no ready voter of the catalog
+          rrr  | 123  | AT_RISK       | 12   | '' | 3 | groups that are at risk: 7 / groups that lack a replica: 7
+          rrrr | 1234 | LACKS_REPLICA | 1234 | '' | 5 | groups that lack a replica: 7
+          rrrr | 1234 | HEALTHY       | 123  | 4  | 3 | groups that have yet to complete a move: 7
+          rrrx | 1234 | HEALTHY       | 123  | '' | 3 | the removal of host 4 is unfinished; wait for it, or repeat it
+          rrrn | 1234 | HEALTHY       | 123  | '' | 3 | host 4 is not ready: lagging
+          rrr  | 1234 | HEALTHY       | 123  | '' | 3 | host 4 is lost, and groups still have places on it
+          rr   | 12   | HEALTHY       | 123  | '' | 3 | the catalog is at risk: 2 of 2 voters respond, and one more failure would stop it
+          """)
+  void namesTheProblemsOfHosts(
+      String members,
+      String hosts,
+      GroupHealth health,
+      String voters,
+      String joining,
+      int replicas,
+      String problems) {
+    Placement group =
+        new Placement(ClusterId.of(1), ids(voters), ids(joining), Set.of(), replicas, health);
+
+    List<String> found = Verdict.ofHosts(status(members, true), ids(hosts), Map.of(7L, group));
+
+    assertThat(String.join(" / ", found)).isEqualTo(problems);
+  }
+
+  @Test
+  void shortensLongLists() {
+    Placement stopped =
+        new Placement(ClusterId.of(1), ids("123"), Set.of(), Set.of(), 3, GroupHealth.STOPPED);
+    Map<Long, Placement> groups =
+        LongStream.range(0, 500).boxed().collect(Collectors.toMap(id -> id, id -> stopped));
+
+    assertThat(Verdict.ofHosts(status("rrr", true), ids("123"), groups))
+        .containsExactly("groups that have stopped: 0, 1, 2, 3, 4, 5, 6, 7, 8, 9 and 490 more");
+  }
+
+  private static Set<MemberId> ids(String digits) {
+    return digits.chars().mapToObj(digit -> MemberId.of(digit - '0')).collect(Collectors.toSet());
+  }
+
+  private static GroupStatus status(String members, boolean leader) {
+    MemberId first = MemberId.of(1);
+    return new GroupStatus(
+        0,
+        ClusterId.of(1),
+        first,
+        true,
+        leader ? Optional.of(first) : Optional.empty(),
+        1,
+        1,
+        IntStream.range(0, members.length())
+            .mapToObj(i -> member(i + 1, members.charAt(i)))
+            .toList(),
+        Optional.empty());
+  }
+
+  private static MemberDetail member(int id, char state) {
+    List<Long> unready = state == 'g' ? List.of(7L) : state == 'c' ? List.of(-2L) : List.of();
+    OwnState own =
+        new OwnState(state != 'n', state == 'n' ? "lagging" : "", 1, 1, unready, state == 'x');
+    MemberRole role = state == 'l' ? MemberRole.LEARNER : MemberRole.FOLLOWER;
+    return new MemberDetail(
+        MemberId.of(id),
+        PeerUrls.of("http://h" + id + ":1"),
+        0,
+        new MemberStatus(role, OptionalLong.empty(), Optional.empty()),
+        state == 'd' ? Optional.empty() : Optional.of(own));
+  }
+}
