@@ -295,7 +295,7 @@ final class Host implements Service {
   }
 
   boolean isLogHung() {
-    return log.pace() == LogWriter.Pace.HUNG;
+    return shared.monitor().own().getHung();
   }
 
   <T> Mono<T> onIoThread(Callable<T> work) {
