@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The fields of each result, which are the same in tables and in JSON. */
@@ -87,16 +88,9 @@ final class Reports {
             .put("state", state(status))
             .put("groups", groups.size())
             .put("changing", places.stream().filter(place -> !place.isSettled()).count());
-    for (Map.Entry<String, GroupHealth> list :
-        List.of(
-            Map.entry("stopped", GroupHealth.STOPPED),
-            Map.entry("atRisk", GroupHealth.AT_RISK),
-            Map.entry("lackingAReplica", GroupHealth.LACKS_REPLICA))) {
-      ArrayNode ids = result.putArray(list.getKey());
-      groups.stream()
-          .filter(group -> placement(group).health() == list.getValue())
-          .forEach(group -> ids.add(group.group()));
-    }
+    list(result.putArray("stopped"), groups, place -> place.health() == GroupHealth.STOPPED);
+    list(result.putArray("atRisk"), groups, place -> place.health() == GroupHealth.AT_RISK);
+    list(result.putArray("lackingAReplica"), groups, Verdict::lacksReplica);
     // The catalog lacks a host that has yet to vote, and keeps a lost one while it has replicas.
     Map<MemberId, PeerUrls> urls = new TreeMap<>(listed);
     Map<MemberId, String> states = new TreeMap<>();
@@ -119,6 +113,13 @@ final class Reports {
                     "joining",
                     places.stream().filter(place -> place.joining().contains(id)).count()));
     return result;
+  }
+
+  private static void list(ArrayNode ids, List<GroupStatus> groups, Predicate<Placement> has) {
+    groups.stream()
+        .filter(group -> has.test(placement(group)))
+        .map(GroupStatus::group)
+        .forEach(ids::add);
   }
 
   static Placement placement(GroupStatus group) {

@@ -122,7 +122,7 @@ final class Verdict {
   }
 
   // A group that has too few places needs another host, even if its health is worse.
-  private static boolean lacksReplica(Placement group) {
+  static boolean lacksReplica(Placement group) {
     return is(GroupHealth.LACKS_REPLICA, group)
         || group.voters().size() + group.joining().size() < group.replicas();
   }
