@@ -107,6 +107,14 @@ groups:
         annotations:
           summary: "Errors have stopped {{ $value }} of the groups on {{ $labels.instance }}"
           description: "Each has one replica fewer until it is started again. The log names the groups and the causes."
+      - alert: RaftwireGroupsStopped
+        expr: raftwire_host_stopped_groups > 0
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} of the groups have no quorum, as seen from {{ $labels.instance }}"
+          description: "They serve no writes or linearizable reads. raftwire-admin status names them. Start the hosts that are down."
       # A rolling update puts groups at risk too, but for a shorter time.
       - alert: RaftwireGroupsAtRisk
         expr: raftwire_host_at_risk_groups > 0

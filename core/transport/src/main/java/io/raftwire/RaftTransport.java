@@ -36,6 +36,14 @@ public interface RaftTransport {
   ClusterId clusterId();
 
   /**
+   * Returns the recorder of this transport, so that a decorator can record what it changes. By
+   * default it does nothing.
+   */
+  default TransportRecorder recorder() {
+    return TransportRecorder.noop();
+  }
+
+  /**
    * Binds the listen addresses and starts to dial the peers. Completes when every address is bound;
    * if one cannot be bound, fails and leaves nothing open. Only the first subscription does the
    * work. A stopped transport cannot be restarted.

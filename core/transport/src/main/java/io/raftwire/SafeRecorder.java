@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,6 +72,11 @@ final class SafeRecorder implements TransportRecorder {
   @Override
   public void certificateExpires(Instant notAfter, Duration validity) {
     runSafely(() -> recorder.certificateExpires(notAfter, validity));
+  }
+
+  @Override
+  public void partitions(BiPredicate<MemberId, PeerRecorder.Direction> partitioned) {
+    runSafely(() -> recorder.partitions(partitioned));
   }
 
   @Override

@@ -4,6 +4,7 @@ package io.raftwire;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.function.BiPredicate;
 import reactor.core.publisher.Mono;
 
 /**
@@ -70,6 +71,15 @@ public interface TransportRecorder {
    * @param validity the length of the certificate's whole validity period
    */
   default void certificateExpires(Instant notAfter, Duration validity) {}
+
+  /**
+   * Provides the partitions that a decorator of the transport injects. The connections stay open,
+   * so no other measurement shows them. A later call replaces an earlier one.
+   *
+   * @param partitioned whether all messages to or from a peer are now dropped; it may be called on
+   *     any thread
+   */
+  default void partitions(BiPredicate<MemberId, PeerRecorder.Direction> partitioned) {}
 
   /**
    * Returns this member's current figures for the dashboards of its peers, as a JSON text of at

@@ -47,6 +47,7 @@ class TransportRecorderTest {
     recorder.inboundStallBegan();
     recorder.inboundStalled(Duration.ZERO);
     recorder.certificatesReloaded();
+    recorder.partitions((peer, direction) -> false);
     recorder.report().block();
     recorder.certificateReloadFailed();
     for (PeerRecorder peer :

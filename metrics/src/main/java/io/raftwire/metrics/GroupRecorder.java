@@ -7,19 +7,23 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.TransportRecorder;
+import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.spi.RequestTracer;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Records one run of a group, its transport view and all its peers. It is a single small object
- * because a host has thousands. Except at a leader change, recording takes no lock and allocates
- * nothing: it writes the group's own fields, which a scrape reads, and the host's striped counters.
+ * because a host has thousands. Except at a leader change and a leader's tick, recording takes no
+ * lock and allocates nothing: it writes the group's own fields, which a scrape reads, and the
+ * host's striped counters.
  */
 final class GroupRecorder extends ReplicaHealth implements TransportRecorder, PeerRecorder {
 
@@ -32,6 +36,8 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
       PeerLeaders leaders,
       LongAdder committed,
       LongAdder applied) {}
+
+  private static final long[] NO_LAGS = {};
 
   final long id;
   final Bytes sent = new Bytes();
@@ -47,6 +53,8 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
   private volatile long leader; // A member id, or 0 if none is known.
   private volatile boolean quiescent;
   private volatile int pending;
+  // Pairs of a member id and its lag, or -1. An idle leader keeps them, so they must be small.
+  private volatile long[] lags = NO_LAGS;
 
   /**
    * Creates the recorder of a group that has no leader yet.
@@ -87,6 +95,15 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
     return hasLeader() ? 0 : host.clock().monotonicTime() - leaderlessSinceNanos;
   }
 
+  /** Merges the lags that a leader sees into the maximum of each host, which is -1 if unknown. */
+  void addLags(Map<MemberId, Long> hosts) {
+    long[] pairs = lags;
+    for (int i = 0; i < pairs.length; i += 2) {
+      MemberId of = RaftHost.hostOf(MemberId.of(pairs[i]));
+      hosts.merge(of, pairs[i + 1], (a, b) -> a < 0 || b < 0 ? -1 : Math.max(a, b));
+    }
+  }
+
   void quiescent(boolean now) {
     quiescent = now;
   }
@@ -116,6 +133,9 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
   public void status(NodeStatus now) {
     long peerBefore = leadingPeer();
     super.status(now);
+    if (!isLeader()) {
+      lags = NO_LAGS;
+    }
     // The first status is the baseline, so that a recovered log does not count as throughput.
     if (hasStatus) {
       addProgress(host.committed(), now.commitIndex() - commitIndex);
@@ -132,6 +152,20 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
       leaderlessSinceNanos = host.clock().monotonicTime();
     }
     setLeader(now.leader().isPresent() ? now.leader().orElseThrow().value() : 0, peerBefore);
+  }
+
+  @Override
+  public void cluster(MemberId local, Supplier<ClusterStatus> view) {
+    if (isLeader()) {
+      var members = view.get().members();
+      long[] pairs = new long[2 * members.size()];
+      int next = 0;
+      for (var member : members.entrySet()) {
+        pairs[next++] = member.getKey().value();
+        pairs[next++] = member.getValue().lag().orElse(-1);
+      }
+      lags = pairs;
+    }
   }
 
   private void setLeader(long member, long peerBefore) {

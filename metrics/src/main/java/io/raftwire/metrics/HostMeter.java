@@ -56,12 +56,15 @@ public enum HostMeter implements DocumentedMeter {
       GAUGE,
       "",
       "Groups that an error stopped, until they are started again or removed"),
+  /** Groups without a quorum. */
+  STOPPED_GROUPS(
+      "raftwire.host.stopped.groups", GAUGE, "", "Groups of all hosts that have no quorum"),
   /** Groups that one more failure would stop. */
   AT_RISK_GROUPS(
       "raftwire.host.at.risk.groups",
       GAUGE,
       "",
-      "Groups of all hosts that have no quorum, or would lose it if one more host failed"),
+      "Groups of all hosts that have a quorum, but would lose it if one more host failed"),
   /** The ids of the busiest groups. */
   BUSIEST_GROUP(
       "raftwire.host.busiest.group",

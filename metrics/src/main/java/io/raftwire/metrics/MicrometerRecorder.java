@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.raftwire.MemberId;
 import io.raftwire.PeerRecorder;
+import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.TransportRecorder;
 import io.raftwire.metrics.report.Link;
 import io.raftwire.metrics.report.Reports;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
@@ -55,6 +57,7 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
   private final Reports reports;
   private final Mono<String> report;
   private volatile @Nullable MemberId member;
+  private volatile BiPredicate<MemberId, Direction> partitioned = (peer, direction) -> false;
   private final ConcurrentMap<Object, MeterSet> peers = new ConcurrentHashMap<>();
 
   private MicrometerRecorder(Builder builder) {
@@ -107,6 +110,11 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
   }
 
   @Override
+  public void partitions(BiPredicate<MemberId, Direction> partitioned) {
+    this.partitioned = partitioned;
+  }
+
+  @Override
   public Mono<String> report() {
     return report;
   }
@@ -127,7 +135,9 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
     if (before != null) {
       before.close();
     }
-    Link link = new Link(clock::monotonicTime);
+    Link link =
+        new Link(
+            clock::monotonicTime, way -> key instanceof MemberId id && partitioned.test(id, way));
     return new RaftwirePeerRecorder(
         names.contains(MeterNames.RAFTWIRE) ? meters : unpublished,
         names.contains(MeterNames.ETCD) ? new EtcdPeerRecorder(meters) : new PeerRecorder() {},

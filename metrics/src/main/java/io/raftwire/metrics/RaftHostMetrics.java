@@ -7,24 +7,26 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.observation.ObservationRegistry;
 import io.raftwire.ClusterId;
+import io.raftwire.MemberId;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.TransportRecorder;
 import io.raftwire.metrics.report.Reports;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the meters of a host with many groups: {@link HostMeter}, part of {@link NodeMeter},
@@ -49,7 +51,6 @@ public final class RaftHostMetrics implements HostRecorder {
   private final Set<Long> failed = ConcurrentHashMap.newKeySet();
   private final List<BusiestGroups> busiest;
   private int ranks; // Guarded by this.
-  private volatile @Nullable Scan lastScan;
 
   /**
    * Registers the host's meters in the given registry.
@@ -103,6 +104,13 @@ public final class RaftHostMetrics implements HostRecorder {
         Stream.of(Direction.values())
             .map(direction -> new BusiestGroups(groups.values(), direction, clock))
             .toList();
+    reports.detail("lags", this::lags);
+  }
+
+  private Map<MemberId, Long> lags() {
+    Map<MemberId, Long> lags = new HashMap<>();
+    groups.values().forEach(group -> group.addLags(lags));
+    return lags;
   }
 
   /** Registers or removes the gauges that have a value only with enough groups. */
@@ -160,6 +168,7 @@ public final class RaftHostMetrics implements HostRecorder {
   @Override
   public void stopped() {
     host.health().stopped();
+    meters.gaugeIfKnown(HostMeter.STOPPED_GROUPS, null);
     meters.gaugeIfKnown(HostMeter.AT_RISK_GROUPS, null);
   }
 
@@ -180,23 +189,32 @@ public final class RaftHostMetrics implements HostRecorder {
 
   @Override
   public void groupsAtRisk(Supplier<List<Long>> ids) {
-    lastScan = null;
-    meters.gaugeIfKnown(HostMeter.AT_RISK_GROUPS, () -> atRisk(ids).size());
-    reports.detail("atRisk", () -> summarize(atRisk(ids)));
+    publish(HostMeter.AT_RISK_GROUPS, "atRisk", ids);
+  }
+
+  @Override
+  public void groupsStopped(Supplier<List<Long>> ids) {
+    publish(HostMeter.STOPPED_GROUPS, "stopped", ids);
+  }
+
+  private void publish(HostMeter meter, String detail, Supplier<List<Long>> ids) {
+    var last = new AtomicReference<>(new Scan(List.of(), host.clock().monotonicTime()));
+    meters.gaugeIfKnown(meter, () -> scan(ids, last).size());
+    reports.detail(detail, () -> summarize(scan(ids, last)));
   }
 
   /**
    * Reuses a result for 100 times as long as it took, but for at most 5 s. Each scrape, sample and
    * report would otherwise examine every group of the cluster.
    */
-  private List<Long> atRisk(Supplier<List<Long>> source) {
+  private List<Long> scan(Supplier<List<Long>> source, AtomicReference<Scan> last) {
     long start = host.clock().monotonicTime();
-    Scan scan = lastScan;
-    if (scan == null || start - scan.expiry() >= 0) {
+    Scan scan = Objects.requireNonNull(last.get());
+    if (start - scan.expiry() >= 0) {
       List<Long> ids = source.get();
       long took = host.clock().monotonicTime() - start;
       scan = new Scan(ids, start + Math.min(100 * took, Duration.ofSeconds(5).toNanos()));
-      lastScan = scan;
+      last.set(scan);
     }
     return scan.ids();
   }

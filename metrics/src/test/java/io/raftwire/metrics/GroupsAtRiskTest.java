@@ -42,7 +42,10 @@ class GroupsAtRiskTest {
       awaitMeters(one, "at_risk_groups 1.0", "groups 1.0");
 
       three.kill();
-      awaitMeters(one, "at_risk_groups 2.0", "groups 1.0");
+      awaitMeters(one, "at_risk_groups 2.0", "stopped_groups 0.0", "groups 1.0");
+
+      two.kill();
+      awaitMeters(one, "stopped_groups 2.0", "at_risk_groups 0.0");
     }
   }
 

@@ -62,6 +62,7 @@ final class HostCluster {
     assertThat(values("Groups without a leader")).containsOnly(0L);
     assertThat(values("Longest time without a leader")).containsOnly(0L);
     assertThat(values("Failed groups")).containsOnly(0L);
+    assertThat(values("Stopped groups")).containsOnly(0L);
     assertThat(values("Groups at risk")).containsOnly(0L);
   }
 

@@ -158,8 +158,11 @@ class PrometheusInteropTest {
           () -> {
             assertThat(cluster.values("Groups without a leader")).containsExactly(30L, null, null);
             assertThat(cluster.values("Leaders per host")).containsExactly(0L, null, null);
-            assertThat(cluster.values("Groups at risk")).containsExactly(30L, null, null);
-            assertThat(alerts(prometheus)).contains("RaftwireGroupsAtRisk");
+            assertThat(cluster.values("Stopped groups")).containsExactly(30L, null, null);
+            assertThat(cluster.values("Groups at risk")).containsExactly(0L, null, null);
+            assertThat(alerts(prometheus))
+                .contains("RaftwireGroupsStopped")
+                .doesNotContain("RaftwireGroupsAtRisk");
           });
       one.skip(Duration.ofSeconds(30));
       eventually(

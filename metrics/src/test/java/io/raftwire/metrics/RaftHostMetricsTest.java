@@ -15,6 +15,9 @@ import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.metrics.report.Reports;
 import io.raftwire.raft.RaftRole;
+import io.raftwire.raft.node.ClusterStatus;
+import io.raftwire.raft.node.ClusterStatus.MemberRole;
+import io.raftwire.raft.node.ClusterStatus.MemberStatus;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RequestException.Reason;
@@ -23,7 +26,9 @@ import io.raftwire.raft.node.spi.NodeRecorder;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -54,7 +59,7 @@ class RaftHostMetricsTest {
   }
 
   @Test
-  void groupTakesAtMost300BytesAndRecordingAllocatesNothing() {
+  void groupTakesAtMost320BytesAndRecordingAllocatesNothing() {
     NodeRecorder group = host.group(0);
     List<NodeStatus> statuses = IntStream.range(0, 10_000).mapToObj(i -> leader(i, i)).toList();
     reportEverything(group, 1);
@@ -64,7 +69,7 @@ class RaftHostMetricsTest {
     LongStream.range(1, 10).forEach(host::group);
     // All that is allocated, and so an upper bound of what is retained.
     assertThat(allocatedBytes(() -> LongStream.range(10, 10_010).forEach(host::group)))
-        .isBetween(10_000L, 10_000L * 300);
+        .isBetween(10_000L, 10_000L * 320);
     Runnable record =
         () ->
             statuses.forEach(
@@ -279,6 +284,30 @@ class RaftHostMetricsTest {
   }
 
   @Test
+  void theLagOfAHostIsTheLargestOfItsReplicasAndUnknownIfOneIs() {
+    Reports reports = Reports.of(registry);
+    NodeRecorder one = lead(1, MemberId.of(2), OptionalLong.of(5));
+    lead(2, MemberId.of(1L << 48 | 2), OptionalLong.of(3)); // joined again
+    assertThat(reports.report(MemberId.of(1))).contains("\"lags\":{\"2\":5}");
+
+    lead(3, MemberId.of(2), OptionalLong.empty());
+    assertThat(reports.report(MemberId.of(1))).contains("\"lags\":{\"2\":-1}");
+
+    host.groupStopped(3);
+    one.status(follower(Optional.of(MemberId.of(2))));
+    assertThat(reports.report(MemberId.of(1))).contains("\"lags\":{\"2\":3}");
+  }
+
+  private NodeRecorder lead(long group, MemberId follower, OptionalLong lag) {
+    NodeRecorder recorder = host.group(group);
+    recorder.status(leader(9, 9));
+    var members = Map.of(follower, new MemberStatus(MemberRole.FOLLOWER, lag, Optional.empty()));
+    MemberId local = MemberId.of(1);
+    recorder.cluster(local, () -> new ClusterStatus(Optional.of(local), 1, 9, members));
+    return recorder;
+  }
+
+  @Test
   void groupsAtRiskAreReusedForAHundredTimesTheirCost() {
     AtomicLong scans = new AtomicLong();
     host.groupsAtRisk(
@@ -297,6 +326,7 @@ class RaftHostMetricsTest {
   void metersHaveTheDocumentedNamesAndSurviveGarbageCollection() {
     host.group(SELECTED).status(follower(Optional.of(MemberId.of(2))));
     host.groupsAtRisk(List::of);
+    host.groupsStopped(List::of);
     System.gc(); // a registry refers to the state of a gauge weakly
 
     String text = registry.scrape();

@@ -183,6 +183,7 @@ class TrueNodeMetersTest {
             host.of("etcd.server.is.leader").isEqualTo(host.equals(own) ? 1 : 0);
             host.of("etcd.server.has.leader").isOne();
             host.of("raftwire.host.unready.groups").isZero();
+            host.of("raftwire.host.stopped.groups").isZero();
             host.of("raftwire.host.at.risk.groups").isOne();
             host.of("raftwire.host.busiest.group", "direction", "send").isEqualTo(2);
           }
@@ -194,6 +195,7 @@ class TrueNodeMetersTest {
     other.assertAbsent(
         "raftwire.node.ready",
         "etcd.server.has.leader",
+        "raftwire.host.stopped.groups",
         "raftwire.host.at.risk.groups",
         "raftwire.host.busiest.group");
     Flux.range(0, 3).flatMap(n -> group.propose("").onErrorComplete()).subscribe();

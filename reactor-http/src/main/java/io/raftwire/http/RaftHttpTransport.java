@@ -15,6 +15,7 @@ import io.raftwire.RaftTransport;
 import io.raftwire.SendOutcome;
 import io.raftwire.TransportEvent;
 import io.raftwire.TransportFactory;
+import io.raftwire.TransportRecorder;
 import io.raftwire.TransportStoppedException;
 import io.raftwire.UnknownPeerException;
 import io.raftwire.http.TransportLifecycle.State;
@@ -70,7 +71,7 @@ import reactor.netty.http.server.HttpServerRoutes;
  */
 public final class RaftHttpTransport implements RaftTransport {
 
-  /** The path at which the peer port serves {@link io.raftwire.TransportRecorder#report}. */
+  /** The path at which the peer port serves {@link TransportRecorder#report}. */
   public static final String REPORT_PATH = Endpoint.REPORT.path().pattern();
 
   // This is Reactor Netty's default.
@@ -259,6 +260,11 @@ public final class RaftHttpTransport implements RaftTransport {
   }
 
   // ---- lifecycle --------------------------------------------------------------------------------
+
+  @Override
+  public TransportRecorder recorder() {
+    return config.recorder();
+  }
 
   @Override
   public Mono<Void> start() {

@@ -11,10 +11,12 @@ import io.raftwire.LinkFailure.Reason;
 import io.raftwire.MemberId;
 import io.raftwire.Peer;
 import io.raftwire.PeerChannel;
+import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.SendOutcome;
 import io.raftwire.TransportEvent;
+import io.raftwire.TransportRecorder;
 import io.raftwire.raftpb.Message;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,7 +52,9 @@ import reactor.core.scheduler.Schedulers;
  *
  * Messages are lost silently: {@link #send} returns {@link SendOutcome#QUEUED} and no event is
  * emitted. A snapshot that is dropped, or interrupted by a partition, fails with a {@link
- * LinkException}. A POST from a partitioned peer receives an error response.
+ * LinkException}. A POST from a partitioned peer receives an error response. Partitions are
+ * provided to the transport's {@linkplain #recorder recorder}, so every member's dashboard shows
+ * them.
  *
  * <p>{@link Faults} apply to outbound messages; for the opposite direction, wrap the other member's
  * transport. All methods may be called from any thread, and with ids that are not peers yet.
@@ -88,7 +92,9 @@ public final class FaultyTransport implements RaftTransport {
    * @param random selects the affected messages; log its seed to make failures reproducible
    */
   public static FaultyTransport over(RaftTransport transport, Scheduler scheduler, Random random) {
-    return new FaultyTransport(transport, scheduler, random);
+    FaultyTransport faulty = new FaultyTransport(transport, scheduler, random);
+    transport.recorder().partitions(faulty::isPartitioned);
+    return faulty;
   }
 
   // ---- faults ----------------------------------------------------------------------------------
@@ -184,6 +190,10 @@ public final class FaultyTransport implements RaftTransport {
     Faults faults = faultsByPeer.getOrDefault(receiver(message), this.faults);
     boolean affected = faults.only().isEmpty() || faults.only().contains(message.getType());
     return affected && message.getSerializedSize() > faults.largerThan() ? faults : Faults.none();
+  }
+
+  private boolean isPartitioned(MemberId peer, Direction direction) {
+    return direction == Direction.SEND ? isPartitionedTo(peer) : isPartitionedFrom(peer);
   }
 
   private boolean isPartitionedTo(MemberId peer) {
@@ -347,6 +357,11 @@ public final class FaultyTransport implements RaftTransport {
   @Override
   public ClusterId clusterId() {
     return transport.clusterId();
+  }
+
+  @Override
+  public TransportRecorder recorder() {
+    return transport.recorder();
   }
 
   @Override

@@ -43,6 +43,7 @@ final class MeterSampler {
           "raftwire.node.term",
           "raftwire.node.events",
           "raftwire.host.failed.groups",
+          "raftwire.host.stopped.groups",
           "raftwire.host.at.risk.groups",
           "etcd.server.leader.changes.seen");
 

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What a member knows about its connections to one peer. Thread-safe. */
@@ -25,6 +26,7 @@ public final class Link {
   private static final long CONTACT_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final LongSupplier nanoTime;
+  private final Predicate<Direction> partitioned;
   // Each lane is watched separately, because heartbeats would otherwise hide stalled appends.
   private final Map<PeerChannel, WatchedLane> lanes = new ConcurrentHashMap<>();
 
@@ -42,8 +44,9 @@ public final class Link {
   private long minRoundTripNanos = Long.MAX_VALUE / 2;
   private boolean delaysProbes;
 
-  public Link(LongSupplier nanoTime) {
+  public Link(LongSupplier nanoTime, Predicate<Direction> partitioned) {
     this.nanoTime = nanoTime;
+    this.partitioned = partitioned;
   }
 
   /** See {@link PeerRecorder#transferred}. */
@@ -111,7 +114,10 @@ public final class Link {
   Map<String, Object> describe() {
     // Read without this lock, which a lane may need while it holds its own.
     lanes.values().forEach(watched -> checkStall(watched, watched.lane.messages() > 0));
-    return figures();
+    Map<String, Object> json = figures();
+    json.put("dropsSent", partitioned.test(Direction.SEND));
+    json.put("dropsReceived", partitioned.test(Direction.RECEIVE));
+    return json;
   }
 
   // A lane that does not move reports no queue time.

@@ -32,12 +32,18 @@ import reactor.core.publisher.Mono;
  * {"id": "1", "time": 81234, "condition": "ready",
  *  "gauges": {"member.lag/2": 5.0, "node.disk.free": 1.0E10},
  *  "links": {"2": {"urls": "http://b:2380", "state": "connected", "rtt": 0.0004,
- *                  "sent": 9000, "received": 4000, "saved": 0}}}
+ *                  "sent": 9000, "received": 4000, "saved": 0,
+ *                  "dropsSent": false, "dropsReceived": false}}}
  * </pre>
  *
  * The time is in milliseconds of a monotonic clock, and the byte counts are totals. An unknown
- * value is absent. A link between hosts that carries no messages has {@code "blocked": true}. A
- * host also names its {@code cluster}, because clusters of hosts may share the transport's id.
+ * value is absent. A link drops messages during an injected partition. A link between hosts that
+ * carries no messages has {@code "blocked": true}.
+ *
+ * <p>A host also names its {@code cluster}, because clusters of hosts may share the transport's id.
+ * Its {@code stopped} and {@code atRisk} have the {@code count} and the {@code first} ids of such
+ * groups. Its {@code lags} have the largest lag of each host in the groups that it leads, or -1 if
+ * one of those lags is unknown.
  */
 public final class Reports {
 

@@ -49,9 +49,16 @@ export class Cluster {
     return this.#ages.get(id);
   }
 
-  /** Returns the first known value of a gauge, preferring a member's own report. */
-  gauge(name, id) {
-    return [this.report(id), ...this.reports].map(report => report?.gauges[`${name}/${id}`]).find(value => value !== undefined);
+  /** A member's own report decides. Without it, a member that is cut off from the leader must not make that a follower. */
+  role(id) {
+    const values = name => (this.report(id)?.gauges[`${name}/${id}`] === undefined ? this.reports : [this.report(id)]).map(report => report.gauges[`${name}/${id}`]);
+    return values('member.leader').includes(1) ? 'leader' : {0: 'learner', 1: 'follower'}[values('member.voter').find(value => value !== undefined)];
+  }
+
+  /** Returns the largest lag that a leader reports for a member, or for the replicas of a host. */
+  lag(id) {
+    const all = this.reports.map(report => report.lags?.[id] ?? report.gauges[`member.lag/${id}`]).filter(Number.isFinite);
+    return all.length && !all.includes(-1) ? Math.max(...all) : null;
   }
 
   urls(id) {
@@ -67,12 +74,18 @@ export class Cluster {
   link(from, to) {
     const [own, other] = [this.report(from)?.links[to], this.report(to)?.links[from]];
     if (this.isDown(from) || this.isDown(to)) return {state: 'down'};
+    if (own?.dropsSent || other?.dropsReceived) return {state: own?.dropsReceived || other?.dropsSent ? 'cut' : 'one-way'};
     if (own ? own.blocked && FLOWING.includes(own.state) : other?.blocked && other.state !== 'cut') return {state: 'blocked'};
     if (own) {
       const state = own.state === 'cut' && other && other.state !== 'cut' && other.state !== 'one-way' ? 'one-way' : own.state;
       return {state, rate: this.#rate(from, to, 'sent'), rtt: own.rtt, saved: own.saved};
     }
     return other ? {state: other.state === 'cut' ? 'cut' : 'connected', rate: this.#rate(to, from, 'received'), rtt: other.rtt} : {state: 'unknown'};
+  }
+
+  /** Returns the state of a direction in which no messages flow between this member and a peer, if there is one. */
+  fault(peer) {
+    return [this.link(this.local, peer), this.link(peer, this.local)].map(link => link.state).find(state => state !== 'unknown' && !FLOWING.includes(state));
   }
 
   #rate(id, peer, name) {
@@ -92,7 +105,7 @@ function parse(text) {
     // A peer's report must neither break the page nor make the matrix huge.
     const plain = value => Object.values(value).every(field => typeof field !== 'object');
     const links = Object.values(report.links);
-    const texts = [report.condition ?? '', report.atRisk?.count ?? 0, ...report.atRisk ? report.atRisk.first.slice() : []];
+    const texts = [report.condition ?? '', ...[report.stopped, report.atRisk].flatMap(groups => groups ? [groups.count, ...groups.first.slice()] : [])];
     return links.length <= MAX_LINKS && [report.gauges, texts, ...links].every(plain) ? report : null;
   } catch {
     return null;
@@ -107,13 +120,12 @@ export function memberRows({cluster, titleOf}) {
     const age = cluster.age(id);
     const condition = report?.condition ?? 'running';
     const silence = age === undefined ? 'has not reported' : `last report ${seconds(Math.round(age / 1000))} ago`;
-    const role = own('host.groups') !== undefined ? `leads ${count(own('host.leaders'))} of ${count(own('host.groups'))}`
-      : cluster.gauge('member.leader', id) === 1 ? 'leader' : {0: 'learner', 1: 'follower'}[cluster.gauge('member.voter', id)];
+    const role = own('host.groups') !== undefined ? `leads ${count(own('host.leaders'))} of ${count(own('host.groups'))}` : cluster.role(id);
     return {
       key: id,
       kind: 'peer',
       state: cluster.isDown(id) ? 'down' : !report ? 'unknown' : ['ready', 'running'].includes(condition) ? 'connected' : 'not ready',
-      cells: [titleOf(id), report ? condition : `${cluster.isDown(id) ? 'down' : 'unknown'}, ${silence}`, cluster.urls(id) ?? '–', role ?? '–', count(cluster.gauge('member.lag', id)), bytes(own('node.disk.free'))],
+      cells: [titleOf(id), report ? condition : `${cluster.isDown(id) ? 'down' : 'unknown'}, ${silence}`, cluster.urls(id) ?? '–', role ?? '–', count(cluster.lag(id)), bytes(own('node.disk.free'))],
     };
   });
 }
@@ -125,8 +137,8 @@ export function busiestRows({cluster, titleOf}) {
   return all.filter(({rate}) => rate > 0).sort((a, b) => b.rate - a.rate).slice(0, 10).map(({id, group, rate}, key) => ({key: String(key), cells: [String(group), titleOf(id), bytesPerSecond(rate)]}));
 }
 
-/** The matrix of who sends how much to whom. `stateOf(from, to)` may override a link's state. */
-export function matrix(stateOf) {
+/** The matrix of who sends how much to whom. */
+export function matrix() {
   const [head, body] = [make('tr'), make('tbody')];
   return {
     element: make('div', {class: 'scroll', tabindex: 0}, make('table', {id: 'matrix'}, make('thead', {}, head), body)),
@@ -138,7 +150,7 @@ export function matrix(stateOf) {
           if (!to) return set(cell, `from ${titleOf(from)}`);
           if (to === from) return;
           const link = cluster.link(from, to);
-          const state = stateOf(from, to) ?? link.state;
+          const {state} = link;
           const flows = FLOWING.includes(state);
           cell.dataset.state = state;
           cell.title = EXPLANATIONS[state] ?? '';

@@ -103,12 +103,14 @@ function viewOf(data, cluster, settings, extension) {
 
   function stateOf(filter) {
     const {peer} = filter;
-    // Followers exchange no messages while they have a leader.
-    const expected = !leader || leader === local || leader === peer;
+    // Only a leader and its followers must respond to each other. A follower ignores a candidate while it has a leader.
+    const expected = leader && [local, peer].includes(leader);
     // A member that has never sent a message has no time of last contact.
     const silent = expected && members.includes(peer) && (meters.now('raftwire.member.last.contact', {peer}) ?? Infinity) > SILENT_SECONDS;
     const active = meters.now('raftwire.peer.active', filter);
-    return extension.stateOf?.(peer) ?? (active === 0 ? 'disconnected' : silent ? 'silent' : active ? 'connected' : 'not a peer');
+    // The reports are those of only one of several sources.
+    const fault = !meters.sources.length && cluster.fault(peer);
+    return active === 0 ? 'disconnected' : active ? fault || (silent ? 'silent' : 'connected') : 'not a peer';
   }
 
   const links = meters.groups([SENT, RECEIVED], ['source', 'peer'])
@@ -136,7 +138,7 @@ function split(view, read) {
 }
 
 const recorded = line => line.values.some(value => value !== null);
-const roleOf = ({meters, leader}, peer) => peer === leader ? 'leader' : meters.now('raftwire.member.voter', {peer}) === 0 ? 'learner' : 'follower';
+const roleOf = ({meters, cluster, leader}, peer) => cluster.role(peer) ?? (peer === leader ? 'leader' : meters.now('raftwire.member.voter', {peer}) === 0 ? 'learner' : 'follower');
 const plural = (number, one, many = one + 's') => `${count(number)} ${number === 1 ? one : many}`;
 
 // ---- the sections -------------------------------------------------------------------------------------------------
@@ -175,8 +177,8 @@ function traffic() {
         const peers = links.filter(link => link.state !== 'not a peer');
         const down = peers.filter(link => link.state !== 'connected');
         return {
-          value: peers.length ? `${peers.length - down.length} of ${peers.length}` : '–',
-          detail: down.length === 1 ? `${down[0].label} is ${down[0].state}` : down.length ? `${down.length} are not` : peers.length ? 'all links are up' : '',
+          value: peers.length ? `${peers.filter(link => ['connected', 'silent'].includes(link.state)).length} of ${peers.length}` : '–',
+          detail: down.length === 1 ? `${down[0].label} is ${down[0].state}` : down.length ? [...new Set(down.map(link => link.state))].map(state => `${down.filter(link => link.state === state).length} ${state}`).join(', ') : peers.length ? 'all links are up' : '',
           tone: down.length && 'bad',
         };
       })),
@@ -185,26 +187,27 @@ function traffic() {
       chart('Bytes received', bytesPerSecond, rates(RECEIVED), {height: 180, stacked: true})));
 }
 
-function clusterSection(extension) {
-  const risk = make('p', {id: 'at-risk'});
-  const atRisk = {
-    element: risk,
-    show({cluster}) {
-      const {count: all, first} = cluster.report(cluster.local)?.atRisk ?? {};
-      risk.dataset.tone = all ? 'bad' : 'plain';
-      set(risk, all ? `One more failure would stop ${plural(all, 'group')}: ${first.join(', ')}${all > first.length ? ', …' : ''}` : all === 0 ? 'Every group would survive the failure of one more host.' : 'Unknown.');
-    },
+function clusterSection() {
+  const groups = (id, name, tone, some, none) => {
+    const element = make('p', {id});
+    return {
+      element,
+      show({cluster}) {
+        const {count: all, first} = cluster.report(cluster.local)?.[name] ?? {};
+        element.dataset.tone = all ? tone : 'plain';
+        set(element, all ? `${some(plural(all, 'group'))}: ${first.join(', ')}${all > first.length ? ', …' : ''}` : all === 0 ? none : 'Unknown.');
+      },
+    };
   };
-  // The extension knows only the faults of this member's own links.
-  let local;
-  const stateOf = (from, to) => [from, to].includes(local) ? extension.stateOf?.(from === local ? to : from) : undefined;
-  return section('Cluster', ({cluster}) => (local = cluster.local) && cluster.ids.length > 1,
+  return section('Cluster', ({cluster}) => cluster.ids.length > 1,
     grid('halves',
       card('Members', table('members', ['Member', 'State', 'Address', 'Role', 'Lag', 'Free disk'], '', memberRows)),
-      card('Bytes sent, and round-trip times', matrix(stateOf))),
+      card('Bytes sent, and round-trip times', matrix())),
     only(view => view.isHost, grid('halves',
       card('Busiest groups of all hosts', table('busiest', ['Group', 'Host', 'Sent'], 'All groups are idle.', busiestRows)),
-      card('Groups at risk', atRisk))));
+      card('Stopped groups, and groups at risk',
+        groups('stopped', 'stopped', 'bad', some => `${some} stopped without a quorum`, 'Every group has a quorum.'),
+        groups('at-risk', 'atRisk', 'warn', some => `One more failure would stop ${some}`, 'No running group would stop if one more host failed.')))));
 }
 
 function membersGraph() {
@@ -276,7 +279,7 @@ const pending = () => tile('pending', 'Pending proposals', ({meters}) => ({
 
 function node(extension) {
   return section('Raft', view => view.isNode,
-    grid('narrow-wide', card('As seen from here', membersGraph()), linksTable(extension)),
+    grid('narrow-wide', card('Links of this member', membersGraph()), linksTable(extension)),
     grid('halves',
       grid('quarters',
         tile('leader', 'Leader', ({meters, leader, nameOf}) => ({value: leader ? nameOf(leader) : 'none', detail: `term ${count(meters.now('raftwire.node.term'))}`, tone: !leader && 'bad'})),
@@ -344,7 +347,7 @@ function queues() {
 
 /**
  * Fills the start of <main>, and polls until the page is closed. Returns a function that redraws. An extension may have:
- * title; nameOf(id) and stateOf(id), which return undefined for the default; and decorateLink(row, id).
+ * title; nameOf(id), which returns undefined for the default; and decorateLink(row, id).
  */
 export function start(extension = {}) {
   const settings = {source: '', split: 'peer', span: 300};
@@ -371,9 +374,9 @@ export function start(extension = {}) {
   const root = make('div', {id: 'dashboard'});
   document.querySelector('main').prepend(notice, root);
   const layouts = {
-    transport: () => [traffic(), clusterSection(extension), queues(), section('Peers', undefined, grid('wide-narrow', linksTable(extension), timeline()))],
-    node: () => [traffic(), clusterSection(extension), node(extension), queues()],
-    host: () => [traffic(), clusterSection(extension), host(extension), queues()],
+    transport: () => [traffic(), clusterSection(), queues(), section('Peers', undefined, grid('wide-narrow', linksTable(extension), timeline()))],
+    node: () => [traffic(), clusterSection(), node(extension), queues()],
+    host: () => [traffic(), clusterSection(), host(extension), queues()],
   };
   const cluster = new Cluster();
   let parts = [];

@@ -34,8 +34,12 @@ export function events(meters, nameOf, isHost) {
         return from > 0 && to > from && [`election: term ${to} began`, 'plain'];
       case 'raftwire.host.failed.groups':
         return to > from && [`an error stopped a group${times}`, 'bad'];
+      case 'raftwire.host.stopped.groups':
+        return to ? [`no quorum in ${to} of the groups`, 'bad'] : to === 0 && from > 0 && ['every group has a quorum', 'good'];
       case 'raftwire.host.at.risk.groups':
-        return to ? [`one more failure would stop ${to} of the groups`, 'bad'] : from > 0 && ['no group is at risk', 'good'];
+        // The groups may have stopped instead.
+        return to ? [`one more failure would stop ${to} of the groups`, 'warn']
+          : to === 0 && from > 0 && !simultaneous(change, 'raftwire.host.stopped.groups').some(other => other.to > 0) && ['no running group is at risk', 'good'];
       case 'etcd.server.leader.changes.seen':
         return isHost && to > from && [`a group has a new leader${times}`, 'plain'];
       default: {
@@ -47,7 +51,7 @@ export function events(meters, nameOf, isHost) {
   }
 
   // Within one sample, the order is unknown; this is the usual one.
-  const order = ({name}) => ['raftwire.member.voter', 'raftwire.peer.active', 'raftwire.node.term', 'raftwire.member.leader'].indexOf(name);
+  const order = ({name}) => ['raftwire.member.voter', 'raftwire.peer.active', 'raftwire.node.term', 'raftwire.member.leader', 'raftwire.host.stopped.groups'].indexOf(name);
   return [...meters.changes].sort((a, b) => b.time - a.time || order(b) - order(a)).flatMap(change => {
     const [text, tone] = describe(change) || [];
     return text ? [{time: change.time, text: text[0].toUpperCase() + text.slice(1), tone}] : [];

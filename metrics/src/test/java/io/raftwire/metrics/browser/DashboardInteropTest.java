@@ -4,6 +4,7 @@ package io.raftwire.metrics.browser;
 
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,6 +28,7 @@ import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.TransportFactory;
+import io.raftwire.faults.Faults;
 import io.raftwire.faults.FaultyTransport;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
@@ -54,6 +56,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
@@ -253,8 +256,33 @@ class DashboardInteropTest {
         .hasText(Pattern.compile("mean: [\\d.]+ [µm]?s"));
 
     // The connections stay open, as in a partition that drops packets.
-    networks.keySet().forEach(networks.get(leader)::partition);
-    assertThat(page.locator("#graph line[data-state=silent]")).hasCount(2);
+    int follower = (index + 1) % 3;
+    FaultyTransport network = networks.get(MemberId.of(follower + 1));
+    Page own = open(dashboard(registries.get(follower)).serve(0), 1280, ColorScheme.LIGHT);
+    network.faults(Faults.none().drop(1));
+    assertThat(page.locator("#graph line[data-state=silent]")).hasCount(1);
+    assertThat(page.locator("#peers strong")).hasText("2 of 2");
+    network.faults(Faults.none());
+
+    // Only the follower knows of its partition.
+    network.partition(leader);
+    for (Page each : List.of(page, own)) {
+      assertThat(each.locator("#matrix td[data-state=cut]")).hasCount(2);
+      assertThat(each.locator("#matrix td[data-state=connected]")).hasCount(4);
+      assertThat(each.locator("#peers strong")).hasText("1 of 2");
+      assertThat(each.locator("#graph line[data-state=cut]")).hasCount(1);
+      assertThat(each.locator("#graph line[data-state=connected]")).hasCount(1);
+      assertThat(each.locator("#graph [data-role=leader]")).hasCount(1);
+    }
+    network.heal(leader);
+    network.partitionFrom(leader);
+    assertThat(cell(page, index + 1, follower + 1)).hasAttribute("data-state", "one-way");
+    assertThat(cell(page, follower + 1, index + 1)).hasAttribute("data-state", "connected");
+    network.heal(leader);
+    assertThat(page.locator("#leader strong")).hasText(Pattern.compile("[123]"));
+
+    networks.get(leader).pause();
+    assertThat(own.locator("#matrix td[data-state=cut]")).hasCount(4);
     assertThat(page.locator("#leader strong")).hasText("none");
     assertThat(page.locator("#role")).hasText("not ready");
     assertThat(page.locator("#timeline")).containsText("Lost the leader");
@@ -316,6 +344,56 @@ class DashboardInteropTest {
     assertThat(page.locator("#peers strong")).hasText("0 of 2");
     assertThat(page.locator("#leaderless")).hasAttribute("data-tone", "bad");
     assertTotals(page, registry);
+  }
+
+  @Test
+  void twoOfFiveHostsAreDead() {
+    List<String> urls =
+        Stream.generate(() -> "http://127.0.0.1:" + Program.freePort()).limit(5).toList();
+    MeterRegistry registry = new SimpleMeterRegistry();
+    List<RaftHost<String, String, Discard>> hosts = new ArrayList<>();
+    for (int id = 1; id <= 5; id++) {
+      RaftHost<String, String, Discard> host =
+          RaftHost.builder(MemberId.of(id), group -> new Discard(), Codec.STRING, Codec.STRING)
+              .directory(directory.resolve("host-" + id))
+              .url(urls.get(id - 1))
+              .initialMembers(String.join(",", urls))
+              .electionTimeout(Duration.ofSeconds(3))
+              .transport(RaftHttpTransport::multiplex)
+              .recorder(RaftwireMetrics.ofHost(id == 3 ? registry : new SimpleMeterRegistry()))
+              .build();
+      resources.push(() -> host.kill().block(SOON));
+      hosts.add(host);
+    }
+    RaftHost<String, String, Discard> first = hosts.get(0);
+    Flux.fromIterable(hosts).flatMap(RaftHost::start).then(first.found().retry(5)).block(SOON);
+    // The hosts take turns by group id, so hosts 5, 1 and 2 lead these groups.
+    first.createGroup(2, ids(1, 4, 5)).retry(5).block(SOON);
+    first.createGroup(3, ids(1, 2, 4)).retry(5).block(SOON);
+    first.createGroup(4, ids(1, 2, 3)).retry(5).block(SOON);
+    RaftNode<String, String, Discard> group = first.group(3).orElseThrow();
+    group.propose("").block(SOON);
+    // The page is that of a host without a replica of the affected groups.
+    Page page = open(dashboard(registry).serve(0), 1280, ColorScheme.LIGHT);
+    Locator lags = page.locator("#members tbody td:nth-child(5)");
+    assertThat(lags).hasText(new String[] {"0", "0", "0", "0", "0"});
+    assertThat(page.locator("#stopped")).hasText("Every group has a quorum.");
+
+    hosts.subList(3, 5).forEach(host -> host.kill().block(SOON));
+    long before = group.status().commitIndex();
+    Flux.range(0, 25).concatMap(n -> group.propose("")).blockLast(SOON);
+
+    String missed = Long.toString(group.status().commitIndex() - before);
+    assertThat(lags).hasText(new String[] {"0", "0", "0", missed, "–"});
+    assertThat(page.locator("#stopped")).hasText("1 group stopped without a quorum: 2");
+    assertThat(page.locator("#at-risk")).hasText("One more failure would stop 1 group: 3");
+    assertThat(page.locator("#timeline")).containsText("No quorum in 1 of the groups");
+    page.screenshot(
+        new Page.ScreenshotOptions().setPath(Path.of("target", "two-dead.png")).setFullPage(true));
+  }
+
+  private static Set<MemberId> ids(int... hosts) {
+    return IntStream.of(hosts).mapToObj(MemberId::of).collect(toSet());
   }
 
   @Test

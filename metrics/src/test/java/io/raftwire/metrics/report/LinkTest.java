@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class LinkTest {
 
   private long nanos;
-  private final Link link = new Link(() -> nanos);
+  private final Link link = new Link(() -> nanos, direction -> false);
 
   @Test
   void theRefusalsOfAProxyAreNoConnectionFromThePeer() {

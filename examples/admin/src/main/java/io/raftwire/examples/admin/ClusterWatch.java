@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.BufferOverflowException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -232,6 +233,8 @@ final class ClusterWatch {
     }
     for (JsonNode report : reports.values()) {
       if (report.has("atRisk")) {
+        result.set("groupsStopped", report.at("/stopped/count"));
+        result.set("firstStopped", report.at("/stopped/first"));
         result.set("groupsAtRisk", report.at("/atRisk/count"));
         result.set("firstAtRisk", report.at("/atRisk/first"));
         result.putArray("busiest").addAll(busiest());
@@ -243,15 +246,26 @@ final class ClusterWatch {
 
   private ObjectNode member(String id) {
     JsonNode own = report(reports, id).path("gauges");
-    JsonNode lag = gauge("member.lag", id);
     JsonNode free = own.path("node.disk.free");
     return Terminal.object()
         .put("id", id)
         .put("state", state(id))
         .put("url", urls.containsKey(id) ? urls.get(id).toString() : null)
         .put("role", role(id, own))
-        .put("lag", lag.isNumber() ? Long.valueOf(lag.asLong()) : null)
+        .put("lag", lag(id))
         .put("freeDisk", free.isNumber() ? bytes(free.asDouble()) : null);
+  }
+
+  /** Returns the largest lag that a leader reports for a member, or for the replicas of a host. */
+  private @Nullable Long lag(String id) {
+    List<Long> all =
+        reports.values().stream()
+            .flatMap(
+                r -> Stream.of(r.path("lags").path(id), r.path("gauges").path("member.lag/" + id)))
+            .filter(JsonNode::isNumber)
+            .map(JsonNode::asLong)
+            .toList();
+    return all.isEmpty() || all.contains(-1L) ? null : Collections.max(all);
   }
 
   private String state(String id) {
@@ -278,13 +292,16 @@ final class ClusterWatch {
     return !voter.isNumber() ? null : voter.asInt() == 1 ? "follower" : "learner";
   }
 
-  /** Returns the first known value of a member's gauge, preferring the member's own report. */
+  /** Returns a member's gauge from its own report, or else the largest value in the others. */
   private JsonNode gauge(String name, String id) {
-    return Stream.concat(Stream.of(report(reports, id)), reports.values().stream())
-        .map(report -> report.path("gauges").path(name + "/" + id))
-        .filter(JsonNode::isNumber)
-        .findFirst()
-        .orElse(MissingNode.getInstance());
+    JsonNode own = report(reports, id).path("gauges").path(name + "/" + id);
+    return own.isNumber()
+        ? own
+        : reports.values().stream()
+            .map(report -> report.path("gauges").path(name + "/" + id))
+            .filter(JsonNode::isNumber)
+            .max(Comparator.comparingDouble(JsonNode::asDouble))
+            .orElse(own);
   }
 
   private boolean isDown(String id) {
@@ -302,6 +319,8 @@ final class ClusterWatch {
     String back = other.path("state").asText();
     if (isDown(from) || isDown(to)) {
       return "down";
+    } else if (drops(link, other)) {
+      return drops(other, link) ? "cut" : "one-way";
     } else if (link.isMissingNode()
         ? other.has("blocked") && !back.equals("cut")
         : link.has("blocked") && FLOWING.contains(state)) {
@@ -315,6 +334,10 @@ final class ClusterWatch {
     return (state.equals("saturated") ? "saturated, " : "")
         + traffic(from, to, "sent")
         + (saved > 0 ? ", " + bytes(saved) + " saved" : "");
+  }
+
+  private static boolean drops(JsonNode sender, JsonNode receiver) {
+    return sender.path("dropsSent").asBoolean() || receiver.path("dropsReceived").asBoolean();
   }
 
   /** Returns the rate of one of a member's byte counts for a peer, and the round-trip time. */

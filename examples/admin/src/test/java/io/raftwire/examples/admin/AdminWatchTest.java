@@ -119,6 +119,12 @@ class AdminWatchTest {
 
       hosts.get(2).kill().block(Lab.PATIENCE);
       await(now -> now.path("firstAtRisk").toString().equals("[\"7\"]"));
+
+      hosts.get(1).kill().block(Lab.PATIENCE);
+      await(
+          now ->
+              now.path("firstStopped").toString().equals("[\"7\"]")
+                  && now.path("firstAtRisk").isEmpty());
     }
   }
 
@@ -189,6 +195,28 @@ class AdminWatchTest {
 
     clusters.remove(2);
     awaitOnlyFirstWithLinks("blocked", "blocked");
+  }
+
+  @Test
+  void showsAnInjectedPartitionFromEitherReport() {
+    linkDetails = "\"dropsSent\": true,";
+    watchFakeMembers();
+    await(now -> now.at("/links/0/to 2").asText().equals("cut"));
+
+    clusters.remove(2);
+    awaitOnlyFirstWithLinks("one-way", "500.0 B/s, 2.0 ms");
+
+    linkDetails = "\"dropsSent\": true, \"dropsReceived\": true,";
+    awaitOnlyFirstWithLinks("cut", "cut");
+  }
+
+  @Test
+  void showsTheLargestLagOfAHostUnlessOneIsUnknown() {
+    details.put(1, "\"lags\": {\"1\": 0, \"2\": 9},");
+    details.put(2, "\"lags\": {\"1\": -1, \"2\": 4},");
+    watchFakeMembers();
+
+    await(now -> now.at("/members/0/lag").isNull() && now.at("/members/1/lag").asInt() == 9);
   }
 
   @Test

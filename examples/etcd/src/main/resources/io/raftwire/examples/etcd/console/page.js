@@ -15,7 +15,6 @@ const isCut = id => status.cut?.includes(id);
 const redraw = start({
   title: 'etcd',
   nameOf: id => status.names[id] || undefined,
-  stateOf: id => isCut(id) ? 'cut' : undefined,
   decorateLink(row, id) {
     if (!status.cut || !(id in status.names)) return;
     let button = row.querySelector('button');

@@ -98,6 +98,11 @@ class PageInteropTest {
       page.waitForCondition(() -> page.locator("#matrix td[data-state=cut]").count() == 2);
       page.locator("line[data-state=cut]").waitFor();
       assertThat(row.textContent()).containsPattern("m[23]cut").contains("Heal");
+      for (int member : List.of(1, 2)) {
+        try (Page other = open(member, 1280, ColorScheme.LIGHT)) {
+          other.waitForCondition(() -> other.locator("#matrix td[data-state=cut]").count() == 2);
+        }
+      }
       row.locator("button").click();
       row.and(page.locator("[data-state=connected]")).waitFor();
     }
