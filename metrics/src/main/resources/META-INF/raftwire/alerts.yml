@@ -155,6 +155,22 @@ groups:
         annotations:
           summary: "The volume of {{ $labels.instance }} has only {{ $value | humanize1024 }}B free"
           description: "Below raftwire_node_disk_required_bytes, the member refuses commands. Free some space, or enlarge the volume."
+      - alert: RaftwireClockWrong
+        expr: abs(raftwire_node_clock_offset_seconds) > 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The clock of {{ $labels.instance }} is wrong by {{ $value | humanizeDuration }}"
+          description: "Synchronize it. The replicated time follows the clocks of a majority, so it is affected once further clocks are wrong or their members are down."
+      - alert: RaftwireTimeAhead
+        expr: raftwire_node_time_ahead_seconds > 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The replicated time on {{ $labels.instance }} is {{ $value | humanizeDuration }} ahead of the clocks"
+          description: "Most clocks were ahead, or are slow now. Once they are right, run raftwire-admin reset-time; see Wrong clocks in the operations guide."
       - alert: RaftwireSnapshotOverdue
         expr: raftwire_node_snapshot_age_seconds > 3600 and ignoring (event) increase(raftwire_node_events_total{event="snapshot_failed"}[1h]) > 0
         labels:

@@ -39,6 +39,16 @@ public enum NodeMeter implements DocumentedMeter {
   /** The free space that the member needs. It is absent if the volume reports no size. */
   DISK_REQUIRED(
       "raftwire.node.disk.required", "bytes", "Free space below which commands are refused"),
+  /** The error of the clock. */
+  CLOCK_OFFSET(
+      "raftwire.node.clock.offset",
+      "seconds",
+      "This member's clock minus those of a majority; absent without peers"),
+  /** The error of the replicated time. */
+  TIME_AHEAD(
+      "raftwire.node.time.ahead",
+      "seconds",
+      "Time by which the replicated time is ahead of a majority's clocks; 0 up to a second"),
   /** The time since the last snapshot. */
   SNAPSHOT_AGE(
       "raftwire.node.snapshot.age",

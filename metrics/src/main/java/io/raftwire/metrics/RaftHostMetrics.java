@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -226,6 +227,11 @@ public final class RaftHostMetrics implements HostRecorder {
         groups.size(),
         "first",
         groups.stream().limit(MAX_LISTED_GROUPS).map(String::valueOf).toList());
+  }
+
+  @Override
+  public void clocks(Optional<Duration> offset, Duration timeAhead) {
+    host.health().clocks(offset, timeAhead);
   }
 
   @Override

@@ -191,6 +191,11 @@ public final class RaftNodeMetrics implements NodeRecorder {
   }
 
   @Override
+  public void clocks(Optional<Duration> offset, Duration timeAhead) {
+    common.clocks(offset, timeAhead);
+  }
+
+  @Override
   public void synced(Duration duration, int entries) {
     events.fsyncs.record(duration);
   }

@@ -5,6 +5,9 @@ package io.raftwire.metrics;
 import io.micrometer.core.instrument.Clock;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.spi.NodeRecorder;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -37,10 +40,26 @@ class ReplicaHealth implements NodeRecorder {
       gauge(NodeMeter.SNAPSHOT_AGE, any, r -> r.since(r.snapshotAt));
     }
 
-    /** Removes the gauges of the log and the volume, which are no longer measured. */
+    void clocks(Optional<Duration> offset, Duration timeAhead) {
+      meters.gaugeIfKnown(
+          NodeMeter.CLOCK_OFFSET, offset.isEmpty() ? null : () -> nanos(offset.get()));
+      meters.gaugeIfKnown(NodeMeter.TIME_AHEAD, () -> nanos(timeAhead));
+    }
+
+    // Duration.toNanos would throw if a clock is wrong by centuries.
+    private static long nanos(Duration duration) {
+      return TimeUnit.NANOSECONDS.convert(duration);
+    }
+
+    /** Removes the gauges of the log, the volume and the clocks, which are no longer measured. */
     void stopped() {
       Stream.of(
-              NodeMeter.LOG_SIZE, NodeMeter.LOG_LIMIT, NodeMeter.DISK_FREE, NodeMeter.DISK_REQUIRED)
+              NodeMeter.LOG_SIZE,
+              NodeMeter.LOG_LIMIT,
+              NodeMeter.DISK_FREE,
+              NodeMeter.DISK_REQUIRED,
+              NodeMeter.CLOCK_OFFSET,
+              NodeMeter.TIME_AHEAD)
           .forEach(meter -> meters.gaugeIfKnown(meter, null));
     }
 

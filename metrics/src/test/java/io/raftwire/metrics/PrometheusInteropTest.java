@@ -335,6 +335,7 @@ class PrometheusInteropTest {
       node.followerLag(0);
       node.logOpened(() -> 1 << 20, 1L << 30);
       node.volumeMeasured(() -> 10L << 30, () -> 1L << 30);
+      node.clocks(Optional.of(Duration.ZERO), Duration.ZERO);
       this.endpoint =
           new MetricsEndpoint(
               () -> {

@@ -179,6 +179,7 @@ class RaftNodeMetricsTest {
     Traffic.reportAllEvents(peer);
     metrics.logOpened(() -> 300, 1000);
     metrics.volumeMeasured(() -> 9000, () -> 1300);
+    metrics.clocks(Optional.of(Duration.ZERO), Duration.ZERO);
     metrics.status(LEADER);
     metrics.followerLag(0);
 

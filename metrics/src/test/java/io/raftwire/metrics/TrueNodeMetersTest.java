@@ -15,14 +15,17 @@ import io.raftwire.raft.node.Codec;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
+import io.raftwire.raft.node.RaftNodeBuilder;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -220,6 +223,34 @@ class TrueNodeMetersTest {
         });
   }
 
+  @Test
+  void clocks() {
+    AtomicLong seconds = new AtomicLong(5000);
+    List<RaftNode<String, String, Discard>> nodes = new ArrayList<>();
+    for (int i : List.of(0, 1, 2)) {
+      nodes.add(
+          builder(i)
+              .electionTimeout(HEARTBEAT.multipliedBy(10))
+              .clock(() -> Instant.ofEpochSecond(seconds.get() - (i == 2 ? 70 : 0)))
+              .build());
+      kills.add(nodes.get(i).kill());
+    }
+    Flux.fromIterable(nodes).flatMap(RaftNode::start).then(nodes.get(0).found()).block(WAIT);
+    Readings own = meters.get(0);
+    eventually(() -> meters.get(2).of("raftwire.node.clock.offset").isEqualTo(-70));
+    eventually(() -> own.of("raftwire.node.clock.offset").isZero());
+    nodes.get(0).propose("").block(WAIT);
+
+    seconds.addAndGet(-600);
+    eventually(() -> own.of("raftwire.node.time.ahead").isCloseTo(600, within(70.0)));
+    nodes.get(0).resetTime().block(WAIT);
+    eventually(() -> own.of("raftwire.node.time.ahead").isZero());
+
+    nodes.subList(1, 3).forEach(node -> node.kill().block(WAIT));
+    meters.get(2).assertAbsent("raftwire.node.clock.offset", "raftwire.node.time.ahead");
+    eventually(() -> own.assertAbsent("raftwire.node.clock.offset"));
+  }
+
   private long logBytes(int member) throws IOException {
     try (Stream<Path> files = Files.walk(directory.resolve("node-" + member))) {
       return files
@@ -230,21 +261,23 @@ class TrueNodeMetersTest {
   }
 
   private RaftNode<String, String, Discard> node(int i) {
-    RaftNode<String, String, Discard> node =
-        RaftNode.builder(MemberId.of(i + 1), new Discard(0), Codec.STRING, Codec.STRING)
-            .directory(directory.resolve("node-" + i))
-            .url(urls.get(i))
-            .initialMembers(String.join(",", urls))
-            .heartbeatInterval(HEARTBEAT)
-            .electionTimeout(NEVER)
-            .requestTimeout(NEVER)
-            .maxLogBytes(MAX_LOG_BYTES)
-            .snapshotCount(40)
-            .transport(RaftHttpTransport.factory())
-            .recorder(RaftwireMetrics.of(meters.get(i).registry))
-            .build();
+    RaftNode<String, String, Discard> node = builder(i).build();
     kills.add(node.kill());
     return node;
+  }
+
+  private RaftNodeBuilder<String, String, Discard> builder(int i) {
+    return RaftNode.builder(MemberId.of(i + 1), new Discard(0), Codec.STRING, Codec.STRING)
+        .directory(directory.resolve("node-" + i))
+        .url(urls.get(i))
+        .initialMembers(String.join(",", urls))
+        .heartbeatInterval(HEARTBEAT)
+        .electionTimeout(NEVER)
+        .requestTimeout(NEVER)
+        .maxLogBytes(MAX_LOG_BYTES)
+        .snapshotCount(40)
+        .transport(RaftHttpTransport.factory())
+        .recorder(RaftwireMetrics.of(meters.get(i).registry));
   }
 
   private RaftHost<String, String, Discard> host(int i) {

@@ -15,6 +15,7 @@ import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.raft.node.spi.Environment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -184,7 +185,7 @@ public final class TestCluster<C, R extends @Nullable Object, S extends StateMac
             .directory(directory(id))
             .transport(new MemberFactory(id))
             .urls(urls(id))
-            .clock(() -> clock.instant())
+            .clock((Environment.SharedClock) () -> clock.instant())
             .heartbeatInterval(Duration.ofMillis(20))
             .electionTimeout(Duration.ofMillis(200))
             .requestTimeout(Duration.ofSeconds(30));

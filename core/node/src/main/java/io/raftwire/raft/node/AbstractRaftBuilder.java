@@ -240,9 +240,10 @@ public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B
   }
 
   /**
-   * Sets the source of {@link StateMachine.Context#time} while this member leads, for tests that
-   * advance the time. The time then follows this source, except that it never goes back. Timeouts
-   * and elections do not use it. It is called on a Raft thread, so it must not block.
+   * Replaces this member's wall clock, for tests that advance {@link StateMachine.Context#time}.
+   * The time then stands still while the clocks do, or are earlier. It follows a jump once a
+   * majority has reported it, or at once with an {@link Environment.SharedClock}. Timeouts and
+   * elections do not use the clock. It is called on the node's threads, so it must not block.
    */
   public B clock(InstantSource clock) {
     this.clock = Objects.requireNonNull(clock, "clock");

@@ -155,6 +155,17 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
   Mono<ClusterStatus> clusterStatus();
 
   /**
+   * Sets the {@linkplain StateMachine.Context#time replicated time} back to the clocks of a
+   * majority, if it is more than a second ahead of them. Use it after most clocks were wrong, once
+   * they are right again. The state stays, and so do its deadlines: those that were computed from
+   * the wrong time fire correspondingly late. It may be called on any member, and may be repeated.
+   *
+   * @return completes when the leader's time is not ahead. Fails with a {@link RequestException} if
+   *     there is no leader, or no majority of the voters whose clocks agree within a second.
+   */
+  Mono<Void> resetTime();
+
+  /**
    * Returns the operations on the cluster's members. On a {@link RaftHost}, only the leadership can
    * be transferred here, because the host's methods place the replicas.
    */

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -181,6 +182,11 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
               @Override
               public void synced(Duration duration, int entries) {
                 own.synced(duration, entries);
+              }
+
+              @Override
+              public void clocks(Optional<Duration> offset, Duration timeAhead) {
+                own.clocks(offset, timeAhead);
               }
             });
     NodeContext node =

@@ -94,10 +94,11 @@ public interface StateMachine<C, R extends @Nullable Object> {
   /**
    * The log entry of a command or a deadline.
    *
-   * <p><b>The time is the same on every member and in every replay, and never goes back.</b> It is
-   * the leader's wall clock when it appended the entry. If that clock is earlier than a time in the
-   * log, the time advances a tenth slower than real time until the clock has caught up. If that
-   * clock jumps forward, or the next leader's is ahead, so does the time.
+   * <p><b>The time is the same on every member and in every replay, and only {@link
+   * RaftNode#resetTime} sets it back.</b> It follows the wall clocks of a majority of the voters,
+   * within a second, so a minority's clocks cannot move it ahead. If those clocks are earlier than
+   * the log, the time advances a tenth slower than real time until they have caught up. If they
+   * jump forward, so does the time. It also passes while the group has no leader.
    *
    * <p>For example, a client asks for a lock that expires after ten seconds. It holds the lock for
    * ten seconds from when it sent the request, less any forward jump. The client cannot see such a

@@ -369,7 +369,7 @@ class FrozenFormatsTest extends HostFixture {
     request.getOperationBuilder().setTicket(control(request).getTicket()).setKindValue(99);
     assertThat(control(request).getStatus()).isEqualTo(ControlResponse.Status.REJECTED);
     assertThat(control(request).getMessage())
-        .isEqualTo("an unknown operation: 99 (expected: 0 to 5)");
+        .isEqualTo("an unknown operation: 99 (expected: 0 to 6)");
 
     AdminRequestEnvelope.Builder admin = AdminRequestEnvelope.newBuilder();
     admin.getRequestBuilder().setKindValue(99);
@@ -379,7 +379,7 @@ class FrozenFormatsTest extends HostFixture {
               AdminResponseEnvelope.parseFrom(send(url, admin.build().toByteString()))
                   .getResponse()
                   .getError())
-          .contains("an unknown admin request: 99 (expected: 0 to 20)");
+          .contains("an unknown admin request: 99 (expected: 0 to 21)");
       assertThatThrownBy(() -> send(url, newer))
           .hasMessageContaining("protocol version 2 (expected: 1)");
     }

@@ -204,6 +204,18 @@ public final class AdminTool {
         "The member has a snapshot at index " + index + ".", Terminal.object().put("index", index));
   }
 
+  @Command(
+      name = "reset-time",
+      description =
+          "Set the replicated time back to the clocks, if it is ahead; on a host, in all groups of all hosts.")
+  void resetTime(@Mixin Connection to) throws IOException {
+    RaftAdmin admin = to.groups.isEmpty() ? to.process() : to.member();
+    terminal.confirm(
+        "A replicated time that is ahead goes back to the members' clocks. Deadlines that were set meanwhile then fire late.");
+    terminal.await("resetting the time", admin.resetTime());
+    terminal.done("The replicated time is not ahead of the members' clocks.", Terminal.object());
+  }
+
   @Command(description = "Download and verify a backup. Needs a quorum; see also backup-directory.")
   void backup(@Mixin Connection to, @Parameters(paramLabel = "FILE") Path file) throws IOException {
     RaftAdmin admin = to.process();

@@ -93,6 +93,16 @@ final class Verdict {
     if (own.draining()) {
       problems.add("the removal of " + name + " is unfinished; wait for it, or repeat it");
     }
+    if (own.wrongClockMillis().isPresent()) {
+      problems.add(
+          "the clock of %s differs from its peers' by %s ms"
+              .formatted(name, own.wrongClockMillis().getAsLong()));
+    }
+    if (own.timeAheadMillis().isPresent()) {
+      problems.add(
+          "the replicated time on %s is %s ms ahead; once the clocks are right, run reset-time"
+              .formatted(name, own.timeAheadMillis().getAsLong()));
+    }
     return problems;
   }
 

@@ -11,6 +11,7 @@ import io.raftwire.raft.node.Placement;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * A cluster of nodes or of hosts, or one group of the hosts, as one of its members reports it.
@@ -71,6 +72,10 @@ public record GroupStatus(
    * @param unreadyGroups in the cluster of hosts, the first 1,000 groups that have a place for this
    *     host, but no ready voter in it. A negative id is the catalog.
    * @param draining in the cluster of hosts, whether this host's removal has begun
+   * @param wrongClockMillis its clock minus those of its peers, if the difference to a majority has
+   *     exceeded a second for an election timeout
+   * @param timeAheadMillis by how much the replicated time, on a host that of any group, is ahead
+   *     of the clocks of a majority, if that exceeds a second; see {@link RaftAdmin#resetTime}
    */
   public record OwnState(
       boolean ready,
@@ -78,7 +83,9 @@ public record GroupStatus(
       long commitIndex,
       long appliedIndex,
       List<Long> unreadyGroups,
-      boolean draining) {
+      boolean draining,
+      OptionalLong wrongClockMillis,
+      OptionalLong timeAheadMillis) {
 
     /** Copies the groups. */
     public OwnState {

@@ -19,6 +19,8 @@ import io.raftwire.raft.node.RaftReplica;
 import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.internal.admin.AdminCalls;
 import io.raftwire.raft.node.internal.admin.BackupTask;
+import io.raftwire.raft.node.internal.placement.Catalog;
+import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.AdminRequest;
 import io.raftwire.raft.node.internal.proto.AdminResponse;
 import io.raftwire.raft.node.internal.proto.ClusterView;
@@ -33,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
@@ -331,6 +334,68 @@ public final class RaftAdmin {
         /* readBack= */ true);
   }
 
+  /**
+   * Sets the replicated time back, like {@link RaftNode#resetTime}. On a host without a selected
+   * group, it does so for all groups of all hosts, which this client must be able to reach. A group
+   * needs one reachable replica and a quorum. The error names those that have failed, and the
+   * others are reset nevertheless.
+   */
+  public Mono<Void> resetTime() {
+    AdminRequest task = request(AdminRequest.Kind.RESET_TIME).build();
+    if (!host || target.hasGroup()) {
+      return calls.run(url, task).then();
+    }
+    Mono<Map<Long, String>> results =
+        hosts()
+            .flatMapIterable(Map::entrySet)
+            .flatMap(one -> runOn(one.getKey(), one.getValue(), task))
+            .filter(AdminEvent::hasTimeReset)
+            .collect(
+                Collectors.toMap(
+                    AdminEvent::getGroup,
+                    AdminEvent::getTimeReset,
+                    (first, second) -> second.isEmpty() ? second : first));
+    return calls
+        .list(url)
+        .map(GroupReport::getGroup)
+        .startWith(Catalog.GROUP)
+        .collectList()
+        .flatMap(groups -> results.doOnNext(found -> requireReset(groups, found)))
+        .then();
+  }
+
+  /** Runs a task on a host of this cluster, and emits its events until it ends or is lost. */
+  private Flux<AdminEvent> runOn(MemberId other, PeerUrls urls, AdminRequest task) {
+    return calls
+        .askAny(
+            other.equals(id()) ? List.of(url) : AdminCalls.followable(url, urls),
+            AdminRequest.newBuilder().setLocal(true).build())
+        .flatMapMany(
+            found ->
+                calls.run(found.getKey(), task.toBuilder().setResponder(other.value()).build()))
+        .onErrorComplete();
+  }
+
+  private static void requireReset(List<Long> groups, Map<Long, String> results) {
+    Map<String, List<String>> failed = new TreeMap<>();
+    for (long group : groups) {
+      String problem = results.getOrDefault(group, "no host with a replica has responded");
+      if (!problem.isEmpty()) {
+        failed
+            .computeIfAbsent(problem, first -> new ArrayList<>())
+            .add(group == Catalog.GROUP ? "catalog" : Long.toString(group));
+      }
+    }
+    if (!failed.isEmpty()) {
+      throw new RaftwireException(
+          failed.entrySet().stream()
+              .map(one -> "groups " + one.getValue() + ": " + one.getKey())
+              .collect(
+                  Collectors.joining(
+                      "; ", "the time may still be ahead in ", "; repeat this once they run")));
+    }
+  }
+
   /** Moves a host's replicas to the others and removes it, like {@link RaftHost#removeHost}. */
   public Mono<Void> removeHost(MemberId former) {
     return runWithout(former, request(AdminRequest.Kind.REMOVE_HOST).setMember(former.value()));
@@ -424,7 +489,13 @@ public final class RaftAdmin {
             report.getCommitIndex(),
             report.getAppliedIndex(),
             report.getUnreadyGroupsList(),
-            report.getDraining()));
+            report.getDraining(),
+            report.hasWrongClockMillis()
+                ? OptionalLong.of(report.getWrongClockMillis())
+                : OptionalLong.empty(),
+            report.hasTimeAheadMillis()
+                ? OptionalLong.of(report.getTimeAheadMillis())
+                : OptionalLong.empty()));
   }
 
   private static GroupStatus toStatus(GroupReport report) {

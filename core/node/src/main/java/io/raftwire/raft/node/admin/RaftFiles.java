@@ -533,7 +533,7 @@ public final class RaftFiles {
       detail = orElse(() -> describe(MemberChanges.decode(entry)), "not in Raftwire's format");
       data = ByteString.EMPTY;
     } else if (Timestamps.isAlone(data)) {
-      type = "deadline";
+      type = Timestamps.isReset(data) ? "time reset" : "deadline";
       detail = Instant.ofEpochMilli(Timestamps.read(data)).toString();
       data = ByteString.EMPTY;
     } else if (command != null) {

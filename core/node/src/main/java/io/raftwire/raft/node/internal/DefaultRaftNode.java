@@ -152,6 +152,11 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
   }
 
   @Override
+  public Mono<Void> resetTime() {
+    return lifecycle.control.resetTime();
+  }
+
+  @Override
   public Membership membership() {
     return lifecycle.control;
   }

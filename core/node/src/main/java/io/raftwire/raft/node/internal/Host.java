@@ -15,6 +15,7 @@ import io.raftwire.raft.node.internal.admin.AdminService;
 import io.raftwire.raft.node.internal.admin.ManagedHost;
 import io.raftwire.raft.node.internal.admin.ManagedReplica;
 import io.raftwire.raft.node.internal.control.MembershipService;
+import io.raftwire.raft.node.internal.host.ClockWatch;
 import io.raftwire.raft.node.internal.host.HostMemory;
 import io.raftwire.raft.node.internal.host.HostMonitor;
 import io.raftwire.raft.node.internal.host.LeaderBalancer;
@@ -133,6 +134,7 @@ final class Host implements Service {
     memory = new HostMemory(config, running::size);
     applyPool = newPool(Environment.Pool.APPLY, threads, maxGroups, 2);
     snapshotPool = newPool(Environment.Pool.SNAPSHOT, snapshots, maxGroups, 60);
+    HostMonitor monitor = new HostMonitor(config, workers, running, log);
     shared =
         new SharedParts(
             log,
@@ -144,9 +146,9 @@ final class Host implements Service {
             new LinkWindows(memory.transportBytes() / 2),
             new Permits(snapshots),
             new Permits(snapshots),
-            new HostMonitor(config, workers, running, log),
+            monitor,
+            new ClockWatch(config, monitor, running),
             new LogLimiter(5, LogLimiter.INTERVAL, config.environment()::nanoTime));
-
     results = config.environment().scheduler(Environment.Pool.RESULTS);
     config.environment().supervise(this::fail);
   }
@@ -185,7 +187,14 @@ final class Host implements Service {
   AdminService newAdminService(
       @Nullable ManagedHost api, Function<Set<Long>, Flux<AdminEvent>> backupOf) {
     return new AdminService(
-        config, log, shared.remoteLines(), this::managed, api, backupOf, terminating.asMono());
+        config,
+        log,
+        shared.clocks(),
+        shared.remoteLines(),
+        this::managed,
+        api,
+        backupOf,
+        terminating.asMono());
   }
 
   private @Nullable ManagedReplica managed(long group) {
@@ -340,7 +349,7 @@ final class Host implements Service {
     if (!running.isStopping()) {
       running.markStarted();
       shortenPromise();
-      logTicks.update(tick(log::tick));
+      logTicks.update(Disposables.composite(tick(log::tick), tick(shared.clocks()::tick)));
       log.keepBallast()
           .filter(written -> !running.isStopping())
           .subscribe(written -> results.schedule(started::tryEmitEmpty));

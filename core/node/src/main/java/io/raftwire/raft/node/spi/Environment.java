@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.spi;
 
+import java.time.InstantSource;
 import java.util.random.RandomGenerator;
 import reactor.core.scheduler.Scheduler;
 
@@ -26,6 +27,12 @@ public interface Environment {
     /** The signals to subscribers. */
     RESULTS
   }
+
+  /**
+   * A source for the builder's {@code clock} that all members read, as in a test within one JVM.
+   * The leader follows its jumps at once, without waiting for the reports of a majority.
+   */
+  interface SharedClock extends InstantSource {}
 
   /**
    * Returns a time-capable scheduler that runs one task at a time, undelayed ones in order. It

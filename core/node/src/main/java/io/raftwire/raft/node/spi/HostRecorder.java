@@ -7,6 +7,7 @@ import io.raftwire.TransportRecorder;
 import io.raftwire.raft.node.GroupHealth;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -73,6 +74,16 @@ public interface HostRecorder {
    * may be called on any thread.
    */
   default void cluster(Supplier<ClusterId> id) {}
+
+  /**
+   * Records the state of the clocks, once per election timeout.
+   *
+   * @param offset this host's clock minus its peers': the smallest difference within which a
+   *     majority of the known clocks lie. Empty while it knows no peer's clock.
+   * @param timeAhead by how much the replicated time of a running group, at most, is ahead of the
+   *     clocks of a majority; zero unless that has exceeded a second for an election timeout
+   */
+  default void clocks(Optional<Duration> offset, Duration timeAhead) {}
 
   /** Records an fsync of the shared write-ahead log, and the number of entries that it covered. */
   default void synced(Duration duration, int entries) {}

@@ -8,6 +8,7 @@ import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RequestException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -78,6 +79,16 @@ public interface NodeRecorder {
 
   /** Records a failed proposal of this node. */
   default void failed(RequestException.Reason reason) {}
+
+  /**
+   * Records the state of the clocks, once per election timeout. Not called for a host's group.
+   *
+   * @param offset this member's clock minus its peers': the smallest difference within which a
+   *     majority of the known clocks lie. Empty while it knows no peer's clock.
+   * @param timeAhead by how much the replicated time is ahead of the clocks of a majority; zero
+   *     unless that has exceeded a second for an election timeout
+   */
+  default void clocks(Optional<Duration> offset, Duration timeAhead) {}
 
   /** Records an fsync of the write-ahead log, and the number of entries that it covered. */
   default void synced(Duration duration, int entries) {}

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A replica's <em>position</em> is the index of the last command or deadline in its state.
  */
 public final class History {
+
+  /** The node's tolerance for clocks, and a margin for the drift of its estimates. */
+  public static final long TOLERANCE_MILLIS = 1100;
 
   /** Stands for an operation's number in a call of {@code onDeadline}. */
   public static final long DEADLINE = -1;
@@ -91,6 +95,9 @@ public final class History {
   private long requestIds;
   private long horizon;
   private Instant latestTime = Instant.EPOCH;
+  private long timedSteps;
+  private boolean resetExpected;
+  private boolean inherited;
   private boolean restored;
   // The history of the data with which this cluster was founded, until it applies a command itself.
   private @Nullable History origin;
@@ -108,6 +115,7 @@ public final class History {
    */
   public void inherit(History source, long position) {
     origin = source;
+    inherited = true;
     inheritedOperations = source.operations.size();
     horizon = position;
     source.operations.forEach(each -> newOperation(each.hasRequestId).possible = each.possible);
@@ -181,8 +189,21 @@ public final class History {
     return number == DEADLINE ? "a deadline" : "command " + number;
   }
 
-  /** Checks the time of the step that a replica is applying. */
-  public void timed(Object replica, long index, Instant time) {
+  /** Returns whether this history has started with another cluster's data. */
+  public boolean isInherited() {
+    return inherited;
+  }
+
+  /** Lets the time go back once, because it is being reset, or else no longer. */
+  public void expectReset(boolean expected) {
+    resetExpected = expected;
+  }
+
+  /**
+   * Checks the time of the step that a replica is applying, given the milliseconds by which the
+   * clocks of a majority have been ahead.
+   */
+  public void timed(Object replica, long index, Instant time, LongSupplier quorumOffset) {
     Step step = steps.get(index);
     if (step == null) {
       return; // reported by applying()
@@ -191,14 +212,18 @@ public final class History {
     if (step.time == null) {
       step.time = time;
       latestTime = time;
+      timedSteps++;
       Map.Entry<Long, Step> previous = steps.lowerEntry(index);
       Instant before = previous == null ? null : previous.getValue().time;
-      // The leader and the run round their milliseconds separately.
-      Instant latest = Instant.ofEpochMilli(loop.millis() + loop.maxClockOffset + 1);
+      Instant latest = Instant.ofEpochMilli(loop.millis() + quorumOffset.getAsLong());
       if (before != null && time.isBefore(before)) {
-        problem = "goes back from " + before;
-      } else if (time.isAfter(latest)) {
-        problem = "is ahead of every clock, of which the latest has " + latest;
+        problem = resetExpected ? null : "goes back from " + before;
+        resetExpected = false;
+      }
+      if (time.isAfter(latest.plusMillis(TOLERANCE_MILLIS))) {
+        problem = "is ahead of the clocks of a majority, which have reached " + latest;
+      } else if (time.equals(Instant.EPOCH)) {
+        problem = "is not set";
       }
     } else if (!time.equals(step.time)) {
       problem = "differs from the earlier " + step.time;
@@ -206,6 +231,11 @@ public final class History {
     if (problem != null) {
       loop.violation("at index " + index + " of " + replica + ", the time " + time + " " + problem);
     }
+  }
+
+  /** Returns the number of steps that have got a time. */
+  public long timedSteps() {
+    return timedSteps;
   }
 
   /** Returns the time of the latest step. */

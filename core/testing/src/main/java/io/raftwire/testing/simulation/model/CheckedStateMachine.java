@@ -134,7 +134,7 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
       injectFault(true);
     }
     group.history.applying(node, position, context.index(), context.term(), number(command));
-    group.history.timed(node, context.index(), context.time());
+    group.history.timed(node, context.index(), context.time(), group::maxQuorumOffset);
     injectFault(true);
     inBatch = true;
     try {
@@ -164,7 +164,7 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
           "onDeadline was called at " + context.time() + ", but the next deadline is " + deadline);
     }
     group.history.applying(node, position, context.index(), context.term(), History.DEADLINE);
-    group.history.timed(node, context.index(), context.time());
+    group.history.timed(node, context.index(), context.time(), group::maxQuorumOffset);
     injectFault(true);
     inBatch = true;
     machine.onDeadline(context);

@@ -61,6 +61,12 @@ public final class Group {
   /** The member id that each host has last used. */
   final Map<Machine, MemberId> lastIds = new HashMap<>();
 
+  /** The time of the loop after which the clocks count, because the group's time was reset. */
+  public long clocksSince = -1;
+
+  /** The voters of each configuration in which a member has led. */
+  final Set<List<MemberId>> ledVoters = new HashSet<>();
+
   public Group(Cluster cluster, long id, Application<?, ?, ?> application, List<Machine> hosts) {
     this.cluster = cluster;
     this.id = id;
@@ -148,6 +154,24 @@ public final class Group {
     return members.all().size() + members.removed().size() < initialMembers.size()
         ? List.copyOf(initialMembers.keySet())
         : members.voters();
+  }
+
+  /** Returns the milliseconds by which the clocks of any majority have been ahead at most. */
+  long maxQuorumOffset() {
+    // Without jumps, the ids may be generated. Inherited data has the time of other machines.
+    if (cluster.loop.maxClockOffset == 0 || history.isInherited()) {
+      return cluster.loop.maxClockOffset;
+    }
+    long max = Long.MIN_VALUE;
+    for (List<MemberId> voters : ledVoters) {
+      long[] offsets =
+          voters.stream()
+              .mapToLong(voter -> cluster.host(voter).maxClockOffset(clocksSince))
+              .sorted()
+              .toArray();
+      max = Math.max(max, offsets[(offsets.length - 1) / 2]);
+    }
+    return max;
   }
 
   /** Returns the URLs through which a new member joins. */

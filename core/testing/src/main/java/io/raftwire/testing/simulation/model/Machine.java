@@ -9,6 +9,8 @@ import io.raftwire.testing.simulation.kernel.SimulationLoop;
 import io.raftwire.testing.simulation.kernel.Statistic;
 import io.raftwire.testing.simulation.network.Network;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A machine, and the supervisor that restarts its program. */
@@ -62,6 +64,8 @@ public final class Machine {
   String downCause = "never started";
 
   private long clockOffset;
+  // The earlier offsets, by the time until which the clock had them.
+  private final NavigableMap<Long, Long> earlierOffsets = new TreeMap<>();
   private int starts;
 
   Machine(Cluster cluster, MemberId id, int priority) {
@@ -82,8 +86,16 @@ public final class Machine {
     SimulationLoop loop = cluster.loop;
     loop.note("the clock of " + id + " jumps by " + (millis - wallClock()) + " ms");
     loop.count(millis < wallClock() ? Statistic.CLOCK_JUMPED_BACK : Statistic.CLOCK_JUMPED_FORWARD);
+    earlierOffsets.merge(loop.now(), clockOffset, Math::max);
     clockOffset = millis - loop.millis();
     loop.maxClockOffset = Math.max(loop.maxClockOffset, clockOffset);
+  }
+
+  /**
+   * Returns the milliseconds by which the wall clock was ahead at most, after a time of the loop.
+   */
+  long maxClockOffset(long since) {
+    return earlierOffsets.tailMap(since, false).values().stream().reduce(clockOffset, Math::max);
   }
 
   String describe() {

@@ -151,6 +151,9 @@ public final class NodeInstance implements NodeRecorder {
 
   @Override
   public void status(NodeStatus status) {
+    if (status.isLeader()) {
+      group.ledVoters.add(status.members().voters());
+    }
     if (status.term() > 0 && !group.cluster.founded) {
       violation("is in a cluster that no command has founded");
     }

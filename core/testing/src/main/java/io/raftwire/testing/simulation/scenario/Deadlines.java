@@ -2,7 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.scenario;
 
+import io.raftwire.MemberId;
+import io.raftwire.raft.node.RequestException;
+import io.raftwire.testing.simulation.check.History;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;
+import io.raftwire.testing.simulation.kernel.Statistic;
 import io.raftwire.testing.simulation.model.Application;
 import io.raftwire.testing.simulation.model.Cluster;
 import io.raftwire.testing.simulation.model.Group;
@@ -12,10 +16,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import reactor.core.publisher.Mono;
 
 /**
  * Lets the wall clocks jump, sets the deadlines of the built-in state machines, and checks that
- * deadlines fire. The history checks when they do.
+ * deadlines fire, that the time advances, and that a reset sets it back. The history checks when
+ * deadlines fire, and that the time is not ahead of a majority's clocks.
  */
 final class Deadlines {
 
@@ -25,6 +31,7 @@ final class Deadlines {
   private static final List<Duration> SPANS =
       List.of(
           Duration.ofSeconds(1), Duration.ofMinutes(1), Duration.ofHours(1), Duration.ofDays(1));
+  private static final long YEAR = Duration.ofDays(365).toMillis();
   // A state machine may set a further deadline whenever one fires.
   private static final int MAX_JUMPS = 8;
 
@@ -48,6 +55,15 @@ final class Deadlines {
         host -> host.setWallClock(loop.millis() + loop.between(-millis(2), millis(2))));
     loop.repeat(cluster.settings.duration / 6, active, this::jump);
     if (builtIn) {
+      if (loop.chance(0.6)) {
+        for (Machine host :
+            loop.shuffled(cluster.hosts).subList(0, (cluster.hosts.size() - 1) / 2)) {
+          long error = loop.chance(0.7) ? YEAR : -YEAR;
+          loop.after(
+              loop.skewed(cluster.settings.duration / 2),
+              () -> host.setWallClock(host.wallClock() + error));
+        }
+      }
       loop.repeat(
           cluster.settings.duration / 20,
           active,
@@ -92,6 +108,12 @@ final class Deadlines {
     loop.note("awaiting deadlines");
     if (builtIn) {
       fireWithoutHelp();
+      if (loop.chance(0.3)) {
+        advanceAcrossLeaders();
+      }
+      if (loop.chance(0.4)) {
+        reset();
+      }
       if (loop.chance(0.5)) {
         set(group.leaders(), Duration.ofDays(1).toMillis());
       }
@@ -131,6 +153,75 @@ final class Deadlines {
       }
       awaitFired(due);
     }
+  }
+
+  /** Checks that the time advances while the clocks are earlier and the leader keeps changing. */
+  private void advanceAcrossLeaders() {
+    cluster.hosts.forEach(host -> host.setWallClock(host.wallClock() - YEAR));
+    long before = timeOfCommand();
+    loop.run(cluster.timeouts(2));
+    for (int i = 0; i < 10; i++) {
+      MemberId to = loop.pick(group.voters());
+      group
+          .leaders()
+          .forEach(leader -> call(leader, leader.raft().membership().transferLeadership(to)));
+      loop.run(cluster.timeouts(1));
+    }
+    long advanced = timeOfCommand() - before;
+    if (advanced < millis(8) && !loop.failed()) {
+      loop.violation(group + ": the time has advanced by " + advanced + " ms in " + millis(12));
+    }
+  }
+
+  /**
+   * Makes all clocks wrong, corrects them, and checks that a reset brings the time back for good.
+   */
+  private void reset() {
+    long wrong = latest() + YEAR;
+    advance(cluster.hosts, wrong);
+    cluster.await(() -> group + ": the time ignores the clocks", () -> timeOfCommand() >= wrong);
+    cluster.hosts.forEach(host -> host.setWallClock(loop.millis()));
+    loop.run(cluster.timeouts(3));
+    group.history.expectReset(true);
+    cluster.await(
+        () -> group + ": resetTime() does not set the time back",
+        () -> {
+          if (!group.up().isEmpty()) {
+            NodeInstance via = loop.pick(group.up());
+            call(via, via.raft().resetTime());
+          }
+          loop.run(loop.skewed(cluster.timeouts(1)));
+          if (loop.chance(0.2)) {
+            group.leaders().forEach(leader -> leader.host.crash(true));
+          }
+          return timeOfCommand() <= loop.millis() + History.TOLERANCE_MILLIS;
+        });
+    group.history.expectReset(false);
+    group.clocksSince = loop.now();
+    loop.count(Statistic.TIME_RESET);
+    if (loop.chance(0.5)) {
+      loop.pick(cluster.hosts).crash(true);
+    }
+    timeOfCommand();
+  }
+
+  private static void call(NodeInstance via, Mono<Void> operation) {
+    via.process.run(() -> operation.onErrorComplete(RequestException.class).subscribe());
+  }
+
+  /** Writes until a further step is applied, and returns its time. */
+  private long timeOfCommand() {
+    long before = group.history.timedSteps();
+    cluster.await(
+        () -> group + " applies no command",
+        () -> {
+          if (group.history.timedSteps() == before) {
+            set(group.leaders(), 0);
+            loop.run(cluster.timeouts(1) / 2);
+          }
+          return group.history.timedSteps() > before;
+        });
+    return group.history.time().toEpochMilli();
   }
 
   private void awaitFired(long due) {

@@ -18,6 +18,7 @@ import io.raftwire.raft.node.Placement;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.internal.control.MembershipService;
+import io.raftwire.raft.node.internal.host.ClockWatch;
 import io.raftwire.raft.node.internal.host.LogWriter;
 import io.raftwire.raft.node.internal.placement.Catalog;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
@@ -63,11 +64,13 @@ public final class AdminService {
   private static final int PAGE_BYTES = TransportFactory.MAX_CONTROL_BYTES / 2;
   private static final int PAGE_GROUPS = 256;
   private static final int MAX_CONCURRENT_VIEWS = 128;
+  private static final int MAX_CONCURRENT_RESETS = 128;
   private static final Parser<AdminRequestEnvelope> PARSER =
       DiscardUnknownFieldsParser.wrap(AdminRequestEnvelope.parser());
 
   private final HostConfig config;
   private final LogWriter writer;
+  private final ClockWatch clocks;
   private final LogLimiter remoteLines;
   private final LongFunction<@Nullable ManagedReplica> replicas;
   private final @Nullable ManagedHost host;
@@ -88,6 +91,7 @@ public final class AdminService {
   public AdminService(
       HostConfig config,
       LogWriter writer,
+      ClockWatch clocks,
       LogLimiter remoteLines,
       LongFunction<@Nullable ManagedReplica> replicas,
       @Nullable ManagedHost host,
@@ -95,6 +99,7 @@ public final class AdminService {
       Mono<?> terminating) {
     this.config = config;
     this.writer = writer;
+    this.clocks = clocks;
     this.remoteLines = remoteLines;
     this.replicas = replicas;
     this.host = host;
@@ -205,6 +210,10 @@ public final class AdminService {
         .map(
             report -> {
               AdminResponse.Builder response = AdminResponse.newBuilder().addGroups(report);
+              clocks
+                  .wrongClockMillis()
+                  .ifPresent(response.getGroupsBuilder(0)::setWrongClockMillis);
+              clocks.timeAheadMillis().ifPresent(response.getGroupsBuilder(0)::setTimeAheadMillis);
               if (host != null && !request.hasGroup()) {
                 host.describe().accept(response.getGroupsBuilder(0));
                 host.api()
@@ -260,12 +269,32 @@ public final class AdminService {
     }
     boolean backup = kind == AdminRequest.Kind.BACKUP;
     Flux<AdminEvent> work =
-        backup
-            ? backupOf.apply(new TreeSet<>(request.getSelectedList()))
-            : change(request).ofType(AdminEvent.class).flux();
+        switch (kind) {
+          case BACKUP -> backupOf.apply(new TreeSet<>(request.getSelectedList()));
+          case RESET_TIME -> resetTime(request);
+          default -> change(request).ofType(AdminEvent.class).flux();
+        };
     remoteLines.info(log, "{}: received the admin request {}", id(), kind);
     Semaphore permits = backup ? backups : tasks;
     return Flux.using(() -> acquire(permits, backup), held -> stream(work), Semaphore::release);
+  }
+
+  /** Resets the time of one group, or of all that run on this host, with an event for each. */
+  private Flux<AdminEvent> resetTime(AdminRequest request) {
+    if (host == null || request.hasGroup()) {
+      return running(groupOf(request)).control().resetTime().thenMany(Flux.empty());
+    }
+    return Flux.fromIterable(host.api().storedGroups())
+        .startWith(Catalog.GROUP)
+        .flatMap(
+            group ->
+                Mono.defer(() -> running(group).control().resetTime())
+                    .thenReturn("")
+                    .onErrorResume(e -> Mono.just(describe(e)))
+                    .map(
+                        problem ->
+                            AdminEvent.newBuilder().setGroup(group).setTimeReset(problem).build()),
+            MAX_CONCURRENT_RESETS);
   }
 
   private static Semaphore acquire(Semaphore permits, boolean backup) {
@@ -403,7 +432,7 @@ public final class AdminService {
   private static IllegalArgumentException unknown(AdminRequest request) {
     return new IllegalArgumentException(
         "an unknown admin request: %d (expected: 0 to %d)"
-            .formatted(request.getKindValue(), AdminRequest.Kind.RESTORE_GROUP_VALUE));
+            .formatted(request.getKindValue(), AdminRequest.Kind.RESET_TIME_VALUE));
   }
 
   /** Does not wait for the promotion, since the operator may start the member only afterwards. */

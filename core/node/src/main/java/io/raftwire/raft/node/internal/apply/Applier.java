@@ -82,7 +82,7 @@ public final class Applier<C, R extends @Nullable Object> {
       Entry entry, long timestamp, @Nullable SessionCommand envelope, @Nullable LocalCommand local)
       implements Item {}
 
-  /** An entry that the leader has appended because a deadline was due. */
+  /** An entry that the leader has appended because a deadline was due, or to reset the time. */
   public record Deadline(Entry entry) implements Item {}
 
   /** Any other entry, with the members after it and an action for when it is applied. */
@@ -124,12 +124,12 @@ public final class Applier<C, R extends @Nullable Object> {
   private final SerialExecutor executor;
   private final AppliedFeed<C, R> feed;
   private final Watches watches;
+  private final ReplicatedTime time;
   private final Queue<Job> jobs = new ConcurrentLinkedQueue<>();
   private final Queue<Read> reads = new ConcurrentLinkedQueue<>();
   private final AtomicLong progress = new AtomicLong();
   private volatile long appliedIndex;
   private volatile long skippedIndex;
-  private volatile Instant time = Instant.EPOCH;
   private volatile long deadlineMillis = Long.MAX_VALUE;
   private volatile boolean reading;
   private volatile boolean working;
@@ -178,6 +178,7 @@ public final class Applier<C, R extends @Nullable Object> {
     this.executor = new SerialExecutor(applyPool, this::turn, this::fail);
     this.feed = new AppliedFeed<>(node.settings().groupBytes(), resultsThread, terminated);
     this.watches = new Watches(node, executor);
+    this.time = new ReplicatedTime(node);
     this.sessions = new Sessions(resultBytes, SnapshotHeader.getDefaultInstance());
   }
 
@@ -199,7 +200,7 @@ public final class Applier<C, R extends @Nullable Object> {
   public long loadHeader(SnapshotDirectory snapshots, long index) throws IOException {
     SnapshotHeader header = SnapshotHeader.parseFrom(snapshots.header(index));
     sessions = new Sessions(resultBytes, header);
-    time = Instant.ofEpochMilli(header.getTimeMillis());
+    time.set(header.getTimeMillis());
     skippedIndex = header.getSkippedIndex();
     lastCommandIndex = header.hasLastCommandIndex() ? header.getLastCommandIndex() : index;
     return lastCommandIndex;
@@ -246,9 +247,9 @@ public final class Applier<C, R extends @Nullable Object> {
     return watches;
   }
 
-  /** Returns the latest time in the applied entries, in milliseconds since 1970. */
-  public long timeMillis() {
-    return time.toEpochMilli();
+  /** Returns the time; it changes before the applied index does. */
+  public ReplicatedTime time() {
+    return time;
   }
 
   /** Returns the first time at which the next deadline is due, or {@link Long#MAX_VALUE}. */
@@ -311,7 +312,7 @@ public final class Applier<C, R extends @Nullable Object> {
               sessions.capture(
                   SnapshotHeader.newBuilder()
                       .setLastCommandIndex(lastCommandIndex)
-                      .setTimeMillis(timeMillis())
+                      .setTimeMillis(time.applied().toEpochMilli())
                       .setSkippedIndex(skippedIndex));
           InterruptibleWriter writer;
           try {
@@ -536,8 +537,10 @@ public final class Applier<C, R extends @Nullable Object> {
       index = item.entry().getIndex();
       currentIndex = index;
       if (item instanceof Command command) {
-        advanceTime(command.timestamp());
+        time.advance(command.timestamp());
         apply(command);
+      } else if (item instanceof Deadline && Timestamps.isReset(item.entry().getData())) {
+        time.set(Timestamps.read(item.entry().getData()));
       } else if (item instanceof Deadline) {
         fire(item.entry());
       } else if (item instanceof RaftEntry other) {
@@ -574,15 +577,9 @@ public final class Applier<C, R extends @Nullable Object> {
     return deadline.isBefore(Instant.EPOCH) ? 0 : deadline.plusNanos(999_999).toEpochMilli();
   }
 
-  private void advanceTime(long timestamp) {
-    if (timestamp > timeMillis()) {
-      time = Instant.ofEpochMilli(timestamp);
-    }
-  }
-
   // A command since the leader's decision may have removed the deadline.
   private void fire(Entry entry) throws Exception {
-    advanceTime(Timestamps.read(entry.getData()));
+    time.advance(Timestamps.read(entry.getData()));
     if (entry.getIndex() <= storedIndex) {
       lastCommandIndex = entry.getIndex();
       return;
@@ -591,7 +588,7 @@ public final class Applier<C, R extends @Nullable Object> {
     // some would see the change and others would not.
     machine.flush();
     long due = nextDeadlineMillis();
-    if (due <= timeMillis()) {
+    if (due <= time.applied().toEpochMilli()) {
       firings = due == firedMillis ? firings + 1 : 1;
       firedMillis = due;
       // A deadline that is never removed would otherwise fill the log unnoticed.
@@ -603,7 +600,8 @@ public final class Applier<C, R extends @Nullable Object> {
             firings,
             Instant.ofEpochMilli(due));
       }
-      machine.onDeadline(new StateMachine.Context(entry.getIndex(), entry.getTerm(), time, false));
+      machine.onDeadline(
+          new StateMachine.Context(entry.getIndex(), entry.getTerm(), time.applied(), false));
       lastCommandIndex = entry.getIndex();
     }
   }
@@ -641,7 +639,8 @@ public final class Applier<C, R extends @Nullable Object> {
         R result =
             machine.apply(
                 command,
-                new StateMachine.Context(index, item.entry().getTerm(), time, local != null));
+                new StateMachine.Context(
+                    index, item.entry().getTerm(), time.applied(), local != null));
         lastCommandIndex = index;
         outcome = envelope == null ? outcome : encode(result);
         feed.stage(item.entry(), command, result, outcome.data().size(), afterFlush);

@@ -159,7 +159,8 @@ public final class MembershipService implements Membership {
   private Mono<ControlResponse> respond(ControlRequest request) {
     return switch (request.getRequestCase()) {
       case OPERATION ->
-          discovery != null && request.getOperation().getKind() != Operation.Kind.PLACE
+          request.getOperation().getKind() == Operation.Kind.RESET_TIME
+                  || (discovery != null && request.getOperation().getKind() != Operation.Kind.PLACE)
               ? raft.operate(request.getOperation())
               : Mono.just(rejection(PLACED));
       case RESULT_OF ->
@@ -308,6 +309,11 @@ public final class MembershipService implements Membership {
   public Mono<Void> transferLeadership(MemberId to) {
     Objects.requireNonNull(to, "to");
     return raft.transferLeadership(to);
+  }
+
+  /** Has the leader set the replicated time back, if it is ahead. */
+  public Mono<Void> resetTime() {
+    return run(Operation.newBuilder().setKind(Operation.Kind.RESET_TIME).build());
   }
 
   private static MemberRecord.Builder member(MemberId id) {

@@ -206,7 +206,7 @@ public final class HostMonitor {
         : OptionalLong.of(remote.clockOffsetMillis + elapsedMillis());
   }
 
-  private long ownClockMillis() {
+  long ownClockMillis() {
     InstantSource given = config.clock();
     return given != null ? given.millis() : config.environment().currentTimeMillis();
   }

@@ -9,6 +9,9 @@ import io.raftwire.raft.node.NodeStatus;
 public interface HostedGroup {
   NodeStatus status();
 
+  /** Returns the replicated time in milliseconds since 1970, extrapolated to the present. */
+  long timeMillis();
+
   /** Transfers the leadership for the sake of balance, if the voter has caught up. */
   void offerLeadership(MemberId to);
 

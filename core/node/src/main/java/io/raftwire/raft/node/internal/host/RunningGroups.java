@@ -63,6 +63,10 @@ public final class RunningGroups {
     }
   }
 
+  Iterable<HostedGroup> all() {
+    return running.values();
+  }
+
   public int size() {
     return running.size();
   }

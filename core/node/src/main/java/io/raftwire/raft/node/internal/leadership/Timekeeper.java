@@ -2,65 +2,101 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.leadership;
 
+import static io.raftwire.raft.node.internal.host.QuorumClock.TOLERANCE_MILLIS;
+
 import com.google.protobuf.ByteString;
+import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.node.internal.apply.Applier;
+import io.raftwire.raft.node.internal.apply.ReplicatedTime;
 import io.raftwire.raft.node.internal.apply.Timestamps;
+import io.raftwire.raft.node.internal.host.ClockWatch;
+import io.raftwire.raft.node.internal.host.QuorumClock;
+import io.raftwire.raft.node.internal.proto.ControlResponse;
+import io.raftwire.raft.node.internal.state.Peers;
 import io.raftwire.raft.node.internal.state.RaftState;
 import io.raftwire.raft.node.internal.support.NodeContext;
-import java.time.InstantSource;
+import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The leader's part of the replicated time: it adds {@link Timestamps} to the commands, and appends
- * an entry when a deadline is due. Accessed on the Raft thread.
+ * The leader's part of the replicated time: it adds {@link Timestamps} to the commands, appends an
+ * entry when a deadline is due, and resets the time on request. Accessed on the Raft thread.
  *
- * <p>The time is the wall clock, unless that is earlier than a time that has been used already. For
- * example, the previous leader's clock was an hour ahead. If the time then stood still, no deadline
- * would fire for an hour. So it advances with the monotonic clock, a tenth slower, until the wall
- * clock has caught up.
+ * <p>Like the commit index, the time advances to the highest value that a majority of the voters
+ * have reached. The leader prefers its own clock while that is within the tolerance of this value,
+ * because the others' are only estimates. If the log is ahead, {@link ReplicatedTime} continues it.
  */
 public final class Timekeeper {
 
-  // The nanoseconds per millisecond of replicated time, while the wall clock is too early.
-  private static final long SLOW_MILLISECOND = 1_111_111;
+  private static final Logger log = LoggerFactory.getLogger(Timekeeper.class);
 
   private final NodeContext node;
   private final RaftState state;
+  private final Peers peers;
+  private final ClockWatch watch;
+  private final QuorumClock clocks;
   private final Applier<?, ?> applier;
   private final boolean enabled;
-  // The latest time in this term that is not an extrapolation, and the monotonic time of it.
-  private long anchorTerm;
-  private long anchorMillis;
-  private long anchorNanos;
-  // The latest entry for a deadline.
+  // The time for the next entries, as of the last successful update.
+  private long millis;
+  // The latest entries for a deadline and for a reset, and their term.
   private long proposedTerm;
-  private long proposedIndex;
+  private long deadlineIndex;
+  private long resetIndex;
 
   /** Creates the timekeeper; if disabled, as among etcd members, the log has no time. */
-  public Timekeeper(NodeContext node, RaftState state, Applier<?, ?> applier, boolean enabled) {
+  public Timekeeper(
+      NodeContext node,
+      RaftState state,
+      Peers peers,
+      ClockWatch watch,
+      Applier<?, ?> applier,
+      boolean enabled) {
     this.node = node;
     this.state = state;
+    this.peers = peers;
+    this.watch = watch;
+    this.clocks = watch.newQuorumClock();
     this.applier = applier;
     this.enabled = enabled;
     if (enabled) {
-      state.raft.stampProposals(data -> Timestamps.add(now(), data));
+      state.raft.stampProposals(
+          data -> Timestamps.isReset(data) ? data : Timestamps.add(millis, data));
     }
   }
 
-  private long now() {
-    InstantSource given = node.settings().clock();
-    if (given != null) {
-      return Math.max(given.millis(), applier.timeMillis());
+  /**
+   * Determines the time of the commands that are passed to Raft next, or returns false if they must
+   * wait until that is known.
+   */
+  public boolean prepare() {
+    // A candidate may have won its election since the last Ready.
+    return !enabled || state.role == RaftRole.FOLLOWER || update();
+  }
+
+  private boolean update() {
+    if (!clocks.read(peers.voters())) {
+      return false;
     }
-    long nanos = node.now();
-    long known = Math.max(node.settings().environment().currentTimeMillis(), applier.timeMillis());
-    long extrapolated = anchorMillis + (nanos - anchorNanos) / SLOW_MILLISECOND;
-    if (anchorTerm == state.term && extrapolated >= known) {
-      return extrapolated;
+    long own = clocks.own();
+    millis = Math.abs(own - clocks.reached()) <= TOLERANCE_MILLIS ? own : clocks.reached();
+    boolean applied = state.isReadyToLead() && !isPending(resetIndex);
+    long extrapolated = applier.time().extrapolatedMillis();
+    if (applied) {
+      millis = Math.max(millis, extrapolated);
+      // The peers' clocks alone may only seem early, because their reports are late.
+      if (millis - Math.max(own, clocks.notPassed()) > TOLERANCE_MILLIS) {
+        watch.warnAhead(millis - clocks.notPassed());
+      }
     }
-    anchorTerm = state.term;
-    anchorMillis = known;
-    anchorNanos = nanos;
-    return known;
+    // The extrapolation would undo a reset that is not applied yet. Without it, a command could get
+    // the time of an old entry, and a lease that it grants would expire with the next one.
+    return extrapolated - millis <= TOLERANCE_MILLIS;
+  }
+
+  private boolean isPending(long index) {
+    return proposedTerm == state.term && applier.appliedIndex() < index;
   }
 
   /** Returns whether this member is the leader, and the state machine has a deadline. */
@@ -69,19 +105,60 @@ public final class Timekeeper {
   }
 
   public boolean isDue() {
-    return hasDeadline() && now() >= applier.deadlineMillis();
+    return hasDeadline() && update() && millis >= applier.deadlineMillis();
   }
 
   /** Appends an entry for a deadline that is due, unless one is on its way. */
   public void propose() {
     // The applied index is read first, because the deadline belongs to it or to a later one.
-    boolean pending = proposedTerm == state.term && applier.appliedIndex() < proposedIndex;
-    if (!pending
-        && state.isReadyToLead()
-        && isDue()
-        && !state.raft.propose(ByteString.EMPTY).isDropped()) {
-      proposedTerm = state.term;
-      proposedIndex = state.raft.lastIndex();
+    if (!isPending(deadlineIndex) && state.isReadyToLead() && isDue() && append(ByteString.EMPTY)) {
+      deadlineIndex = state.raft.lastIndex();
     }
+  }
+
+  private boolean append(ByteString data) {
+    if (proposedTerm != state.term) {
+      proposedTerm = state.term;
+      deadlineIndex = 0;
+      resetIndex = 0;
+    }
+    return !state.raft.propose(data).isDropped();
+  }
+
+  /**
+   * Takes the next step of setting the time back, on a member that is ready to lead. It is done
+   * once the time is not ahead of the clocks.
+   */
+  public ControlResponse.Builder reset() {
+    ControlResponse.Builder response =
+        ControlResponse.newBuilder().setStatus(ControlResponse.Status.WAIT);
+    if (isPending(resetIndex)) {
+      return response.setMessage("the reset of the time is not applied yet");
+    } else if (!clocks.read(peers.voters())) {
+      return response.setMessage("the leader does not know the clocks of a majority");
+    }
+    long time = applier.time().extrapolatedMillis();
+    long target = clocks.notPassed();
+    // A single wrong clock would otherwise decide whether the time goes back, and how far.
+    if (target - clocks.reached() > TOLERANCE_MILLIS) {
+      return response.setMessage(
+          "the voters' clocks differ by %d ms (expected: a majority within %d ms; correct the clocks)"
+              .formatted(target - clocks.reached(), TOLERANCE_MILLIS));
+    } else if (time - target <= TOLERANCE_MILLIS) {
+      return response.setStatus(ControlResponse.Status.DONE);
+    } else if (!append(Timestamps.reset(clocks.reached()))) {
+      return response.setMessage("the leader does not accept proposals at present");
+    }
+    resetIndex = state.raft.lastIndex();
+    log.atLevel(node.notable())
+        .log(
+            "{}: setting the time back from {} to {} at index {}",
+            node,
+            Instant.ofEpochMilli(time),
+            Instant.ofEpochMilli(clocks.reached()),
+            resetIndex);
+    return response
+        .setStatus(ControlResponse.Status.PROPOSED)
+        .setMessage("the reset of the time is not committed yet");
   }
 }

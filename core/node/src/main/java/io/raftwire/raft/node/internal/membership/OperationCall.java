@@ -118,7 +118,7 @@ public final class OperationCall {
               : RequestException.Reason.NO_LEADER;
       return Mono.error(
           new RequestException(
-              reason, indeterminate, "the membership operation timed out: " + obstacle, null));
+              reason, indeterminate, "the operation timed out: " + obstacle, null));
     }
     PeerUrls preferred = leader != null ? leader : contact.get();
     PeerUrls to = preferred != null ? preferred : lastResponder;

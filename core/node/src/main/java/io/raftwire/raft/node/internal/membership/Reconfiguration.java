@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
@@ -70,6 +71,7 @@ public final class Reconfiguration {
   private final Succession leadership;
   private final Predicate<MemberId> snapshotsFail;
   private final Function<Member, Mono<Void>> dial;
+  private final Supplier<ControlResponse.Builder> resetTime;
   // For each joiner, and each learner that is to be promoted: why this leader cannot dial it, or ""
   // if it can.
   private final Map<Member, String> dialErrors = new HashMap<>();
@@ -84,7 +86,9 @@ public final class Reconfiguration {
       Roster peers,
       Succession leadership,
       Predicate<MemberId> snapshotsFail,
-      Function<Member, Mono<Void>> dial) {
+      Function<Member, Mono<Void>> dial,
+      Supplier<ControlResponse.Builder> resetTime) {
+    this.resetTime = resetTime;
     this.dial = dial;
     this.node = node;
     this.state = state;
@@ -236,7 +240,10 @@ public final class Reconfiguration {
           operation.getKind() != Operation.Kind.UNRECOGNIZED,
           "an unknown operation: %d (expected: 0 to %d)",
           operation.getKindValue(),
-          Operation.Kind.PLACE_VALUE);
+          Operation.Kind.RESET_TIME_VALUE);
+      if (operation.getKind() == Operation.Kind.RESET_TIME) {
+        return mayAct ? resetTime.get() : waiting("the leader has issued a new ticket");
+      }
       if (operation.getKind() == Operation.Kind.PLACE) {
         return place();
       }

@@ -407,6 +407,12 @@ public final class Mailbox
     return running != null && running.refusesSnapshots();
   }
 
+  @Override
+  public long timeMillis() {
+    ReadyLoop running = loop;
+    return running == null ? 0 : running.timeMillis();
+  }
+
   /** Returns the last index of the log, or null unless the loop is running. */
   public @Nullable Long lastIndex() {
     ReadyLoop running = loop;

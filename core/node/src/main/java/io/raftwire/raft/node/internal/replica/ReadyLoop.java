@@ -192,7 +192,8 @@ final class ReadyLoop {
     long earlierPromise = parts.restarted() ? writer.directory().promiseNanos() : 0;
     lease = new Lease(node, clusterMode.promiseNanos(node.settings()), state, earlierPromise);
     elections = new ElectionPacer(node, state);
-    timekeeper = new Timekeeper(node, state, applier, clusterMode.hasTime());
+    timekeeper =
+        new Timekeeper(node, state, peers, shared.clocks(), applier, clusterMode.hasTime());
     proposals =
         new Proposals(
             node,
@@ -249,7 +250,8 @@ final class ReadyLoop {
             contact,
             applier::appliedIndex);
     reconfiguration =
-        new Reconfiguration(node, state, peers, leadership, sender::keepsFailing, parts.dial());
+        new Reconfiguration(
+            node, state, peers, leadership, sender::keepsFailing, parts.dial(), timekeeper::reset);
     quiescence =
         new Quiescence(node, clusterMode.isNative(), monitor, state, peers, new Sleeper(ticks));
     periodic = periodicParts(requests);
@@ -464,7 +466,7 @@ final class ReadyLoop {
     if (PeerMessages.isNotice(message)) {
       respond(MemberId.of(message.getFrom()), PeerMessages.notice(message).getProposalCheck());
       return true;
-    } else if (!mayAppend()) {
+    } else if (!mayAppend() || !timekeeper.prepare()) {
       return false;
     }
     StepResult result = space.admit(message) ? state.raft.step(message) : null;
@@ -540,7 +542,7 @@ final class ReadyLoop {
     if (!leadership.leaderRefuses()) {
       timekeeper.propose();
     }
-    return proposals.send();
+    return (proposals.size() == 0 || timekeeper.prepare()) && proposals.send();
   }
 
   // On an overloaded host, one round per proposal would cost more than waiting for the round that
@@ -966,6 +968,11 @@ final class ReadyLoop {
 
   private boolean isSilent(MemberId id) {
     return !peers.isActive(id) && !quiescence.reliesOn(id.value());
+  }
+
+  /** Returns the replicated time, extrapolated to the present; from any thread. */
+  long timeMillis() {
+    return applier.time().extrapolatedMillis();
   }
 
   /** Returns the last index that was written to the log; from any thread. */

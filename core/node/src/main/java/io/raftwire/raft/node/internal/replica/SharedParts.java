@@ -3,6 +3,7 @@
 package io.raftwire.raft.node.internal.replica;
 
 import io.raftwire.internal.LogLimiter;
+import io.raftwire.raft.node.internal.host.ClockWatch;
 import io.raftwire.raft.node.internal.host.HostMemory;
 import io.raftwire.raft.node.internal.host.HostMonitor;
 import io.raftwire.raft.node.internal.host.LogReader;
@@ -21,4 +22,5 @@ public record SharedParts(
     Permits snapshotsTaken,
     Permits snapshotsSent,
     HostMonitor monitor,
+    ClockWatch clocks,
     LogLimiter remoteLines) {}

@@ -17,6 +17,7 @@ import io.raftwire.raft.node.spi.RequestTracer;
 import io.raftwire.raft.node.spi.RequestTracer.Span;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -143,6 +144,11 @@ public final class IsolatedRecorder {
     }
 
     @Override
+    public void clocks(Optional<Duration> offset, Duration timeAhead) {
+      run(() -> delegate.clocks(offset, timeAhead));
+    }
+
+    @Override
     public void synced(Duration duration, int entries) {
       run(() -> delegate.synced(duration, entries));
     }
@@ -210,6 +216,11 @@ public final class IsolatedRecorder {
     @Override
     public void groupRemoved(long group) {
       run(() -> delegate.groupRemoved(group));
+    }
+
+    @Override
+    public void clocks(Optional<Duration> offset, Duration timeAhead) {
+      run(() -> delegate.clocks(offset, timeAhead));
     }
 
     @Override

@@ -52,7 +52,13 @@ class ReconfigurationTest {
   private final Cluster cluster = new Cluster();
   private final Reconfiguration reconfiguration =
       new Reconfiguration(
-          replica.node, state, cluster, cluster, id -> false, member -> cluster.dial);
+          replica.node,
+          state,
+          cluster,
+          cluster,
+          id -> false,
+          member -> cluster.dial,
+          ControlResponse::newBuilder);
   // What the leader has proposed or started.
   private final List<String> steps = new ArrayList<>();
 
