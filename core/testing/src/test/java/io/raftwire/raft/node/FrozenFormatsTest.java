@@ -226,10 +226,14 @@ class FrozenFormatsTest extends HostFixture {
             "response {more: true events: [{group_count: 1}, {chunk: 'c'}, {group: 2 snapshot {index:"
                 + " 3 term: 4 checksum: 5}}]"
                 + " error: 'e' reason: 'TIMEOUT' indeterminate: true}"),
+        Arguments.of("offer", extension, "quiescent: true read_index: 1 applied_index: 2"),
         Arguments.of(
-            "offer", extension, "quiescence: OFFER leader_report {quorum: true read_index: 1}"),
-        Arguments.of(
-            "host-heartbeat", extension, "host_heartbeat {epoch: 1 leaders: 2 draining: true}"));
+            "report",
+            notice,
+            "report {epoch: 1 election_nanos: 2 stopping: true short_of_space: true silent: [3, 4]"
+                + " stalled_groups: -2 stopped_groups {from: 5 until: 7 groups: 6} clock_millis: 8}"),
+        Arguments.of("call", notice, "quiescence: CALL"),
+        Arguments.of("proposal-check", notice, "proposal_check {sent_nanos: -1}"));
   }
 
   @ParameterizedTest(name = "{0}")
