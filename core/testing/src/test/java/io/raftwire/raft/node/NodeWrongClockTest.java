@@ -129,6 +129,8 @@ class NodeWrongClockTest {
     assertThat(time(1)).isEqualTo(NOW);
     cluster.stop(3);
     errors.put(2, -YEAR);
+    // The restarts make both forget the clock of member 3, with which there would be a majority.
+    cluster.restart(2);
     cluster.create(1, builder -> builder.requestTimeout(Duration.ofSeconds(1))).start().block();
     awaitMeasured(1, YEAR, 0);
 
