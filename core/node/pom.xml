@@ -21,6 +21,10 @@
       <groupId>io.raftwire</groupId>
       <artifactId>raftwire-raft</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-client</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

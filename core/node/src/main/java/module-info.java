@@ -5,6 +5,7 @@ import org.jspecify.annotations.NullMarked;
 /** A Raft node, and a host for many of them; see {@link io.raftwire.raft.node}. */
 @NullMarked
 module io.raftwire.node {
+  requires transitive io.raftwire.client;
   requires transitive io.raftwire.raft;
   requires transitive io.raftwire.transport;
   requires static transitive org.jspecify;

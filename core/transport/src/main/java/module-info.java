@@ -18,6 +18,7 @@ module io.raftwire.transport {
   exports io.raftwire.faults;
   exports io.raftwire.raftpb;
   exports io.raftwire.internal to
+      io.raftwire.client,
       io.raftwire.http,
       io.raftwire.node,
       io.raftwire.testing;

@@ -99,6 +99,15 @@ public interface MultiplexTransport {
    */
   Flux<ByteString> request(PeerUrl url, ByteString request);
 
+  /** Sets the service for the requests that other hosts forward. Called before {@link #start}. */
+  void serve(GroupService service);
+
+  /**
+   * Sends a request to the {@linkplain #serve service} of the host at a peer URL, like {@link
+   * GroupConnector#exchange}. The host need not be a peer.
+   */
+  Flux<GroupResponse> forward(PeerUrl url, GroupRequest request);
+
   /**
    * The messages that a host has written together.
    *

@@ -15,7 +15,11 @@ public enum PeerChannel {
   /** The probes that measure the round-trip time. */
   PROBE("probe"),
   /** All other requests, such as those of a joining member, the admin tool and the dashboard. */
-  CONTROL("control");
+  CONTROL("control"),
+  /** The commands, queries and watches that a host passes to another one, and their responses. */
+  FORWARD("forward"),
+  /** Everything on the client port. */
+  CLIENT("client");
 
   private final String label;
 

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftwire.raft.node.Codec;
-import io.raftwire.raft.node.CommandRejectedException;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.RaftNode;
-import io.raftwire.raft.node.RequestException;
-import io.raftwire.raft.node.RequestException.Reason;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.spring.AutoConfigureTestMember;
 import io.raftwire.spring.JsonCodecs;

@@ -4,9 +4,9 @@ package io.raftwire.metrics;
 
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
-import io.raftwire.raft.node.CommandRejectedException;
-import io.raftwire.raft.node.ReadConsistency;
-import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.ReadConsistency;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.spi.RequestTracer;
 import java.util.Locale;
 import java.util.Objects;

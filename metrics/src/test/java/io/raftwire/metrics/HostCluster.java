@@ -102,7 +102,7 @@ final class HostCluster {
 
   private Mono<String> propose(long group, int bytes) {
     return Mono.defer(
-            () -> leader(group).raft.group(group).orElseThrow().propose("x".repeat(bytes)))
+            () -> leader(group).raft.replica(group).orElseThrow().propose("x".repeat(bytes)))
         .onErrorComplete();
   }
 

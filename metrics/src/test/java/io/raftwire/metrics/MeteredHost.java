@@ -8,7 +8,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.raftwire.MemberId;
 import io.raftwire.http.RaftHttpTransport;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.StateMachine;
 import java.io.IOException;
@@ -63,7 +63,7 @@ final class MeteredHost implements AutoCloseable {
   }
 
   boolean leads(long group) {
-    return raft.group(group).filter(node -> node.status().isLeader()).isPresent();
+    return raft.replica(group).filter(node -> node.status().isLeader()).isPresent();
   }
 
   void kill() {

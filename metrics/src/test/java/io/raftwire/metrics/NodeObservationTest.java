@@ -13,12 +13,12 @@ import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.raftwire.MemberId;
 import io.raftwire.http.RaftHttpTransport;
-import io.raftwire.raft.node.Codec;
-import io.raftwire.raft.node.CommandRejectedException;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.ReadConsistency;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
-import io.raftwire.raft.node.ReadConsistency;
-import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.spi.RequestTracer;
 import java.nio.file.Files;
@@ -221,6 +221,7 @@ class NodeObservationTest {
           host.start()
               .then(host.found())
               .then(host.createGroup(7))
+              .then(host.startGroup(7))
               .flatMap(group -> group.propose(1L)));
     } finally {
       get(host.kill());

@@ -140,10 +140,10 @@ class PrometheusInteropTest {
 
       // The other replicas keep sending to the failed one, which must not raise an alert of the
       // transport.
-      one.raft.group(FAILING).orElseThrow().propose("fail 3").block(TIMEOUT);
+      one.raft.replica(FAILING).orElseThrow().propose("fail 3").block(TIMEOUT);
       eventually(
           () -> {
-            one.raft.group(FAILING).orElseThrow().propose("").block(TIMEOUT);
+            one.raft.replica(FAILING).orElseThrow().propose("").block(TIMEOUT);
             assertThat(cluster.values("Failed groups")).containsExactly(0L, 0L, 1L);
             assertThat(cluster.values("Groups")).containsExactly(30L, 30L, 29L);
             assertThat(prometheus.query(UNKNOWN_GROUP_DROPS)).isNotEmpty();

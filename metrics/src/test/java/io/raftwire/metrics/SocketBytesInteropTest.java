@@ -16,7 +16,7 @@ import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.metrics.MeteredHost.Discard;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import java.nio.file.Files;
@@ -172,8 +172,8 @@ class SocketBytesInteropTest {
         .block(BOUND);
     await()
         .atMost(BOUND)
-        .until(() -> hosts.get(0).group(7).filter(g -> g.status().ready()).isPresent());
-    return hosts.get(0).group(7).orElseThrow();
+        .until(() -> hosts.get(0).replica(7).filter(g -> g.status().ready()).isPresent());
+    return hosts.get(0).replica(7).orElseThrow();
   }
 
   private Consumer<RaftHttpConfig.Builder> tls() throws Exception {

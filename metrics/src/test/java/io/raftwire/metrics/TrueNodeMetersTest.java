@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.raftwire.MemberId;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.metrics.MeteredHost.Discard;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
@@ -159,7 +159,8 @@ class TrueNodeMetersTest {
     List<RaftHost<String, String, Discard>> hosts = Stream.of(0, 1).map(this::host).toList();
     Flux.fromIterable(hosts).flatMap(RaftHost::start).then(hosts.get(0).found()).block(WAIT);
     // The hosts take turns by group id, so the first one leads this group.
-    RaftNode<String, String, Discard> group = hosts.get(0).createGroup(2).retry(5).block(WAIT);
+    RaftNode<String, String, Discard> group =
+        hosts.get(0).createGroup(2).retry(5).then(hosts.get(0).startGroup(2)).block(WAIT);
     Readings own = meters.get(0);
     Readings other = meters.get(1);
     group.propose("").block(WAIT);

@@ -6,6 +6,9 @@ import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.ClusterId;
 import io.raftwire.GroupMessage;
+import io.raftwire.GroupRequest;
+import io.raftwire.GroupResponse;
+import io.raftwire.GroupService;
 import io.raftwire.HostPeer;
 import io.raftwire.MemberId;
 import io.raftwire.MultiplexTransport;
@@ -130,6 +133,14 @@ final class HttpMultiplexTransport implements MultiplexTransport {
             lifecycle.state() == TransportLifecycle.State.STOPPED
                 ? Flux.error(new TransportStoppedException("control request"))
                 : client.request(url, request));
+  }
+
+  @Override
+  public void serve(GroupService service) {}
+
+  @Override
+  public Flux<GroupResponse> forward(PeerUrl url, GroupRequest request) {
+    return Flux.empty();
   }
 
   private final class HostService implements TransportLifecycle.Service {

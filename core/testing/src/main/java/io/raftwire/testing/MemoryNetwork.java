@@ -6,6 +6,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.GroupMessage;
+import io.raftwire.GroupRequest;
+import io.raftwire.GroupResponse;
+import io.raftwire.GroupService;
 import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
@@ -262,6 +265,20 @@ public final class MemoryNetwork implements TransportFactory {
                                 "post",
                                 Reason.REFUSED,
                                 String.valueOf(cause.getMessage()))));
+          });
+    }
+
+    @Override
+    public Flux<GroupResponse> forward(PeerUrl url, GroupRequest request) {
+      return Flux.defer(
+          () -> {
+            MemoryHost other = reach(url);
+            GroupService service = other == null ? null : other.service();
+            return service == null
+                ? Flux.just(
+                    GroupResponse.failure(
+                        GroupResponse.Status.NOT_RUNNING, false, "no host listens at " + url))
+                : service.exchange(request);
           });
     }
 

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing;
 
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.DurableStateMachine;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.StateMachine;

@@ -10,7 +10,7 @@ import io.raftwire.RaftTransport;
 import io.raftwire.RaftwireException;
 import io.raftwire.TransportFactory;
 import io.raftwire.faults.FaultyTransport;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;

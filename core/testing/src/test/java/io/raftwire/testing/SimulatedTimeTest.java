@@ -4,7 +4,7 @@ package io.raftwire.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.StateMachine;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,8 +5,8 @@ package io.raftwire.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftwire.raft.node.Codec;
-import io.raftwire.raft.node.CommandRejectedException;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.node.DurableStateMachine;
 import io.raftwire.raft.node.StateMachine;
 import java.io.File;

@@ -4,7 +4,7 @@ package io.raftwire.spring;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.LinkedHashSet;

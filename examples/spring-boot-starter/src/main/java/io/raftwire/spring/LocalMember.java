@@ -3,11 +3,11 @@
 package io.raftwire.spring;
 
 import io.raftwire.MemberId;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
-import io.raftwire.raft.node.RequestException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -128,7 +128,7 @@ record LocalMember(
   }
 
   private static Map<String, Object> report(RaftHost<?, ?, ?> host) {
-    List<NodeStatus> groups = host.groups().values().stream().map(RaftNode::status).toList();
+    List<NodeStatus> groups = host.replicas().values().stream().map(RaftNode::status).toList();
     Map<String, Object> report = new LinkedHashMap<>();
     report.put("id", host.id().toString());
     report.put("ready", host.isReady());

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.spring;
 
+import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
-import io.raftwire.raft.node.RequestException;
-import io.raftwire.raft.node.RequestException.Reason;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.spring;
 
-import io.raftwire.raft.node.CommandRejectedException;
-import io.raftwire.raft.node.CommandTooLargeException;
+import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.CommandTooLargeException;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.InvalidRequestIdException;
-import io.raftwire.raft.node.RequestException;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.http.ProblemDetail;
 import org.springframework.web.bind.annotation.ExceptionHandler;

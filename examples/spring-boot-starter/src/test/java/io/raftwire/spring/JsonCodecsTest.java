@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.time.DayOfWeek;

@@ -9,11 +9,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
-import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.StateMachine;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -205,7 +205,7 @@ class RaftwireAutoConfigurationTest {
                 }
                 ApplicationAvailability state = started(context);
                 eventually().until(() -> isReady(state));
-                assertThat(host.group(1).orElseThrow().propose(5L).block()).isEqualTo(sum);
+                assertThat(host.replica(1).orElseThrow().propose(5L).block()).isEqualTo(sum);
                 host.stopGroup(0).block();
                 assertThat(isReady(state)).isFalse();
                 assertThat(context.getBean(LocalMember.class).report().get())
@@ -277,7 +277,7 @@ class RaftwireAutoConfigurationTest {
         .run(
             context -> {
               RaftHost<Long, Long, Sum> host = context.getBean(RaftHost.class);
-              assertThat(host.group(0).orElseThrow().propose(5L).block()).isEqualTo(5);
+              assertThat(host.replica(0).orElseThrow().propose(5L).block()).isEqualTo(5);
               temporary.set(Path.of(context.getBean(RaftwireProperties.class).directory()));
               assertThat(temporary.get()).isNotEmptyDirectory();
             });
@@ -334,10 +334,10 @@ class RaftwireAutoConfigurationTest {
             context -> {
               RaftHost<Long, Long, Sum> host = context.getBean(RaftHost.class);
               ApplicationAvailability state = started(context);
-              RaftNode<Long, Long, Sum> node = host.group(0).orElseThrow();
+              RaftNode<Long, Long, Sum> node = host.replica(0).orElseThrow();
               assertThat(node.propose(5L).block()).isEqualTo(5);
               var watches =
-                  Stream.of(node, host.groups().get(0L), host.startGroup(0).block())
+                  Stream.of(node, host.replicas().get(0L), host.startGroup(0).block())
                       .map(same -> assertThat(same).isEqualTo(node).actual())
                       .map(same -> same.watch(Sum::value).then().toFuture())
                       .toList();
@@ -349,7 +349,7 @@ class RaftwireAutoConfigurationTest {
 
               context.start();
               eventually().until(() -> isReady(state));
-              assertThat(host.group(0).orElseThrow().watch(Sum::value).blockFirst()).isEqualTo(5);
+              assertThat(host.replica(0).orElseThrow().watch(Sum::value).blockFirst()).isEqualTo(5);
             });
   }
 

@@ -36,7 +36,7 @@ import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.metrics.Program;
 import io.raftwire.metrics.RaftwireMetrics;
 import io.raftwire.metrics.dashboard.RaftwireDashboard;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
@@ -321,7 +321,7 @@ class DashboardInteropTest {
                     .thenMany(Flux.range(0, 12))
                     .flatMap(group -> host.createGroup(group).retry(5)))
         .blockLast(SOON);
-    RaftNode<String, String, Discard> busy = hosts.get(0).group(7).orElseThrow();
+    RaftNode<String, String, Discard> busy = hosts.get(0).replica(7).orElseThrow();
     var load =
         Mono.defer(() -> busy.propose("x".repeat(10_000)))
             .onErrorComplete()

@@ -14,7 +14,7 @@ import io.raftwire.TransportEvent;
 import io.raftwire.TransportFactory;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.server.testkit.Ports;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;

@@ -6,7 +6,7 @@ import static io.raftwire.http.conformance.TestHost.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.http.RaftHttpTransport;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;

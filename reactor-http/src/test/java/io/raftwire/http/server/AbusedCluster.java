@@ -8,6 +8,9 @@ import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.ClusterId;
 import io.raftwire.GroupMessage;
+import io.raftwire.GroupRequest;
+import io.raftwire.GroupResponse;
+import io.raftwire.GroupService;
 import io.raftwire.HostPeer;
 import io.raftwire.MemberId;
 import io.raftwire.MultiplexTransport;
@@ -18,7 +21,7 @@ import io.raftwire.TransportEvent;
 import io.raftwire.TransportFactory;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.server.testkit.Ports;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
@@ -80,6 +83,16 @@ final class AbusedCluster {
   }
 
   private record NotingHost(int index, MultiplexTransport host) implements MultiplexTransport {
+    @Override
+    public void serve(GroupService service) {
+      host.serve(service);
+    }
+
+    @Override
+    public Flux<GroupResponse> forward(PeerUrl url, GroupRequest request) {
+      return host.forward(url, request);
+    }
+
     @Override
     public Mono<Void> start() {
       return host.start();

@@ -6,9 +6,11 @@ import static io.raftwire.raft.node.internal.support.Arguments.atLeast;
 import static io.raftwire.raft.node.internal.support.Arguments.checkDuration;
 import static io.raftwire.raft.node.internal.support.Arguments.required;
 
+import io.raftwire.ClientPort;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.internal.LogLimiter;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.internal.cluster.InitialMembers;
 import io.raftwire.raft.node.internal.host.SystemEnvironment;
 import io.raftwire.raft.node.internal.support.Addressing;
@@ -51,6 +53,7 @@ public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B
   private long snapshotCatchUpEntries = 5_000;
   private long maxLogBytes;
   private @Nullable Environment environment;
+  @Nullable ClientPort clientPort;
   private @Nullable InstantSource clock;
 
   AbstractRaftBuilder(long memoryBytes, long maxLogBytes) {
@@ -240,6 +243,16 @@ public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B
   }
 
   /**
+   * Opens a port for a {@link io.raftwire.raft.client.RaftClient} or any HTTP client, such as
+   * {@code RaftHttpClientPort.at("http://a:2379")}. It serves commands, queries and watches of all
+   * groups, wherever their replicas are, and nothing else. Default: none.
+   */
+  public B clientPort(ClientPort port) {
+    this.clientPort = Objects.requireNonNull(port, "port");
+    return self();
+  }
+
+  /**
    * Replaces this member's wall clock, for tests that advance {@link StateMachine.Context#time}.
    * The time then stands still while the clocks do, or are earlier. It follows a jump once a
    * majority has reported it, or at once with an {@link Environment.SharedClock}. Timeouts and
@@ -311,6 +324,7 @@ public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B
         quiescence,
         recorder,
         clock,
+        clientPort,
         supervised);
   }
 }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.Codecs;
 import java.util.Objects;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
@@ -14,20 +16,24 @@ import org.jspecify.annotations.Nullable;
  * @param groups whether a group id has this type. It must be quick, and must give the same result
  *     on all hosts and after restarts, since the type is not stored. Called on any thread.
  * @param stateMachines returns a new instance for a group id, as in {@link RaftHost#builder}
- * @param commands encodes commands for the log
- * @param results encodes the results that are stored for retried proposals
+ * @param codecs those of the state machines, which must be {@link Queryable} if they have queries
  * @param <C> the command type
  * @param <R> the result type
  * @param <S> the state machines' type
  */
 public record GroupType<C, R extends @Nullable Object, S extends StateMachine<C, R>>(
-    LongPredicate groups, LongFunction<S> stateMachines, Codec<C> commands, Codec<R> results) {
+    LongPredicate groups, LongFunction<S> stateMachines, Codecs<C, R, ?, ?> codecs) {
 
   /** Checks that no component is null. */
   public GroupType {
     Objects.requireNonNull(groups, "groups");
     Objects.requireNonNull(stateMachines, "stateMachines");
-    Objects.requireNonNull(commands, "commands");
-    Objects.requireNonNull(results, "results");
+    Objects.requireNonNull(codecs, "codecs");
+  }
+
+  /** Creates a type without queries, given the codecs of its commands and their results. */
+  public GroupType(
+      LongPredicate groups, LongFunction<S> stateMachines, Codec<C> commands, Codec<R> results) {
+    this(groups, stateMachines, Codecs.withoutQueries(commands, results));
   }
 }

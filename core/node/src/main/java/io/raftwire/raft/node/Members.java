@@ -3,6 +3,7 @@
 package io.raftwire.raft.node;
 
 import io.raftwire.MemberId;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raftpb.ConfState;
 import java.util.Collections;
 import java.util.List;

@@ -5,6 +5,7 @@ package io.raftwire.raft.node;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
+import io.raftwire.raft.client.RequestException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;

@@ -7,6 +7,10 @@ import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.Codecs;
+import io.raftwire.raft.client.RaftGroup;
+import io.raftwire.raft.client.RequestException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -30,7 +34,7 @@ import reactor.core.publisher.Mono;
  *         .build();
  * host.start().block();
  * host.found().block(); // once per deployment, on one host
- * host.createGroup(7).flatMap(node -> node.propose(5L)).block(); // once, on any host
+ * host.createGroup(7).flatMap(group -> group.propose(5L)).block(); // on any host
  * }</pre>
  *
  * <p><b>The catalog.</b> The hosts form one cluster, which replicates a record of all hosts and
@@ -70,7 +74,18 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
   static <C, R extends @Nullable Object, S extends StateMachine<C, R>>
       RaftHostBuilder<C, R, S> builder(
           LongFunction<S> stateMachines, Codec<C> commands, Codec<R> results) {
-    return new RaftHostBuilder<>(null, stateMachines, commands, results);
+    return new RaftHostBuilder<>(null, stateMachines, Codecs.withoutQueries(commands, results));
+  }
+
+  /** Returns a builder of a host with a generated id, whose state machines have queries. */
+  static <
+          C,
+          R extends @Nullable Object,
+          Q,
+          V extends @Nullable Object,
+          S extends StateMachine<C, R> & Queryable<Q, V>>
+      RaftHostBuilder<C, R, S> builder(LongFunction<S> stateMachines, Codecs<C, R, Q, V> codecs) {
+    return new RaftHostBuilder<>(null, stateMachines, codecs);
   }
 
   /**
@@ -82,7 +97,19 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
       RaftHostBuilder<C, R, S> builder(
           MemberId id, LongFunction<S> stateMachines, Codec<C> commands, Codec<R> results) {
     return new RaftHostBuilder<>(
-        Objects.requireNonNull(id, "id"), stateMachines, commands, results);
+        Objects.requireNonNull(id, "id"), stateMachines, Codecs.withoutQueries(commands, results));
+  }
+
+  /** Returns a builder of a host with a given id, whose state machines have queries. */
+  static <
+          C,
+          R extends @Nullable Object,
+          Q,
+          V extends @Nullable Object,
+          S extends StateMachine<C, R> & Queryable<Q, V>>
+      RaftHostBuilder<C, R, S> builder(
+          MemberId id, LongFunction<S> stateMachines, Codecs<C, R, Q, V> codecs) {
+    return new RaftHostBuilder<>(Objects.requireNonNull(id, "id"), stateMachines, codecs);
   }
 
   /** Returns the id of the host on which a member of a group runs. */
@@ -93,9 +120,9 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
 
   /**
    * Returns a view of this host for the groups of a further type. A host and its views differ only
-   * in the methods that return nodes. Each of those covers the groups of its own type: {@link
-   * #group} and {@link #groups} omit the others, and the operations fail for them with an {@link
-   * IllegalArgumentException}.
+   * in the methods that return groups or nodes. Each of those covers the groups of its own type:
+   * {@link #replica} and {@link #replicas} omit the others, and the operations fail for them with
+   * an {@link IllegalArgumentException}.
    *
    * @throws IllegalArgumentException if the type was not passed to {@link
    *     RaftHostBuilder#groupType}
@@ -156,13 +183,14 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
    * Call it once, on any host; the replicas appear on the others. If the group exists, it is only
    * started. Does not wait for the group's leader; requests do.
    *
-   * @return this host's node, or empty if the group has no replica here. Fails with an {@link
+   * @return the group's {@linkplain #group handle}, wherever its replicas are. Fails with an {@link
    *     IllegalArgumentException} if the group was deleted, and like {@link RaftNode#start}.
    */
-  Mono<RaftNode<C, R, S>> createGroup(long group);
+  <Q, V extends @Nullable Object> Mono<RaftGroup<C, R, Q, V>> createGroup(long group);
 
   /** Creates a group like {@link #createGroup(long)}, on the {@link #hosts} with the given ids. */
-  Mono<RaftNode<C, R, S>> createGroup(long group, Set<MemberId> hosts);
+  <Q, V extends @Nullable Object> Mono<RaftGroup<C, R, Q, V>> createGroup(
+      long group, Set<MemberId> hosts);
 
   /**
    * Founds a group on this host, with its state and request ids in a backup. It then gets further
@@ -257,11 +285,23 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
   /** Stops a group like {@link RaftNode#stop}, if it is running, and keeps its data. */
   Mono<Void> stopGroup(long group);
 
-  /** Returns a group's node if it is running. */
-  Optional<RaftNode<C, R, S>> group(long group);
+  /**
+   * Returns the handle of any group, without a request. It uses this host's replica while that is
+   * ready, and otherwise another host's. Its requests fail if the group is unknown.
+   *
+   * @param <Q> the query type of the group's {@link Codecs}, which the compiler cannot check
+   * @param <V> the type of a query's result, likewise
+   */
+  <Q, V extends @Nullable Object> RaftGroup<C, R, Q, V> group(long group);
 
-  /** Returns an immutable copy of the running groups, ordered by id. */
-  Map<Long, RaftNode<C, R, S>> groups();
+  /**
+   * Returns this host's replica of a group, if it has one that is running. Use it for what only a
+   * replica can do, such as a query that is a lambda. The replica may move to another host.
+   */
+  Optional<RaftNode<C, R, S>> replica(long group);
+
+  /** Returns an immutable copy of this host's running replicas, ordered by group. */
+  Map<Long, RaftNode<C, R, S>> replicas();
 
   /** Returns an immutable, ordered copy of the ids of the stored groups, running or not. */
   Set<Long> storedGroups();

@@ -9,6 +9,7 @@ import static io.raftwire.raft.node.internal.support.Arguments.required;
 import io.raftwire.MemberId;
 import io.raftwire.MultiplexTransport;
 import io.raftwire.PeerUrls;
+import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.node.internal.DefaultRaftHost;
 import io.raftwire.raft.node.internal.support.Addressing;
 import io.raftwire.raft.node.internal.support.HostConfig;
@@ -49,8 +50,7 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
   private boolean quiescence = true;
   private HostRecorder recorder = HostRecorder.NONE;
 
-  RaftHostBuilder(
-      @Nullable MemberId id, LongFunction<S> stateMachines, Codec<C> commands, Codec<R> results) {
+  RaftHostBuilder(@Nullable MemberId id, LongFunction<S> stateMachines, Codecs<C, R, ?, ?> codecs) {
     super(
         Math.min(1L << 30, Runtime.getRuntime().maxMemory() / 4),
         Math.min(2L << 30, Runtime.getRuntime().maxMemory()));
@@ -58,7 +58,7 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
       checkId(id);
     }
     this.id = id;
-    this.defaultType = new GroupType<>(group -> true, stateMachines, commands, results);
+    this.defaultType = new GroupType<>(group -> true, stateMachines, codecs);
   }
 
   @Override

@@ -3,6 +3,10 @@
 package io.raftwire.raft.node;
 
 import io.raftwire.MemberId;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.Codecs;
+import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.RequestException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.LongFunction;
@@ -45,7 +49,18 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
    */
   static <C, R extends @Nullable Object, S extends StateMachine<C, R>>
       RaftNodeBuilder<C, R, S> builder(S stateMachine, Codec<C> commands, Codec<R> results) {
-    return new RaftNodeBuilder<>(null, stateMachine, commands, results);
+    return new RaftNodeBuilder<>(null, stateMachine, Codecs.withoutQueries(commands, results));
+  }
+
+  /** Returns a builder of a node with a generated id, whose clients can send queries. */
+  static <
+          C,
+          R extends @Nullable Object,
+          Q,
+          V extends @Nullable Object,
+          S extends StateMachine<C, R> & Queryable<Q, V>>
+      RaftNodeBuilder<C, R, S> builder(S stateMachine, Codecs<C, R, Q, V> codecs) {
+    return new RaftNodeBuilder<>(null, stateMachine, codecs);
   }
 
   /**
@@ -57,7 +72,19 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
   static <C, R extends @Nullable Object, S extends StateMachine<C, R>>
       RaftNodeBuilder<C, R, S> builder(
           MemberId id, S stateMachine, Codec<C> commands, Codec<R> results) {
-    return new RaftNodeBuilder<>(Objects.requireNonNull(id, "id"), stateMachine, commands, results);
+    return new RaftNodeBuilder<>(
+        Objects.requireNonNull(id, "id"), stateMachine, Codecs.withoutQueries(commands, results));
+  }
+
+  /** Returns a builder of a node with a given id, whose clients can send queries. */
+  static <
+          C,
+          R extends @Nullable Object,
+          Q,
+          V extends @Nullable Object,
+          S extends StateMachine<C, R> & Queryable<Q, V>>
+      RaftNodeBuilder<C, R, S> builder(MemberId id, S stateMachine, Codecs<C, R, Q, V> codecs) {
+    return new RaftNodeBuilder<>(Objects.requireNonNull(id, "id"), stateMachine, codecs);
   }
 
   /**

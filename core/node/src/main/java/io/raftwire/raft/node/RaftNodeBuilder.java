@@ -10,8 +10,8 @@ import static io.raftwire.raft.node.internal.support.Arguments.required;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportFactory;
+import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.node.internal.DefaultForeignNode;
-import io.raftwire.raft.node.internal.DefaultRaftNode;
 import io.raftwire.raft.node.internal.NodeSpec;
 import io.raftwire.raft.node.internal.SingleGroupHost;
 import io.raftwire.raft.node.internal.cluster.ClusterMode;
@@ -52,8 +52,7 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
 
   private final @Nullable MemberId id;
   private final S stateMachine;
-  private final Codec<C> commands;
-  private final Codec<R> results;
+  private final Codecs<C, R, ?, ?> codecs;
   private @Nullable TransportFactory transport;
   private List<PeerUrls> seeds = List.of();
   private boolean learner;
@@ -61,15 +60,14 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
   private int priority = Member.DEFAULT_PRIORITY;
   private NodeRecorder recorder = NodeRecorder.NONE;
 
-  RaftNodeBuilder(@Nullable MemberId id, S stateMachine, Codec<C> commands, Codec<R> results) {
+  RaftNodeBuilder(@Nullable MemberId id, S stateMachine, Codecs<C, R, ?, ?> codecs) {
     super(Math.min(192L << 20, Runtime.getRuntime().maxMemory() / 8), 2L << 30);
     if (id != null) {
       checkId(id);
     }
     this.id = id;
     this.stateMachine = Objects.requireNonNull(stateMachine, "stateMachine");
-    this.commands = Objects.requireNonNull(commands, "commands");
-    this.results = Objects.requireNonNull(results, "results");
+    this.codecs = Objects.requireNonNull(codecs, "codecs");
   }
 
   /** Sets the factory of the transport, such as {@code RaftHttpTransport.factory()}. */
@@ -133,13 +131,14 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
         true,
         "false; a cluster of Raftwire nodes is forced with RaftFiles.forceNewCluster");
     checkCommandBytes(HostConfig.ALWAYS_ACCEPTED_BYTES);
-    return new DefaultRaftNode<>(host(ClusterMode.NATIVE, Origin.Known.NONE, null));
+    return host(ClusterMode.NATIVE, Origin.Known.NONE, null).node();
   }
 
   /** Builds a member of a cluster of another implementation, which cannot {@link #join}. */
   public ForeignNode<C, R, S> build(ForeignCluster cluster) {
     Objects.requireNonNull(cluster, "cluster");
     checkCommandBytes(512 << 20);
+    check(clientPort == null, "clientPort", "set", "none in a foreign cluster");
     check(id != null, "member id", "not given", "one for a foreign cluster");
     check(seeds.isEmpty(), "join", "set", "neither initial members nor a foreign cluster with it");
     check(
@@ -204,13 +203,7 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
     Origin origin = new Origin(initialMembers, seeds, !learner, known, source);
     return new SingleGroupHost<>(
         new NodeSpec<>(
-            node,
-            origin,
-            mode,
-            stateMachine,
-            commands,
-            results,
-            /* discovers= */ mode.fixedCluster() == null),
+            node, origin, mode, stateMachine, codecs, /* discovers= */ mode.fixedCluster() == null),
         required("transport", transport),
         forceNewCluster);
   }

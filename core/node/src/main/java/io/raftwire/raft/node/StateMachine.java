@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
+import io.raftwire.raft.client.CommandRejectedException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;

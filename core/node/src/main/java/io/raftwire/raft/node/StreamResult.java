@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
+import io.raftwire.raft.client.CommandRejectedException;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,10 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
-import static io.raftwire.raft.node.RequestException.Reason.REJECTED;
-import static io.raftwire.raft.node.RequestException.Reason.TIMEOUT;
+import static io.raftwire.raft.client.RequestException.Reason.REJECTED;
+import static io.raftwire.raft.client.RequestException.Reason.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.raft.client.RequestException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -13,6 +13,8 @@ import io.raftwire.PeerUrls;
 import io.raftwire.RaftBinding;
 import io.raftwire.RaftTransport;
 import io.raftwire.RaftwireException;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.node.spi.ForeignCluster;
 import io.raftwire.raft.node.spi.ForeignNode;
 import io.raftwire.raft.node.spi.LogAccess;

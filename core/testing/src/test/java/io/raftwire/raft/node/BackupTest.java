@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.internal.DurableFiles;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.admin.RaftFiles;
 import io.raftwire.raft.storage.file.Envelope;
 import io.raftwire.raft.storage.identity.LockFile;

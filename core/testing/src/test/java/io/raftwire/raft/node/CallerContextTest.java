@@ -5,6 +5,7 @@ package io.raftwire.raft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.context.ContextRegistry;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.testing.TestCluster;
 import java.io.File;
 import java.lang.ref.WeakReference;

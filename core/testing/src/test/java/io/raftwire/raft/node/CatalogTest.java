@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
+import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.node.internal.placement.Catalog;
 import io.raftwire.raft.node.internal.proto.CatalogCommand;
 import io.raftwire.raft.node.internal.proto.GroupRecord;

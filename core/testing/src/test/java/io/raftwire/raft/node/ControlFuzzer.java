@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftwire.RaftwireException;
 import io.raftwire.TransportFactory;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.internal.proto.ControlRequest;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
 import io.raftwire.testing.MemoryNetwork;

@@ -9,6 +9,9 @@ import static io.raftwire.raft.node.ClusterFixture.id;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.GroupMessage;
+import io.raftwire.GroupRequest;
+import io.raftwire.GroupResponse;
+import io.raftwire.GroupService;
 import io.raftwire.HostPeer;
 import io.raftwire.MemberId;
 import io.raftwire.MultiplexTransport;
@@ -16,6 +19,7 @@ import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportEvent;
 import io.raftwire.internal.DurableFiles;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.testing.MemoryNetwork;
@@ -163,7 +167,7 @@ abstract class HostFixture {
           () -> {
             Placement placement = host(id).placements().get(group);
             Members members =
-                host(id).group(group).map(node -> node.status().members()).orElse(Members.NONE);
+                host(id).replica(group).map(node -> node.status().members()).orElse(Members.NONE);
             return placement != null
                 && placement.isSettled()
                 && placement.voters().equals(on(ids))
@@ -194,7 +198,7 @@ abstract class HostFixture {
   }
 
   final RaftNode<Long, Long, Sum> node(int host, long group) {
-    return host(host).group(group).orElseThrow();
+    return host(host).replica(group).orElseThrow();
   }
 
   /** Returns a replica's latest state machine. */
@@ -211,7 +215,7 @@ abstract class HostFixture {
   }
 
   final long leaders(int host) {
-    return host(host).groups().values().stream().filter(n -> n.status().readyToLead()).count();
+    return host(host).replicas().values().stream().filter(n -> n.status().readyToLead()).count();
   }
 
   final void moveLeaders(int to) {
@@ -219,10 +223,10 @@ abstract class HostFixture {
     await(
         () -> {
           get(
-              Flux.fromIterable(host(to).groups().values())
+              Flux.fromIterable(host(to).replicas().values())
                   .flatMap(node -> node.membership().transferLeadership(node.id()).retry(20))
                   .then());
-          return leaders(to) == host(to).groups().size();
+          return leaders(to) == host(to).replicas().size();
         });
   }
 
@@ -259,6 +263,16 @@ abstract class HostFixture {
 
   private MultiplexTransport observe(MultiplexTransport real) {
     return new MultiplexTransport() {
+      @Override
+      public void serve(GroupService service) {
+        real.serve(service);
+      }
+
+      @Override
+      public Flux<GroupResponse> forward(PeerUrl url, GroupRequest request) {
+        return real.forward(url, request);
+      }
+
       @Override
       public Mono<Void> start() {
         return real.start();

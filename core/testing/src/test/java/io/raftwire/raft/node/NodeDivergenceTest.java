@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.RaftwireException;
 import io.raftwire.internal.DurableFiles;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;

@@ -10,6 +10,8 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.RaftwireException;
 import io.raftwire.internal.DurableFiles;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
 import io.raftwire.raft.node.spi.ForeignCluster;
 import io.raftwire.raft.node.spi.ForeignNode;

@@ -4,6 +4,8 @@ package io.raftwire.raft.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.raft.client.ReadConsistency;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.ClusterStatus.MemberRole;
 import io.raftwire.raft.node.ClusterStatus.MemberStatus;
 import java.util.List;

@@ -17,6 +17,7 @@ import io.raftwire.RaftTransport;
 import io.raftwire.RaftwireException;
 import io.raftwire.TransportFactory;
 import io.raftwire.internal.DurableFiles;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.admin.RaftFiles;
 import io.raftwire.testing.MemoryNetwork;
 import java.io.IOException;

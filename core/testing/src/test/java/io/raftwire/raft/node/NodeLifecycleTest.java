@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
-import static io.raftwire.raft.node.RequestException.Reason.NOT_RUNNING;
+import static io.raftwire.raft.client.RequestException.Reason.NOT_RUNNING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -10,6 +10,9 @@ import com.google.protobuf.ByteString;
 import io.raftwire.PeerUrl;
 import io.raftwire.RaftTransport;
 import io.raftwire.TransportFactory;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.ReadConsistency;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.testing.MemoryNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;

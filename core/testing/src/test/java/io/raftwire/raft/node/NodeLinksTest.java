@@ -5,7 +5,7 @@ package io.raftwire.raft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.faults.Faults;
-import io.raftwire.raft.node.RequestException.Reason;
+import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import io.raftwire.raftpb.MessageType;
 import java.time.Duration;

@@ -2,13 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
-import static io.raftwire.raft.node.RequestException.Reason.NOT_RUNNING;
-import static io.raftwire.raft.node.RequestException.Reason.NO_LEADER;
-import static io.raftwire.raft.node.RequestException.Reason.OVERLOADED;
-import static io.raftwire.raft.node.RequestException.Reason.RESULT_UNAVAILABLE;
+import static io.raftwire.raft.client.RequestException.Reason.NOT_RUNNING;
+import static io.raftwire.raft.client.RequestException.Reason.NO_LEADER;
+import static io.raftwire.raft.client.RequestException.Reason.OVERLOADED;
+import static io.raftwire.raft.client.RequestException.Reason.RESULT_UNAVAILABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.faults.Faults;
+import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import io.raftwire.raftpb.MessageType;

@@ -5,7 +5,8 @@ package io.raftwire.raft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.ClusterId;
-import io.raftwire.raft.node.RequestException.Reason;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import io.raftwire.testing.MemoryNetwork;
 import io.raftwire.testing.TestCluster;

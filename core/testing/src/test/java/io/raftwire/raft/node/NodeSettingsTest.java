@@ -2,9 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
-import static io.raftwire.raft.node.RequestException.Reason.NO_LEADER;
+import static io.raftwire.raft.client.RequestException.Reason.NO_LEADER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import io.raftwire.raft.storage.identity.IdentityFile;
 import java.time.Duration;

@@ -5,6 +5,7 @@ package io.raftwire.raft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.raft.CompactedException;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import java.io.IOException;
 import java.time.Duration;

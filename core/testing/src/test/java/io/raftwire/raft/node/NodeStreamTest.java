@@ -4,7 +4,8 @@ package io.raftwire.raft.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftwire.raft.node.RequestException.Reason;
+import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.RequestException.Reason;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -10,6 +10,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.testing.MemoryNetwork;
@@ -228,7 +229,7 @@ class NodeTimeTest {
             .build();
     try {
       RaftNode<Long, Long, Alarms> node =
-          get(host.start().then(host.found()).then(host.createGroup(7)));
+          get(host.start().then(host.found()).then(host.createGroup(7)).then(host.startGroup(7)));
       get(node.propose(HOUR));
       var fired = node.watch(Alarms::fired).cache(1);
       long index = get(fired.next().then(node.readIndex()));

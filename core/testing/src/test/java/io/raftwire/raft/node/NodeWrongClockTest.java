@@ -7,6 +7,8 @@ import static io.raftwire.raft.node.ClusterFixture.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.testing.TestCluster;
 import java.nio.file.Path;

@@ -99,7 +99,7 @@ class RaftHostBackupTest extends HostFixture {
     wipe(3);
     get(host(2).stopGroup(0));
     start(3);
-    await(() -> host(3).group(0).isPresent());
+    await(() -> host(3).replica(0).isPresent());
     get(host(3).stop());
 
     assertThatThrownBy(() -> RaftFiles.backup(directory(3), good))
@@ -122,8 +122,8 @@ class RaftHostBackupTest extends HostFixture {
     RaftHost<Long, Long, Sum> restored = builder(2).initialMembers(members(2)).build();
     try {
       restored.start().subscribe();
-      while (restored.group(0).isEmpty() && !Thread.currentThread().isInterrupted()) {
-        readyBeforeItsGroups |= restored.isReady() && restored.group(0).isEmpty();
+      while (restored.replica(0).isEmpty() && !Thread.currentThread().isInterrupted()) {
+        readyBeforeItsGroups |= restored.isReady() && restored.replica(0).isEmpty();
       }
     } finally {
       get(restored.kill());

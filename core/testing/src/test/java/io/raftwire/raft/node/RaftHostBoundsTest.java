@@ -45,7 +45,7 @@ class RaftHostBoundsTest extends HostFixture {
                     Mono.when(
                         host(1).startGroup(group).onErrorComplete(),
                         host(1).stopGroup(group),
-                        Mono.justOrEmpty(host(1).group(group))))
+                        Mono.justOrEmpty(host(1).replica(group))))
             .then());
 
     // A record per group would take over 20 MiB.

@@ -14,6 +14,7 @@ import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
 import io.raftwire.internal.DurableFiles;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.admin.Inspection;
 import io.raftwire.raft.node.admin.RaftFiles;
 import io.raftwire.raft.node.internal.placement.Catalog;
@@ -113,7 +114,8 @@ class RaftHostIdentityTest {
       start(host);
       RaftHost<Long, Long, Sum> empty = hosts.get(host);
       get(empty.found());
-      assertThat(get(empty.createGroup(7))).isNull();
+      get(empty.createGroup(7));
+      assertThat(empty.replica(7)).isEmpty();
       await(empty::isReady);
       assertThat(empty.storedGroups()).doesNotContain(7L);
     }
@@ -254,7 +256,10 @@ class RaftHostIdentityTest {
     start(1, 2, 3);
     get(hosts.get(1).found());
     createGroups(1);
-    get(Flux.fromIterable(hosts.get(1).groups().values()).flatMap(node -> node.propose(5L)).then());
+    get(
+        Flux.fromIterable(hosts.get(1).replicas().values())
+            .flatMap(node -> node.propose(5L))
+            .then());
     awaitSettled();
   }
 
@@ -265,8 +270,8 @@ class RaftHostIdentityTest {
     Map<MemberId, PeerUrls> expected = new TreeMap<>();
     hosts.forEach((number, host) -> expected.put(host.id(), PeerUrls.of(url(number))));
     for (RaftHost<Long, Long, Sum> host : hosts.values()) {
-      await(() -> host.isReady() && host.groups().size() == GROUPS);
-      for (RaftNode<Long, Long, Sum> node : host.groups().values()) {
+      await(() -> host.isReady() && host.replicas().size() == GROUPS);
+      for (RaftNode<Long, Long, Sum> node : host.replicas().values()) {
         await(() -> expected.equals(voters(node.status().members())));
         assertThat(get(node.read(Sum::value))).isEqualTo(5);
       }

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.internal.DurableFiles;
+import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.node.internal.host.Ticker;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.HostRecorder;

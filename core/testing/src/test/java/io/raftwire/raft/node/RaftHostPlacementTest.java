@@ -14,6 +14,7 @@ import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
 import io.raftwire.internal.DurableFiles;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.spi.HostRecorder;
 import java.io.IOException;
 import java.util.List;
@@ -34,9 +35,10 @@ class RaftHostPlacementTest extends HostFixture {
     start(1, 2, 3, 4);
     get(host(3).stop());
 
-    assertThat(get(host(4).createGroup(0, on(1, 2, 3)))).as("the node on host 4").isNull();
+    get(host(4).createGroup(0, on(1, 2, 3)));
+    assertThat(host(4).replica(0)).isEmpty();
 
-    await(() -> host(1).group(0).isPresent());
+    await(() -> host(1).replica(0).isPresent());
     assertThat(add(1, 0, 5)).isEqualTo(5);
     awaitHealth(4, 0, GroupHealth.AT_RISK);
     start(3);
@@ -131,7 +133,7 @@ class RaftHostPlacementTest extends HostFixture {
     CompletableFuture<Void> move = host(3).moveReplica(0, id(3), id(4)).toFuture();
 
     await(() -> host(3).placements().get(0L).joining().equals(on(4)));
-    await(() -> host(3).group(0).isPresent());
+    await(() -> host(3).replica(0).isPresent());
     assertThat(host(3).isReady()).isFalse();
     get(host(2).startGroup(0));
     get(Mono.fromFuture(move));
@@ -300,7 +302,8 @@ class RaftHostPlacementTest extends HostFixture {
     // The restart replays the catalog's command that has created the replica.
     start(3);
     awaitReady(3);
-    assertThat(get(host(3).createGroup(0, on(1, 2, 3)))).isNull();
+    get(host(3).createGroup(0, on(1, 2, 3)));
+    assertThat(host(3).replica(0)).isEmpty();
     assertThat(host(3).storedGroups()).isEmpty();
 
     get(host(3).addReplica(0, id(3)));
@@ -386,7 +389,7 @@ class RaftHostPlacementTest extends HostFixture {
 
     wipe(3);
     start(3);
-    get(host(3).createGroup(1, on(3)).flatMap(RaftNode::readIndex));
+    get(host(3).createGroup(1, on(3)).then(host(3).startGroup(1)).flatMap(RaftNode::readIndex));
 
     assertThat(host(3).isReady()).as("with two voters in group 0").isFalse();
     start(4);
@@ -403,7 +406,7 @@ class RaftHostPlacementTest extends HostFixture {
 
     get(Flux.range(0, 100).flatMap(host(1)::createGroup).then());
 
-    assertThat(host(1).groups()).hasSize(100);
+    assertThat(host(1).replicas()).hasSize(100);
   }
 
   @Test
@@ -417,14 +420,14 @@ class RaftHostPlacementTest extends HostFixture {
 
     // The replica on host 2 is joining, and then leaving, without ever having received an entry.
     CompletableFuture<Void> first = host(2).moveReplica(0, id(1), id(2)).toFuture();
-    await(() -> host(2).group(0).isPresent());
+    await(() -> host(2).replica(0).isPresent());
     assertFails(host(2).forceGroup(0, cluster));
     CompletableFuture<Void> second = host(2).moveReplica(0, id(2), id(3)).toFuture();
     await(() -> host(2).placements().get(0L).leaving().contains(id(2)));
     assertFails(host(2).forceGroup(0, cluster)).hasMessageContaining("itself among them");
 
     assertThat(host(2).placements().get(0L).cluster()).isEqualTo(cluster);
-    assertThat(host(2).group(0)).isPresent();
+    assertThat(host(2).replica(0)).isPresent();
     get(host(1).startGroup(0));
     get(Mono.when(Mono.fromFuture(first), Mono.fromFuture(second)));
     assertThat(read(3, 0)).isEqualTo(5);

@@ -23,6 +23,7 @@ import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrls;
 import io.raftwire.SendOutcome;
 import io.raftwire.TransportRecorder;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.internal.proto.ControlRequest;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
 import io.raftwire.raft.node.internal.proto.MemberRecord;

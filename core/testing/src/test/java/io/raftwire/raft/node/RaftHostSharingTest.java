@@ -7,7 +7,7 @@ import static io.raftwire.raft.node.ClusterFixture.await;
 import static io.raftwire.raft.node.ClusterFixture.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftwire.raft.node.RequestException.Reason;
+import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import java.io.File;
 import java.time.Duration;
@@ -74,7 +74,7 @@ class RaftHostSharingTest extends HostFixture {
     syncs.set(0);
 
     start(1);
-    await(() -> host(1).groups().values().stream().allMatch(n -> n.status().appliedIndex() >= 3));
+    await(() -> host(1).replicas().values().stream().allMatch(n -> n.status().appliedIndex() >= 3));
     get(host(1).kill());
 
     assertThat(syncs).hasValue(0);
@@ -189,7 +189,8 @@ class RaftHostSharingTest extends HostFixture {
     await(
         () ->
             applying.get() >= 4
-                && host(1).groups().values().stream().allMatch(n -> n.status().commitIndex() > 20));
+                && host(1).replicas().values().stream()
+                    .allMatch(n -> n.status().commitIndex() > 20));
     assertThat(applying).hasValueLessThan(4 + 8);
 
     gate.countDown();

@@ -55,7 +55,7 @@ class RaftHostSignalsTest extends HostFixture {
         };
 
     start(3);
-    get(host(3).createGroup(2, on(3)).flatMap(RaftNode::readIndex));
+    get(host(3).createGroup(2, on(3)).then(host(3).startGroup(2)).flatMap(RaftNode::readIndex));
 
     assertThat(host(3).isReady()).isFalse();
     machines = group -> new Sum();
@@ -71,7 +71,7 @@ class RaftHostSignalsTest extends HostFixture {
     awaitReady(4);
 
     CompletableFuture<Void> removal = host(1).removeHost(id(3)).toFuture();
-    await(() -> host(4).group(0).isPresent());
+    await(() -> host(4).replica(0).isPresent());
 
     awaitReady(4);
     get(host(2).startGroup(0));

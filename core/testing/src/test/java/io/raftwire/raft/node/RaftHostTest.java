@@ -11,7 +11,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.RaftRole;
-import io.raftwire.raft.node.RequestException.Reason;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import java.io.IOException;
@@ -59,7 +60,7 @@ class RaftHostTest extends HostFixture {
     }
     get(node(2, 3).snapshot());
     get(host(2).stopGroup(4));
-    assertThat(host(2).groups()).containsOnlyKeys(0L, 1L, 2L, 3L);
+    assertThat(host(2).replicas()).containsOnlyKeys(0L, 1L, 2L, 3L);
     assertThat(host(2).storedGroups()).containsExactly(0L, 1L, 2L, 3L, 4L);
 
     get(Mono.when(host(1).kill(), host(2).kill(), host(3).kill()));
@@ -68,7 +69,9 @@ class RaftHostTest extends HostFixture {
     for (int group = 0; group < 5; group++) {
       assertThat(read(2, group)).isEqualTo(group);
     }
-    assertThat(get(host(2).createGroup(0, on(2)))).isSameAs(node(2, 0));
+    RaftNode<Long, Long, Sum> before = node(2, 0);
+    get(host(2).createGroup(0, on(2)));
+    assertThat(node(2, 0)).isSameAs(before);
   }
 
   @Test
@@ -173,7 +176,7 @@ class RaftHostTest extends HostFixture {
 
     assertFails(failing.propose(7L), Reason.NOT_RUNNING);
     assertFails(failing.onTermination()).hasMessageContaining("the state machine failed");
-    assertThat(host(1).groups()).containsOnlyKeys(1L, 2L, 3L);
+    assertThat(host(1).replicas()).containsOnlyKeys(1L, 2L, 3L);
     assertThat(add(1, 3, 3)).isEqualTo(3);
     get(host(1).startGroup(0));
     assertThat(read(1, 0)).isEqualTo(7);
@@ -189,7 +192,7 @@ class RaftHostTest extends HostFixture {
           return sum;
         };
     start(1);
-    assertThat(host(1).groups()).containsOnlyKeys(0L, 3L);
+    assertThat(host(1).replicas()).containsOnlyKeys(0L, 3L);
     assertThat(read(1, 3)).isEqualTo(3);
     assertFails(host(1).startGroup(1)).hasMessageContaining("state machine of group 1");
   }
@@ -213,7 +216,7 @@ class RaftHostTest extends HostFixture {
     assertFails(host(1).onTermination()).hasMessageContaining("cannot write the log");
     assertFails(idle.onTermination()).hasMessageContaining("cannot write the log");
     assertFails(host(1).startGroup(1)).hasMessageContaining("has failed: cannot write the log");
-    assertThat(host(1).groups()).isEmpty();
+    assertThat(host(1).replicas()).isEmpty();
   }
 
   @Test
@@ -238,7 +241,7 @@ class RaftHostTest extends HostFixture {
             .flatMap(each -> Mono.when(host(1).stopGroup(0), host(1).startGroup(0)))
             .then()
             .toFuture();
-    await(() -> host(1).group(0).isEmpty());
+    await(() -> host(1).replica(0).isEmpty());
     gate.countDown();
     get(Mono.fromFuture(restarts));
     assertThat(created).hasSize(6);
@@ -308,7 +311,7 @@ class RaftHostTest extends HostFixture {
     start(3);
     await(() -> node(3, 149).status().role() == RaftRole.PRE_CANDIDATE);
     network.heal();
-    get(Flux.fromIterable(host(3).groups().values()).flatMap(node -> node.propose(1L)).then());
+    get(Flux.fromIterable(host(3).replicas().values()).flatMap(node -> node.propose(1L)).then());
 
     assertThat(terms(1)).isEqualTo(terms);
   }
@@ -316,7 +319,7 @@ class RaftHostTest extends HostFixture {
   private List<Long> terms(int host) {
     // A follower may not have learned of the latest election yet.
     return get(
-        Flux.fromIterable(host(host).groups().values())
+        Flux.fromIterable(host(host).replicas().values())
             .flatMapSequential(node -> node.readIndex().map(index -> node.status().term()))
             .collectList());
   }

@@ -7,6 +7,7 @@ import static io.raftwire.raft.node.ClusterFixture.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.raftwire.raft.client.Codec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,11 +30,11 @@ class RaftHostTypesTest extends HostFixture {
     start(1);
 
     RaftHost<String, String, Text> texts = host(1).ofType(TEXT);
-    assertThat(get(texts.group(0).orElseThrow().propose("b"))).isEqualTo("ab");
+    assertThat(get(texts.replica(0).orElseThrow().propose("b"))).isEqualTo("ab");
     assertThat(get(node(1, 1).propose(1L))).isEqualTo(6);
-    assertThat(texts.groups()).containsOnlyKeys(0L);
-    assertThat(host(1).groups()).containsOnlyKeys(1L);
-    assertThat(host(1).group(0)).isEmpty();
+    assertThat(texts.replicas()).containsOnlyKeys(0L);
+    assertThat(host(1).replicas()).containsOnlyKeys(1L);
+    assertThat(host(1).replica(0)).isEmpty();
     assertFails(texts.createGroup(2, on(1))).isInstanceOf(IllegalArgumentException.class);
     assertFails(host(1).startGroup(0)).isInstanceOf(IllegalArgumentException.class);
     assertThat(host(1).storedGroups()).containsExactly(0L, 1L);

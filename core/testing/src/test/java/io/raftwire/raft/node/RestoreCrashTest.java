@@ -5,6 +5,7 @@ package io.raftwire.raft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.MemberId;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.admin.RaftFiles;
 import io.raftwire.testing.simulation.disk.Disk;
 import io.raftwire.testing.simulation.disk.SimulatedFileSystem;

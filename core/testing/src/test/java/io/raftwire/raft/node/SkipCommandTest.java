@@ -5,7 +5,8 @@ package io.raftwire.raft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftwire.raft.node.RequestException.Reason;
+import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.admin.RaftFiles;
 import java.io.IOException;
 import java.util.regex.Matcher;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
+import io.raftwire.raft.client.CommandRejectedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -8,6 +8,7 @@ import static io.raftwire.raft.node.ClusterFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.internal.host.SystemEnvironment;
 import io.raftwire.raft.node.internal.support.SupervisedEnvironment;
 import io.raftwire.raft.node.spi.Environment;
@@ -59,7 +60,8 @@ class TerminationTest {
               .requestTimeout(requestTimeout)
               .environment(environment)
               .build();
-      node = get(host.start().then(host.found()).then(host.createGroup(0)));
+      node =
+          get(host.start().then(host.found()).then(host.createGroup(0)).then(host.startGroup(0)));
       stop = host::stop;
       terminated = host.onTermination();
     } else {

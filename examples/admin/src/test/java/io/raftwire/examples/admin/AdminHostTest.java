@@ -41,7 +41,7 @@ class AdminHostTest {
   }
 
   private RaftNode<Long, Long, Lab.Sum> node(int host, long group) {
-    return host(host).group(group).orElseThrow();
+    return host(host).replica(group).orElseThrow();
   }
 
   /** Starts hosts and founds their cluster. */
@@ -69,7 +69,7 @@ class AdminHostTest {
     Lab.await(
         () -> {
           Members members =
-              host(host).group(group).map(node -> node.status().members()).orElse(Members.NONE);
+              host(host).replica(group).map(node -> node.status().members()).orElse(Members.NONE);
           return members.learners().isEmpty()
               && Arrays.equals(
                   members.voters().stream()

@@ -71,7 +71,7 @@ class AdminTimeTest {
       errors.set(5, 0);
       lab.awaitCheck(1);
       for (long group = 1; group <= 3; group++) {
-        assertThat(hosts.get(2).group(group).orElseThrow().propose(0L).block(Lab.PATIENCE))
+        assertThat(hosts.get(2).replica(group).orElseThrow().propose(0L).block(Lab.PATIENCE))
             .isEqualTo(group);
       }
     }

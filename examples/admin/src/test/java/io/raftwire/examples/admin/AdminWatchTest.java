@@ -110,7 +110,7 @@ class AdminWatchTest {
       lab.awaitCheck(1);
       hosts.get(0).createGroup(7).retry(5).block(Lab.PATIENCE);
       watch("--url=" + lab.url(1));
-      RaftNode<Long, Long, Lab.Sum> group = hosts.get(0).group(7).orElseThrow();
+      RaftNode<Long, Long, Lab.Sum> group = hosts.get(0).replica(7).orElseThrow();
       await(
           now -> {
             group.propose(1L).onErrorComplete().block(Lab.PATIENCE);

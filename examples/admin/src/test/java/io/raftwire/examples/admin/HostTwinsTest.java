@@ -52,7 +52,7 @@ class HostTwinsTest {
   }
 
   private static RaftNode<Long, Long, Lab.Sum> node(RaftHost<Long, Long, Lab.Sum> host) {
-    return host.group(1).orElseThrow();
+    return host.replica(1).orElseThrow();
   }
 
   private static void assertSum(RaftHost<Long, Long, Lab.Sum> host, long expected) {

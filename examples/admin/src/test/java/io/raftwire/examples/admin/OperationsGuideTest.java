@@ -88,10 +88,11 @@ class OperationsGuideTest {
         if (command.contains("--check")) {
           // Group 7 has all earlier writes, on three hosts.
           Lab.await(
-              () -> hosts.values().stream().filter(host -> host.group(7).isPresent()).count() == 3);
+              () ->
+                  hosts.values().stream().filter(host -> host.replica(7).isPresent()).count() == 3);
           RaftNode<Long, Long, Lab.Sum> node =
               hosts.values().stream()
-                  .flatMap(host -> host.group(7).stream())
+                  .flatMap(host -> host.replica(7).stream())
                   .findAny()
                   .orElseThrow();
           assertThat(node.propose(1L).block(Lab.PATIENCE)).as(line).isEqualTo(++sum);

@@ -6,11 +6,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.AbstractRaftBuilder;
-import io.raftwire.raft.node.Codec;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
-import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.StateMachine;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -101,7 +101,7 @@ final class IsolatedMember {
             .balanceLeaders(false)
             .build();
     host.start().then(number == 1 ? host.found().then(host.createGroup(0)) : Mono.empty()).block();
-    return Mono.defer(() -> Mono.justOrEmpty(host.group(0)))
+    return Mono.defer(() -> Mono.justOrEmpty(host.replica(0)))
         .repeatWhenEmpty(attempts -> attempts.delayElements(PAUSE))
         .blockOptional()
         .orElseThrow();

@@ -3,7 +3,7 @@
 package io.raftwire.examples.ledger;
 
 import io.raftwire.examples.ledger.Command.PayInterest;
-import io.raftwire.raft.node.CommandRejectedException;
+import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.node.RaftNode;
 import java.time.Duration;
 import java.time.Instant;

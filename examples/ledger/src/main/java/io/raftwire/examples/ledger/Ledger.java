@@ -5,7 +5,7 @@ package io.raftwire.examples.ledger;
 import io.raftwire.examples.ledger.Command.Open;
 import io.raftwire.examples.ledger.Command.PayInterest;
 import io.raftwire.examples.ledger.Command.Transfer;
-import io.raftwire.raft.node.CommandRejectedException;
+import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.node.DurableStateMachine;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,9 +4,9 @@ package io.raftwire.examples.ledger;
 
 import io.raftwire.examples.ledger.Command.Open;
 import io.raftwire.examples.ledger.Command.Transfer;
+import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.RaftNode;
-import io.raftwire.raft.node.RequestException;
-import io.raftwire.raft.node.RequestException.Reason;
 import java.util.Map;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;

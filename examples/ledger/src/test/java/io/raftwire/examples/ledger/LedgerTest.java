@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftwire.examples.ledger.Command.Open;
 import io.raftwire.examples.ledger.Command.PayInterest;
 import io.raftwire.examples.ledger.Command.Transfer;
-import io.raftwire.raft.node.CommandRejectedException;
+import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.node.StateMachine.Context;
 import io.raftwire.raft.node.StateMachine.SnapshotWriter;
 import io.raftwire.spring.JsonCodecs;

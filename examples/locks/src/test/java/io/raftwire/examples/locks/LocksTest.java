@@ -5,7 +5,7 @@ package io.raftwire.examples.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftwire.raft.node.CommandRejectedException;
+import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.spring.JsonCodecs;
 import io.raftwire.testing.TestCluster;
 import java.time.Duration;

@@ -4,7 +4,7 @@ package io.raftwire.examples.shards;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.client.RequestException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import reactor.core.publisher.Mono;

@@ -14,7 +14,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.metrics.RaftwireMetrics;
 import io.raftwire.metrics.dashboard.RaftwireDashboard;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.Placement;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
@@ -126,7 +126,7 @@ public final class Shards {
     if (hosts.isEmpty()) {
       return Mono.just(new Reply(503, "shard " + shard + " does not exist yet; see POST /init"));
     } else if (hosts.contains(host.id())) {
-      return host.group(shard)
+      return host.replica(shard)
           .map(node -> call.apply(node).map(result -> new Reply(200, result)))
           .orElseGet(() -> Mono.just(new Reply(503, "shard " + shard + " is not running")));
     }
@@ -154,7 +154,7 @@ public final class Shards {
             shard ->
                 shard
                     + ": "
-                    + host.group(shard)
+                    + host.replica(shard)
                         .map(node -> hosts(shard) + " " + node.status().role())
                         .orElse("stopped")
                     + "\n");

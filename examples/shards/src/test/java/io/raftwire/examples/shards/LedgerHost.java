@@ -6,10 +6,10 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
-import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.StateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,7 +95,7 @@ final class LedgerHost {
     Flux.range(0, GROUPS)
         .flatMap(
             group ->
-                Mono.defer(() -> Mono.justOrEmpty(host.group(group)))
+                Mono.defer(() -> Mono.justOrEmpty(host.replica(group)))
                     .repeatWhenEmpty(attempts -> attempts.delayElements(Duration.ofMillis(100)))
                     .flatMap(node -> process.write(group, node)))
         .subscribe(null, LedgerHost::exit);
@@ -104,7 +104,7 @@ final class LedgerHost {
       process.writing.set(false);
     }
     while (System.in.read() >= 0) {
-      host.groups().forEach(LedgerHost::printLedger);
+      host.replicas().forEach(LedgerHost::printLedger);
     }
     System.exit(0);
   }

@@ -14,7 +14,7 @@ import io.raftwire.RaftTransport;
 import io.raftwire.TransportFactory;
 import io.raftwire.examples.etcd.EtcdCluster;
 import io.raftwire.http.tls.PeerTls;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.RaftHostBuilder;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;

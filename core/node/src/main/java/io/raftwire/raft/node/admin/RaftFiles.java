@@ -349,7 +349,7 @@ public final class RaftFiles {
    * call changes nothing.
    *
    * <p>The command counts as rejected: a retry with its request id fails with a {@link
-   * io.raftwire.raft.node.CommandRejectedException} that names the index. A member that was left
+   * io.raftwire.raft.client.CommandRejectedException} that names the index. A member that was left
    * out stops at the command again. One that lacks the entry receives a snapshot from after it.
    *
    * @param group as in the member's error; 0 for a node

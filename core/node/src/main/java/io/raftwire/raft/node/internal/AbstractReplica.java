@@ -3,13 +3,14 @@
 package io.raftwire.raft.node.internal;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.GroupRequest.Session;
 import io.raftwire.MemberId;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.CommandTooLargeException;
+import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.node.Applied;
-import io.raftwire.raft.node.Codec;
-import io.raftwire.raft.node.CommandTooLargeException;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftReplica;
-import io.raftwire.raft.node.ReadConsistency;
 import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.apply.SessionCommand;
@@ -56,7 +57,7 @@ abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMac
     RequestTracer given = node.recorder().tracer();
     this.tracer = RequestTracer.NONE.equals(given) ? null : given;
     this.machine = spec.machine();
-    this.commands = spec.commands();
+    this.commands = spec.codecs().commands();
     this.clusterMode = spec.clusterMode();
     this.lifecycle = lifecycle;
     this.service = service;
@@ -112,23 +113,30 @@ abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMac
   }
 
   /** Encodes a command, and returns its publisher. The request id may be empty. */
-  @SuppressWarnings("unchecked") // The applier completes it with the state machine's result.
   final Mono<R> propose(ByteString requestId, C command, ProposalMono.@Nullable Lookup lookup) {
     try {
-      EncodedCommand encoded = encode(command);
-      int version = encoded.applicationVersion();
-      return trace(
-          (Mono<R>)
-              new ProposalMono(
-                  node,
-                  raft,
-                  () -> Proposal.unordered(requestId, version),
-                  encoded.data(),
-                  lookup,
-                  tracer != null));
+      return propose(requestId, null, encode(command), lookup);
     } catch (IllegalArgumentException e) {
       return trace(Mono.error(e));
     }
+  }
+
+  @SuppressWarnings("unchecked") // The applier completes it with the state machine's result.
+  final Mono<R> propose(
+      ByteString requestId,
+      @Nullable Session caller,
+      EncodedCommand command,
+      ProposalMono.@Nullable Lookup lookup) {
+    int version = command.applicationVersion();
+    return trace(
+        (Mono<R>)
+            new ProposalMono(
+                node,
+                raft,
+                () -> Proposal.unordered(requestId, caller, version),
+                command.data(),
+                lookup,
+                tracer != null));
   }
 
   /** Adds the span that a {@link ProposalMono} expects in each subscriber's context. */

@@ -4,10 +4,17 @@ package io.raftwire.raft.node.internal;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
+import io.raftwire.GroupRequest;
+import io.raftwire.GroupResponse;
 import io.raftwire.MemberId;
 import io.raftwire.MultiplexTransport;
+import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.Codecs;
+import io.raftwire.raft.client.RaftGroup;
+import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.client.internal.DefaultRaftGroup;
 import io.raftwire.raft.node.GroupHealth;
 import io.raftwire.raft.node.GroupType;
 import io.raftwire.raft.node.Member;
@@ -16,7 +23,6 @@ import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.Placement;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
-import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.admin.BackupTask;
 import io.raftwire.raft.node.internal.admin.ManagedHost;
@@ -46,6 +52,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -90,6 +97,7 @@ public final class DefaultRaftHost implements Host.Groups {
   private final Reconciler reconciler;
   private final Catalog catalog;
   private final LeaderBalancer balancer;
+  private final GroupAccess access;
   private final Function<ByteString, Flux<ByteString>> controlHandler;
   private final Scheduler timers;
 
@@ -114,6 +122,7 @@ public final class DefaultRaftHost implements Host.Groups {
     reconciler = new Reconciler(host, store, groups, replicas);
     catalog = reconciler.catalog;
     balancer = host.newBalancer();
+    access = new GroupAccess(host, new AllGroups());
     controlHandler =
         host.newAdminService(
                 new ManagedHost(
@@ -160,7 +169,9 @@ public final class DefaultRaftHost implements Host.Groups {
     config
         .recorder()
         .cluster(() -> Objects.requireNonNull(store.identity(Catalog.GROUP)).cluster());
-    return router.start();
+    return router
+        .start(access::serveHost)
+        .then(host.openClientPort(access::serveClient, config.recorder()::transport));
   }
 
   private boolean claim() throws IOException {
@@ -207,8 +218,7 @@ public final class DefaultRaftHost implements Host.Groups {
             origin,
             ClusterMode.NATIVE,
             catalog,
-            Codec.protobuf(CatalogCommand.parser()),
-            Codec.BYTES,
+            Codecs.withoutQueries(Codec.protobuf(CatalogCommand.parser()), Codec.BYTES),
             /* discovers= */ true);
     Lifecycle<CatalogCommand, ByteString> replica =
         host.newReplica(spec, router, why -> Mono.empty());
@@ -246,6 +256,7 @@ public final class DefaultRaftHost implements Host.Groups {
 
   @Override
   public Mono<Void> close() {
+    access.close();
     balancer.stop();
     reconciler.stop();
     return groups.idle().doOnTerminate(config.recorder()::stopped).then(Mono.defer(router::stop));
@@ -423,6 +434,55 @@ public final class DefaultRaftHost implements Host.Groups {
         .toList();
   }
 
+  /** The groups of the catalog. */
+  private final class AllGroups implements GroupAccess.Directory {
+
+    @Override
+    public long cluster() {
+      return Objects.requireNonNull(store.identity(Catalog.GROUP)).cluster().value();
+    }
+
+    @Override
+    public @Nullable DefaultRaftNode<?, ?, ?> replica(long group) {
+      return groups.running(group);
+    }
+
+    @Override
+    public boolean knows(long group) {
+      GroupRecord known = catalog.group(group);
+      return known != null ? known.getClusterId() != 0 : groups.running(group) != null;
+    }
+
+    @Override
+    public boolean isCutOff() {
+      return reconciler.node().status().leader().isEmpty() && !groups.isAnyReady();
+    }
+
+    @Override
+    public Mono<Void> refresh() {
+      return reconciler.read();
+    }
+
+    @Override
+    public List<PeerUrl> remoteUrls(long group, long leader) {
+      GroupRecord known = catalog.group(group);
+      // A request to a host that is silent would wait for the ping's timeout.
+      return Stream.ofNullable(known)
+          .flatMap(Catalog::members)
+          .map(Catalog::hostOf)
+          .filter(id -> !id.equals(config.id()) && host.monitor().report(id) != null)
+          .sorted(Comparator.comparing(id -> id.value() != leader))
+          .flatMap(id -> Stream.ofNullable(catalog.host(id)))
+          .flatMap(other -> other.urls().urls().stream())
+          .toList();
+    }
+
+    @Override
+    public Flux<GroupResponse> forward(PeerUrl url, GroupRequest request) {
+      return router.forward(url, request);
+    }
+  }
+
   /**
    * The host with the nodes of one type. The admin service's view has no type, and includes all.
    */
@@ -438,6 +498,11 @@ public final class DefaultRaftHost implements Host.Groups {
       return type == null || groups.typeOf(group).equals(type);
     }
 
+    private void requireIncluded(long group) {
+      Arguments.check(
+          includes(group), "group", group, "one of this type; use ofType for the others");
+    }
+
     @SuppressWarnings("unchecked") // Callers check that the node was created from this type.
     private RaftNode<D, T, M> cast(RaftNode<?, ?, ?> node) {
       return (RaftNode<D, T, M>) node;
@@ -449,8 +514,7 @@ public final class DefaultRaftHost implements Host.Groups {
       return operate(
           group,
           () -> {
-            Arguments.check(
-                includes(group), "group", group, "one of this type; use ofType for the others");
+            requireIncluded(group);
             return operation.get().map(this::cast);
           });
     }
@@ -490,31 +554,34 @@ public final class DefaultRaftHost implements Host.Groups {
     }
 
     @Override
-    public Mono<RaftNode<D, T, M>> createGroup(long group) {
+    public <Q, V extends @Nullable Object> Mono<RaftGroup<D, T, Q, V>> createGroup(long group) {
       return create(group, replicas, List.of());
     }
 
     @Override
-    public Mono<RaftNode<D, T, M>> createGroup(long group, Set<MemberId> hosts) {
+    public <Q, V extends @Nullable Object> Mono<RaftGroup<D, T, Q, V>> createGroup(
+        long group, Set<MemberId> hosts) {
       List<Long> ids =
           Arguments.noNulls("hosts", hosts).stream().map(id -> hostId("hosts", id)).toList();
       Arguments.check(!ids.isEmpty(), "hosts", hosts, "at least one");
       return create(group, ids.size(), ids);
     }
 
-    private Mono<RaftNode<D, T, M>> create(long group, int count, List<Long> hosts) {
+    private <Q, V extends @Nullable Object> Mono<RaftGroup<D, T, Q, V>> create(
+        long group, int count, List<Long> hosts) {
       return operateOnNode(
-          group,
-          () -> {
-            long cluster = config.environment().random().nextLong(1, Long.MAX_VALUE);
-            return reconciler
-                .propose(
-                    command(CatalogCommand.Kind.CREATE, group)
-                        .setClusterId(cluster)
-                        .setReplicas(count)
-                        .addAllHosts(hosts))
-                .then(follow(group));
-          });
+              group,
+              () -> {
+                long cluster = config.environment().random().nextLong(1, Long.MAX_VALUE);
+                return reconciler
+                    .propose(
+                        command(CatalogCommand.Kind.CREATE, group)
+                            .setClusterId(cluster)
+                            .setReplicas(count)
+                            .addAllHosts(hosts))
+                    .then(follow(group));
+              })
+          .then(Mono.fromSupplier(() -> group(group)));
     }
 
     @Override
@@ -605,13 +672,25 @@ public final class DefaultRaftHost implements Host.Groups {
     }
 
     @Override
-    public Optional<RaftNode<D, T, M>> group(long group) {
+    @SuppressWarnings("unchecked") // The caller names the query types, as the method documents.
+    public <Q, V extends @Nullable Object> RaftGroup<D, T, Q, V> group(long group) {
+      Arguments.atLeast(0, "group", group);
+      requireIncluded(group);
+      return new DefaultRaftGroup<>(
+          group,
+          (Codecs<D, T, Q, V>) groups.typeOf(group).codecs(),
+          access.handles(),
+          config.scheduler(Environment.Pool.RESULTS, group));
+    }
+
+    @Override
+    public Optional<RaftNode<D, T, M>> replica(long group) {
       RaftNode<?, ?, ?> node = groups.running(group);
       return node != null && includes(group) ? Optional.of(cast(node)) : Optional.empty();
     }
 
     @Override
-    public Map<Long, RaftNode<D, T, M>> groups() {
+    public Map<Long, RaftNode<D, T, M>> replicas() {
       Map<Long, RaftNode<D, T, M>> nodes = new TreeMap<>();
       groups
           .running()

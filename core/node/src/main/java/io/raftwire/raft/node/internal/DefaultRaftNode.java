@@ -3,12 +3,11 @@
 package io.raftwire.raft.node.internal;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.ClusterStatus;
-import io.raftwire.raft.node.Codec;
 import io.raftwire.raft.node.InvalidRequestIdException;
 import io.raftwire.raft.node.Membership;
 import io.raftwire.raft.node.RaftNode;
-import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.StreamResult;
 import io.raftwire.raft.node.internal.admin.BackupTask;
@@ -32,16 +31,11 @@ import reactor.util.retry.Retry;
 /** A member of a cluster of Raftwire nodes. */
 public final class DefaultRaftNode<C, R extends @Nullable Object, S extends StateMachine<C, R>>
     extends AbstractReplica<C, R, S> implements RaftNode<C, R, S> {
-  private final Codec<R> results;
-
-  /** Creates a node that is not started, and has its host to itself. */
-  public DefaultRaftNode(SingleGroupHost<C, R, S> own) {
-    this(own.spec, own.replica, own.host);
-  }
+  final NodeSpec<C, R, S> spec;
 
   DefaultRaftNode(NodeSpec<C, R, S> spec, Lifecycle<C, R> lifecycle, Service service) {
     super(spec, lifecycle, service);
-    this.results = spec.results();
+    this.spec = spec;
   }
 
   @Override
@@ -52,15 +46,17 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
     if (!isValid(id)) {
       return Mono.error(invalid("requestId", id));
     }
-    return propose(
-        id,
-        command,
-        (encoded, deadline, unavailable) ->
-            lifecycle
-                .control
-                .findResult(id, encoded, deadline)
-                .switchIfEmpty(Mono.error(unavailable))
-                .mapNotNull(found -> found.decode(results)));
+    return propose(id, command, lookup(id));
+  }
+
+  /** Returns how to ask the other members for the result of a request id. */
+  ProposalMono.Lookup lookup(ByteString id) {
+    return (encoded, deadline, unavailable) ->
+        lifecycle
+            .control
+            .findResult(id, encoded, deadline)
+            .switchIfEmpty(Mono.error(unavailable))
+            .mapNotNull(found -> found.decode(spec.codecs().results()));
   }
 
   private static boolean isValid(ByteString id) {

@@ -4,11 +4,11 @@ package io.raftwire.raft.node.internal;
 
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.GroupType;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
-import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.cluster.ClusterMode;
 import io.raftwire.raft.node.internal.cluster.InitialMembers;
@@ -227,13 +227,7 @@ final class GroupRegistry {
     }
     NodeSpec<C, R, S> spec =
         new NodeSpec<>(
-            context,
-            origin,
-            ClusterMode.NATIVE,
-            machine,
-            type.commands(),
-            type.results(),
-            /* discovers= */ false);
+            context, origin, ClusterMode.NATIVE, machine, type.codecs(), /* discovers= */ false);
     Lifecycle<C, R> replica;
     try {
       replica = host.newReplica(spec, router, why -> released(group, why));

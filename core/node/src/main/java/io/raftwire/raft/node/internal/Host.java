@@ -3,14 +3,17 @@
 package io.raftwire.raft.node.internal;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.ClientPort;
+import io.raftwire.GroupService;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
+import io.raftwire.TransportRecorder;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.RaftRole;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
-import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.internal.admin.AdminService;
 import io.raftwire.raft.node.internal.admin.ManagedHost;
 import io.raftwire.raft.node.internal.admin.ManagedReplica;
@@ -54,6 +57,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -112,6 +116,7 @@ final class Host implements Service {
   // A replica stays until it has released everything. Entries are added under the lock.
   private final Map<Long, Lifecycle<?, ?>> replicas = new ConcurrentHashMap<>();
   private final Disposable.Swap logTicks = Disposables.swap();
+  private volatile Mono<Void> closeClientPort = Mono.empty();
   private final AtomicBoolean begun = new AtomicBoolean();
   private final AtomicReference<@Nullable Termination> termination = new AtomicReference<>();
   private final AtomicReference<@Nullable Termination> aborted = new AtomicReference<>();
@@ -250,6 +255,25 @@ final class Host implements Service {
               return Objects.requireNonNull(replica).control.handle(request);
             })
         .map(ControlResponse::toByteString);
+  }
+
+  /** Opens the client port, if there is one. It is closed after the last replica. */
+  Mono<Void> openClientPort(GroupService service, Supplier<TransportRecorder> recorder) {
+    ClientPort port = config.clientPort();
+    if (port == null) {
+      return Mono.empty();
+    }
+    return Mono.defer(
+            () ->
+                port.bind(
+                    new ClientPort.Context(
+                        config.id(), service, recorder.get(), config.maxCommandBytes())))
+        .doOnNext(
+            listener -> {
+              closeClientPort = listener.close();
+              shared.monitor().setClientUrl(listener.url());
+            })
+        .then();
   }
 
   // ---- the directory
@@ -434,6 +458,7 @@ final class Host implements Service {
             Flux.fromIterable(nodes)
                 .concatMap(node -> node.onTermination().onErrorComplete())
                 .then(),
+            Mono.defer(() -> closeClientPort),
             Mono.defer(groups::close),
             Mono.defer(() -> log.isOpen() ? log.close(aborted.get() == null) : Mono.empty()))
         .subscribe(null, this::closed, () -> closed(null));

@@ -115,8 +115,8 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
             snapshotPool,
             shared.memory()::resultBytes,
             spec.machine(),
-            spec.commands(),
-            spec.results(),
+            spec.codecs().commands(),
+            spec.codecs().results(),
             results,
             onTermination(),
             this::fail);
@@ -194,6 +194,12 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
 
   ManagedReplica managed() {
     return new ManagedReplica(node, raft, control, this::snapshots, () -> toCaller(foundCluster()));
+  }
+
+  /** Returns the id of the replica's cluster, or 0 before it belongs to one. */
+  long cluster() {
+    LocalIdentity own = identity;
+    return own == null ? 0 : own.cluster().value();
   }
 
   boolean isRunning() {

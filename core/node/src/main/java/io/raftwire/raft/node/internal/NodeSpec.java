@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal;
 
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.cluster.ClusterMode;
@@ -21,6 +21,5 @@ public record NodeSpec<C, R extends @Nullable Object, S extends StateMachine<C, 
     Origin origin,
     ClusterMode clusterMode,
     S machine,
-    Codec<C> commands,
-    Codec<R> results,
+    Codecs<C, R, ?, ?> codecs,
     boolean discovers) {}

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.TransportFactory;
+import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.admin.BackupTask;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
@@ -35,6 +36,8 @@ public final class SingleGroupHost<C, R extends @Nullable Object, S extends Stat
 
   private final MemberTransport transport;
   private final boolean force;
+  private final DefaultRaftNode<C, R, S> node;
+  private final GroupAccess access;
 
   /** Creates a host that is not started, given whether a foreign member forces its cluster. */
   public SingleGroupHost(NodeSpec<C, R, S> spec, TransportFactory factory, boolean force) {
@@ -49,6 +52,13 @@ public final class SingleGroupHost<C, R extends @Nullable Object, S extends Stat
         new MemberTransport(config, factory, control, spec.discovers() ? host.monitor() : null);
     replica = host.newReplica(spec, transport, why -> Mono.empty());
     replica.onTermination().subscribe(null, cause -> host.terminate(new Termination(cause, false)));
+    node = new DefaultRaftNode<>(spec, replica, host);
+    access = new GroupAccess(host, new OneGroup());
+  }
+
+  /** Returns the node of a cluster of Raftwire nodes. */
+  public RaftNode<C, R, S> node() {
+    return node;
   }
 
   @Override
@@ -57,7 +67,7 @@ public final class SingleGroupHost<C, R extends @Nullable Object, S extends Stat
     return host.onIoThread(this::openDirectory)
         .filter(opened -> spec.discovers())
         .flatMap(opened -> host.checkDirectory(DataDirectory.DEFAULT_GROUP, transport, peers))
-        .then();
+        .then(host.openClientPort(access::serveClient, spec.node().recorder()::transport));
   }
 
   private Flux<AdminEvent> backup(Set<Long> groups) {
@@ -99,6 +109,31 @@ public final class SingleGroupHost<C, R extends @Nullable Object, S extends Stat
   // The replica has stopped its transport.
   @Override
   public Mono<Void> close() {
+    access.close();
     return Mono.fromRunnable(host.monitor()::stop);
+  }
+
+  /** The only group. A follower passes commands to the leader by Raft's own means. */
+  private final class OneGroup implements GroupAccess.Directory {
+
+    @Override
+    public long cluster() {
+      return replica.cluster();
+    }
+
+    @Override
+    public @Nullable DefaultRaftNode<?, ?, ?> replica(long group) {
+      return replica.isRunning() ? node : null;
+    }
+
+    @Override
+    public boolean knows(long group) {
+      return group == DataDirectory.DEFAULT_GROUP;
+    }
+
+    @Override
+    public boolean isCutOff() {
+      return node.status().leader().isEmpty();
+    }
   }
 }

@@ -4,9 +4,9 @@ package io.raftwire.raft.node.spi;
 
 import io.raftwire.MemberId;
 import io.raftwire.TransportRecorder;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.NodeStatus;
-import io.raftwire.raft.node.RequestException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;

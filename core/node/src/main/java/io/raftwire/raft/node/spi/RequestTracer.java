@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.spi;
 
-import io.raftwire.raft.node.ReadConsistency;
+import io.raftwire.raft.client.ReadConsistency;
 import reactor.util.context.ContextView;
 
 /**

@@ -4,7 +4,7 @@ package io.raftwire.raft.node.internal;
 
 import io.raftwire.MemberId;
 import io.raftwire.TransportFactory;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.support.NodeContext;

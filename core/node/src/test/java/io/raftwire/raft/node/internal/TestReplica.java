@@ -81,6 +81,7 @@ public final class TestReplica implements Environment, NodeRecorder {
             false,
             HostRecorder.NONE,
             null,
+            null,
             new SupervisedEnvironment(this, "test"));
     return new NodeContext(
         config, 0, id, urls(1), 1, this, member -> Path.of("unused"), "replace it");

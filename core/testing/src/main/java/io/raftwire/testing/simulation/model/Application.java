@@ -3,7 +3,7 @@
 package io.raftwire.testing.simulation.model;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.StateMachine;
 import java.util.function.Function;
 import java.util.function.Supplier;

@@ -3,7 +3,7 @@
 package io.raftwire.testing.simulation.model;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.raft.node.CommandRejectedException;
+import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.node.DurableStateMachine;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.StateMachine;

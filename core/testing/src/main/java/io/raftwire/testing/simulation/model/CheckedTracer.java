@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.model;
 
-import io.raftwire.raft.node.ReadConsistency;
+import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.node.spi.RequestTracer;
 import reactor.util.context.ContextView;
 

@@ -5,7 +5,7 @@ package io.raftwire.testing.simulation.model;
 import com.google.protobuf.ByteString;
 import io.raftwire.GroupMessage;
 import io.raftwire.MemberId;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raftpb.Message;

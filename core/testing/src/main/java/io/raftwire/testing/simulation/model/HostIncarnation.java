@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.GroupHealth;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.Placement;
@@ -98,7 +98,7 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
     return placements.size() == cluster.live().size()
         && raft.hosts().equals(hosts)
         && raft.storedGroups().equals(nodes.keySet())
-        && raft.groups().values().stream().allMatch(node -> node.status().ready())
+        && raft.replicas().values().stream().allMatch(node -> node.status().ready())
         && nodes.values().stream().allMatch(node -> cluster.groups.containsValue(node.group));
   }
 
@@ -177,7 +177,7 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
     } else if (!excuses.isEmpty()
         && !excuses.contains(now)
         && (!now.startsWith("catalog: ")
-            || raft.groups().values().stream().anyMatch(node -> node.status().ready()))) {
+            || raft.replicas().values().stream().anyMatch(node -> node.status().ready()))) {
       process.violation("was ready and can serve, but reports: " + now);
     }
   }
@@ -215,7 +215,7 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
     // A group that stops interrupts its writer, and returns the permit without waiting for it.
     long writers =
         open.values().stream()
-            .filter(node -> raft.group(node.group.id).isPresent())
+            .filter(node -> raft.replica(node.group.id).isPresent())
             .mapToLong(node -> node.replica.openWriters())
             .sum();
     if (writers > settings.maxConcurrentSnapshots) {
@@ -230,7 +230,7 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
     if (!process.alive() || !node.equals(open.get(node.group.id))) {
       return;
     }
-    raft.group(node.group.id)
+    raft.replica(node.group.id)
         .ifPresentOrElse(
             running -> {
               node.bind(running);

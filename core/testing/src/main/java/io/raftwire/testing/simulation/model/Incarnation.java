@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.model;
 
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.AbstractRaftBuilder;
-import io.raftwire.raft.node.RequestException;
 import io.raftwire.testing.simulation.disk.SimulatedFileSystem;
 import io.raftwire.testing.simulation.kernel.InjectedFault;
 import io.raftwire.testing.simulation.kernel.RunSettings;

@@ -3,6 +3,7 @@
 package io.raftwire.testing.simulation.network;
 
 import io.raftwire.GroupMessage;
+import io.raftwire.GroupService;
 import io.raftwire.HostPeer;
 import io.raftwire.LinkFailure;
 import io.raftwire.MemberId;
@@ -29,6 +30,8 @@ import reactor.core.publisher.Sinks;
 
 /** The peers and fluxes of a host's transport without sockets. Subclasses carry the messages. */
 public abstract class InProcessHost implements MultiplexTransport {
+
+  private volatile @Nullable GroupService service;
 
   public final Context context;
 
@@ -245,6 +248,16 @@ public abstract class InProcessHost implements MultiplexTransport {
                 }
               });
     }
+  }
+
+  @Override
+  public void serve(GroupService forwarded) {
+    service = forwarded;
+  }
+
+  /** Returns the service for the requests that other hosts forward, if there is one. */
+  public @Nullable GroupService service() {
+    return service;
   }
 
   /** Called with a message whose type must not be sent to a peer. */

@@ -5,6 +5,8 @@ package io.raftwire.testing.simulation.network;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.GroupMessage;
+import io.raftwire.GroupRequest;
+import io.raftwire.GroupResponse;
 import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
 import io.raftwire.MemberId;
@@ -301,6 +303,11 @@ public final class SimulatedMultiplex extends InProcessHost implements Simulated
   @Override
   public @Nullable Function<ByteString, Flux<ByteString>> controlHandler() {
     return context.controlHandler();
+  }
+
+  @Override
+  public Flux<GroupResponse> forward(PeerUrl url, GroupRequest request) {
+    return Flux.empty();
   }
 
   @Override

@@ -3,7 +3,7 @@
 package io.raftwire.testing.simulation.scenario;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.node.ReadConsistency;
+import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.testing.simulation.kernel.RunSettings;

@@ -4,9 +4,9 @@ package io.raftwire.testing.simulation.scenario;
 
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.Membership;
-import io.raftwire.raft.node.RequestException;
 import io.raftwire.testing.simulation.check.ConsensusChecker;
 import io.raftwire.testing.simulation.kernel.SimulatedProcess;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;

@@ -3,7 +3,7 @@
 package io.raftwire.testing.simulation.scenario;
 
 import io.raftwire.raft.CompactedException;
-import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;
 import io.raftwire.testing.simulation.kernel.Statistic;

@@ -3,8 +3,8 @@
 package io.raftwire.testing.simulation.scenario;
 
 import io.raftwire.MemberId;
+import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.node.NodeStatus;
-import io.raftwire.raft.node.ReadConsistency;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;
 import io.raftwire.testing.simulation.model.Cluster;
 import io.raftwire.testing.simulation.model.Group;

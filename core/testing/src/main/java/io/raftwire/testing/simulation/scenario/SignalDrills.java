@@ -119,7 +119,7 @@ final class SignalDrills {
             && loop.chance(0.7);
     for (Machine host : loop.shuffled(cluster.hosts)) {
       Map<Long, Long> committed = new LinkedHashMap<>();
-      raft(host).groups().forEach((id, node) -> committed.put(id, node.status().commitIndex()));
+      raft(host).replicas().forEach((id, node) -> committed.put(id, node.status().commitIndex()));
       if (replaces) {
         host.loseDisk();
       } else {
@@ -134,7 +134,7 @@ final class SignalDrills {
   }
 
   private void requireVoter(Machine host, long group, long index) {
-    RaftNode<?, ?, ?> node = raft(host).group(group).orElse(null);
+    RaftNode<?, ?, ?> node = raft(host).replica(group).orElse(null);
     NodeStatus status = node == null ? null : node.status();
     if (node == null
         || status == null

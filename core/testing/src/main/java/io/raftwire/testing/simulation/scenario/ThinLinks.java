@@ -3,7 +3,7 @@
 package io.raftwire.testing.simulation.scenario;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;
 import io.raftwire.testing.simulation.kernel.Statistic;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.scenario;
 
-import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;
 import io.raftwire.testing.simulation.kernel.Statistic;
 import io.raftwire.testing.simulation.model.Cluster;

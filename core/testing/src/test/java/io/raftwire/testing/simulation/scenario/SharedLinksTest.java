@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.scenario;
 
-import static io.raftwire.raft.node.RequestException.Reason.OVERLOADED;
+import static io.raftwire.raft.client.RequestException.Reason.OVERLOADED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import io.raftwire.testing.simulation.model.Machine;
 import io.raftwire.testing.simulation.model.NodeInstance;

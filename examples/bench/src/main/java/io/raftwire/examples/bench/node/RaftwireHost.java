@@ -7,7 +7,7 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.examples.bench.node.RaftwireCluster.Counter;
 import io.raftwire.http.RaftHttpTransport;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
@@ -66,9 +66,9 @@ final class RaftwireHost extends GroupHost {
           .blockLast();
     }
     Flux.interval(Duration.ZERO, Duration.ofMillis(100))
-        .any(tick -> host.groups().size() == groups)
+        .any(tick -> host.replicas().size() == groups)
         .block(Duration.ofMinutes(10));
-    nodes.addAll(host.groups().values());
+    nodes.addAll(host.replicas().values());
   }
 
   /** Runs the host's process; see {@link GroupHost#serve}. */

@@ -14,7 +14,7 @@ import io.raftwire.examples.etcd.store.bolt.SnapshotDigest;
 import io.raftwire.examples.etcd.store.membership.ConfState;
 import io.raftwire.examples.etcd.store.membership.MemberChange;
 import io.raftwire.raft.ConfChanges;
-import io.raftwire.raft.node.Codec;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.DurableStateMachine;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.RaftNode;

@@ -4,7 +4,7 @@ package io.raftwire.examples.etcd.replication;
 
 import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.protocol.EtcdException;
-import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.client.RequestException;
 import java.util.concurrent.TimeoutException;
 
 /** Translates request failures to etcd errors. */

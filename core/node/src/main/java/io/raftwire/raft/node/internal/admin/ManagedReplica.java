@@ -4,8 +4,8 @@ package io.raftwire.raft.node.internal.admin;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.NodeStatus;
-import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
 import io.raftwire.raft.node.internal.control.MembershipService;

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
+import io.raftwire.GroupRequest.Session;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.zip.CRC32C;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param retained how many request ids to remember
  * @param requestId the caller's id, or empty
  * @param stream null unless the stream has an id. It follows the request id, in version 4 only.
+ * @param caller the session of a client or a host that may send the command to any replica. It
+ *     follows the request id, in version 5 only.
  */
 public record SessionCommand(
     long session,
@@ -36,6 +39,7 @@ public record SessionCommand(
     int retained,
     ByteString requestId,
     @Nullable StreamTag stream,
+    @Nullable Session caller,
     ByteString command) {
 
   /**
@@ -47,18 +51,20 @@ public record SessionCommand(
   public record StreamTag(ByteString id, long token, boolean fence) {}
 
   public static final int MAX_REQUEST_ID_BYTES = 256;
-  // A command never has both a request id and a stream id.
-  public static final int MAX_HEADER_BYTES = 68 + MAX_REQUEST_ID_BYTES;
+  // A command of a stream has neither a request id nor a caller's session.
+  public static final int MAX_HEADER_BYTES = 96 + MAX_REQUEST_ID_BYTES;
   private static final byte VERSION = 1;
   private static final byte ORDERED_VERSION = 2;
   private static final byte STREAM_VERSION = 4;
+  private static final byte CALLER_VERSION = 5;
 
   // Larger commands are not copied.
   private static final int MAX_COPY_BYTES = 4096;
 
   public ByteString encode() {
     boolean copy = command.size() <= MAX_COPY_BYTES;
-    byte version = stream != null ? STREAM_VERSION : after == 0 ? VERSION : ORDERED_VERSION;
+    byte version = after == 0 ? VERSION : ORDERED_VERSION;
+    version = stream != null ? STREAM_VERSION : caller != null ? CALLER_VERSION : version;
     int size =
         1
             + Long.BYTES
@@ -71,6 +77,13 @@ public record SessionCommand(
             + (stream == null
                 ? 0
                 : CodedOutputStream.computeBytesSizeNoTag(stream.id()) + Long.BYTES + 1);
+    if (caller != null) {
+      size +=
+          Long.BYTES
+              + CodedOutputStream.computeUInt64SizeNoTag(caller.sequence())
+              + CodedOutputStream.computeUInt64SizeNoTag(caller.sequence() - caller.floor())
+              + CodedOutputStream.computeUInt64SizeNoTag(caller.issuedAt());
+    }
     byte[] bytes = new byte[copy ? size + command.size() : size];
     CodedOutputStream out = CodedOutputStream.newInstance(bytes);
     try {
@@ -88,6 +101,11 @@ public record SessionCommand(
         out.writeBytesNoTag(stream.id());
         out.writeFixed64NoTag(stream.token());
         out.writeBoolNoTag(stream.fence());
+      } else if (caller != null) {
+        out.writeFixed64NoTag(caller.id());
+        out.writeUInt64NoTag(caller.sequence());
+        out.writeUInt64NoTag(caller.sequence() - caller.floor());
+        out.writeUInt64NoTag(caller.issuedAt());
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -104,7 +122,10 @@ public record SessionCommand(
     CodedInputStream in = data.newCodedInput();
     try {
       byte version = in.readRawByte();
-      if (version != VERSION && version != ORDERED_VERSION && version != STREAM_VERSION) {
+      if (version != VERSION
+          && version != ORDERED_VERSION
+          && version != STREAM_VERSION
+          && version != CALLER_VERSION) {
         return null;
       }
       long session = in.readFixed64();
@@ -118,25 +139,34 @@ public record SessionCommand(
           version == STREAM_VERSION
               ? new StreamTag(in.readBytes(), in.readFixed64(), in.readBool())
               : null;
+      Session caller = version == CALLER_VERSION ? readCaller(in) : null;
       ByteString command = data.substring(in.getTotalBytesRead());
       int idBytes = requestId.size() + (stream == null ? 0 : stream.id().size());
       return retained < 1 || idBytes > MAX_REQUEST_ID_BYTES
           ? null
           : new SessionCommand(
-              session, sequence, floor, after, issuedAt, retained, requestId, stream, command);
+              session, sequence, floor, after, issuedAt, retained, requestId, stream, caller,
+              command);
     } catch (IOException e) {
       return null;
     }
   }
 
+  private static Session readCaller(CodedInputStream in) throws IOException {
+    long id = in.readFixed64();
+    long sequence = in.readUInt64();
+    return new Session(id, sequence, sequence - in.readUInt64(), in.readUInt64());
+  }
+
   /** Returns the version of data that cannot be decoded, and the supported ones. */
   public static String describeVersion(ByteString data) {
-    return "format version %d (expected: %d, %d or %d)"
+    return "format version %d (expected: %d, %d, %d or %d)"
         .formatted(
             data.isEmpty() ? 0 : Byte.toUnsignedInt(data.byteAt(0)),
             VERSION,
             ORDERED_VERSION,
-            STREAM_VERSION);
+            STREAM_VERSION,
+            CALLER_VERSION);
   }
 
   int commandCrc() {

@@ -3,9 +3,10 @@
 package io.raftwire.raft.node.internal.apply;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.raft.node.Codec;
-import io.raftwire.raft.node.CommandRejectedException;
-import io.raftwire.raft.node.RequestException;
+import io.raftwire.GroupRequest;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SessionRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
@@ -24,8 +25,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Filters duplicate commands (Raft thesis, section 6.3). Each start of a node is a client session,
- * and callers may add their own request ids and stream ids. Accessed on the apply thread.
+ * Filters duplicate commands (Raft thesis, section 6.3). Each start of a node is a client session.
+ * A command may also have the session of a caller that fails over between replicas, a request id,
+ * or a stream id. Accessed on the apply thread.
  *
  * <p>Which commands count as duplicates depends only on the log, and on no clock. Their results are
  * a local cache: one may be dropped to save memory, or be lost when a durable state machine is
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class Sessions {
 
   private static final int MIN_SESSIONS = 8;
-  private static final int MAX_SESSIONS = 1024;
+  private static final int MAX_SESSIONS = 8192;
 
   /** What a duplicate receives instead of being applied. */
   public record Outcome(OutcomeRecord.Kind kind, ByteString data, int commandCrc) {
@@ -78,9 +80,10 @@ public final class Sessions {
                   false,
                   "the stream was fenced, or has a later subscription",
                   null);
+          case CALLER_EXPIRED -> throw new SessionExpiredException();
           default -> throw unavailable(null);
         };
-      } catch (CommandRejectedException | RequestException e) {
+      } catch (CommandRejectedException | RequestException | SessionExpiredException e) {
         throw e;
       } catch (Throwable e) {
         throw unavailable(e);
@@ -151,14 +154,7 @@ public final class Sessions {
    */
   @Nullable Outcome findDuplicate(SessionCommand command, long index, NodeRecorder recorder) {
     Session session = sessions.get(command.session());
-    Outcome earlier = null;
-    if (session != null) {
-      session.lastUsed = index;
-      earlier =
-          command.sequence() < session.floor
-              ? Outcome.UNAVAILABLE
-              : outcome(session.outcomes.get(command.sequence()));
-    }
+    Outcome earlier = use(session, command.sequence(), index);
     if (earlier == null && command.issuedAt() < evictedThrough) {
       // An evicted session was used after this command was issued, possibly for this command.
       recorder.event(NodeRecorder.Event.SESSION_EXPIRED);
@@ -178,6 +174,18 @@ public final class Sessions {
       }
       return instead;
     }
+    GroupRequest.Session caller = command.caller();
+    if (earlier == null && caller != null) {
+      earlier = use(sessions.get(keyOf(caller)), caller.sequence(), index);
+      if (earlier == null && caller.issuedAt() < evictedThrough) {
+        recorder.event(NodeRecorder.Event.SESSION_EXPIRED);
+        earlier = Outcome.of(OutcomeRecord.Kind.CALLER_EXPIRED, ByteString.EMPTY);
+      }
+      if (earlier != null) {
+        store(command.session(), command.sequence(), command.floor(), index, earlier);
+        evict(command.retained());
+      }
+    }
     if (earlier == null && !command.requestId().isEmpty()) {
       earlier = outcome(requests.get(command.requestId()));
       if (earlier != null) {
@@ -195,6 +203,20 @@ public final class Sessions {
       recorder.event(NodeRecorder.Event.DUPLICATE_FILTERED);
     }
     return earlier;
+  }
+
+  /** Returns the outcome of a session's command, or null if that is new. */
+  private static @Nullable Outcome use(@Nullable Session session, long sequence, long index) {
+    if (session == null) {
+      return null;
+    }
+    session.lastUsed = index;
+    return sequence < session.floor ? Outcome.UNAVAILABLE : outcome(session.outcomes.get(sequence));
+  }
+
+  // The ids of the nodes' sessions are positive, so no client can use one of those.
+  private static long keyOf(GroupRequest.Session caller) {
+    return caller.id() | Long.MIN_VALUE;
   }
 
   /** Counts a command of a stream and returns null, or returns the outcome that it gets instead. */
@@ -249,14 +271,26 @@ public final class Sessions {
   }
 
   private void recordInSession(SessionCommand command, long index, Outcome outcome) {
-    Session session = sessions.computeIfAbsent(command.session(), id -> new Session());
+    store(command.session(), command.sequence(), command.floor(), index, outcome);
+    GroupRequest.Session caller = command.caller();
+    if (caller != null) {
+      store(keyOf(caller), caller.sequence(), caller.floor(), index, outcome);
+    }
+    evict(command.retained());
+  }
+
+  private void store(long key, long sequence, long floor, long index, Outcome outcome) {
+    Session session = sessions.computeIfAbsent(key, id -> new Session());
     session.lastUsed = index;
-    session.floor = Math.max(session.floor, command.floor());
+    session.floor = Math.max(session.floor, floor);
     while (!session.outcomes.isEmpty() && session.outcomes.firstKey() < session.floor) {
       release(Objects.requireNonNull(session.outcomes.remove(session.outcomes.firstKey())));
     }
-    session.outcomes.put(command.sequence(), retain(outcome));
-    while (sessions.size() > Math.max(MIN_SESSIONS, Math.min(MAX_SESSIONS, command.retained()))) {
+    session.outcomes.put(sequence, retain(outcome));
+  }
+
+  private void evict(int retained) {
+    while (sessions.size() > Math.max(MIN_SESSIONS, Math.min(MAX_SESSIONS, retained))) {
       Session evicted = removeFirst(sessions);
       evicted.outcomes.values().forEach(this::release);
       evictedThrough = Math.max(evictedThrough, evicted.lastUsed);

@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.host;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
+import io.raftwire.PeerUrl;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.node.internal.proto.GroupRange;
 import io.raftwire.raft.node.internal.proto.MemberReport;
@@ -93,6 +94,7 @@ public final class HostMonitor {
   private final Disposable.Swap ticks = Disposables.swap();
   private volatile @Nullable Transport transport;
   private volatile MemberReport own;
+  private volatile String clientUrl = "";
 
   // Accessed on the first worker.
   private long generations;
@@ -124,6 +126,11 @@ public final class HostMonitor {
     ticks.update(workers.get(0).ticker.register(this::tick));
   }
 
+  /** Adds the URL of this process's client port to its reports. */
+  public void setClientUrl(PeerUrl url) {
+    clientUrl = url.toString();
+  }
+
   /** Stops the reports. */
   public void stop() {
     ticks.dispose();
@@ -152,6 +159,16 @@ public final class HostMonitor {
     remotes.forEach((host, remote) -> live.compute(host, (key, none) -> remote.report));
     live.values().removeIf(MemberReport::getStalled);
     return live;
+  }
+
+  /** Returns the client URLs of this process and of its live peers, as far as they have one. */
+  public Map<MemberId, PeerUrl> clientUrls() {
+    Map<MemberId, String> reported = new TreeMap<>(Map.of(config.id(), clientUrl));
+    liveHosts().forEach((peer, report) -> reported.put(peer, report.getClientUrl()));
+    Map<MemberId, PeerUrl> urls = new TreeMap<>();
+    reported.forEach(
+        (id, url) -> urls.compute(id, (key, none) -> url.isEmpty() ? null : PeerUrl.parse(url)));
+    return urls;
   }
 
   /**
@@ -422,7 +439,8 @@ public final class HostMonitor {
         .clearStalledGroups()
         .addAllStalledGroups(groups.stalled().stream().limit(MAX_LISTED_GROUPS).toList())
         .setStoppedGroups(nextRange(groups.stopped(), report.getStoppedGroups().getUntil()))
-        .setLeaders(groups.leaders());
+        .setLeaders(groups.leaders())
+        .setClientUrl(clientUrl);
   }
 
   private static GroupRange.Builder nextRange(NavigableSet<Long> all, long from) {

@@ -4,9 +4,9 @@ package io.raftwire.raft.node.internal.leadership;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.RaftEvent;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.NodeStatus.Condition;
-import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.internal.host.HostMonitor;
 import io.raftwire.raft.node.internal.host.LogWriter;
 import io.raftwire.raft.node.internal.host.RunningGroups;

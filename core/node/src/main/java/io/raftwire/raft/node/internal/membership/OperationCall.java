@@ -6,7 +6,7 @@ import io.raftwire.ClusterId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
-import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.internal.proto.ControlRequest;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
 import io.raftwire.raft.node.internal.proto.Operation;

@@ -7,7 +7,7 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
-import io.raftwire.raft.node.CommandRejectedException;
+import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.node.GroupHealth;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;

@@ -3,9 +3,10 @@
 package io.raftwire.raft.node.internal.proposal;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.raft.node.CommandRejectedException;
-import io.raftwire.raft.node.RequestException;
-import io.raftwire.raft.node.RequestException.Reason;
+import io.raftwire.GroupRequest.Session;
+import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.internal.apply.LocalCommand;
 import io.raftwire.raft.node.internal.apply.SessionCommand.StreamTag;
 import io.raftwire.raft.node.internal.apply.Sessions;
@@ -25,6 +26,7 @@ public final class Proposal implements LocalCommand {
 
   final ByteString requestId;
   final @Nullable StreamTag stream;
+  final @Nullable Session caller;
   final boolean ordered;
   final int applicationVersion;
 
@@ -64,30 +66,34 @@ public final class Proposal implements LocalCommand {
   private Proposal(
       ByteString requestId,
       @Nullable StreamTag stream,
+      @Nullable Session caller,
       boolean ordered,
       @Nullable Proposal previous,
       int applicationVersion) {
     this.applicationVersion = applicationVersion;
     this.stream = stream;
+    this.caller = caller;
     this.requestId = requestId;
     this.ordered = ordered;
     this.previous = previous;
   }
 
   /** Returns a proposal that may be applied in any order; the request id may be empty. */
-  public static Proposal unordered(ByteString requestId, int applicationVersion) {
-    return new Proposal(requestId, null, false, null, applicationVersion);
+  public static Proposal unordered(
+      ByteString requestId, @Nullable Session caller, int applicationVersion) {
+    return new Proposal(requestId, null, caller, false, null, applicationVersion);
   }
 
   /** Returns the proposal of a stream's fence, whose result is the stream's position. */
   public static Proposal fence(ByteString streamId, long token) {
-    return new Proposal(ByteString.EMPTY, new StreamTag(streamId, token, true), false, null, 0);
+    return new Proposal(
+        ByteString.EMPTY, new StreamTag(streamId, token, true), null, false, null, 0);
   }
 
   /** Returns a proposal of a stream, which is skipped unless the previous one was applied. */
   public static Proposal after(
       @Nullable Proposal previous, @Nullable StreamTag stream, int applicationVersion) {
-    return new Proposal(ByteString.EMPTY, stream, true, previous, applicationVersion);
+    return new Proposal(ByteString.EMPTY, stream, null, true, previous, applicationVersion);
   }
 
   long oldestNeeded() {

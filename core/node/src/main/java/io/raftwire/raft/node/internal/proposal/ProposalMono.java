@@ -3,7 +3,7 @@
 package io.raftwire.raft.node.internal.proposal;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raft.node.internal.support.Request;
 import io.raftwire.raft.node.internal.support.SubscriptionSpan;

@@ -3,10 +3,10 @@
 package io.raftwire.raft.node.internal.proposal;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.raft.node.CommandRejectedException;
+import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.NodeStatus;
-import io.raftwire.raft.node.RequestException;
-import io.raftwire.raft.node.RequestException.Reason;
 import io.raftwire.raft.node.StreamResult;
 import io.raftwire.raft.node.internal.apply.SessionCommand.StreamTag;
 import io.raftwire.raft.node.internal.support.NodeContext;

@@ -7,7 +7,7 @@ import io.raftwire.MemberId;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.RaftEvent;
 import io.raftwire.raft.StepResult;
-import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.internal.apply.LocalCommand;
 import io.raftwire.raft.node.internal.apply.SessionCommand;
 import io.raftwire.raft.node.internal.cluster.ClusterMode;
@@ -184,7 +184,7 @@ public final class Proposals {
   }
 
   public void add(Request<Object> request, ConfChange change) {
-    Proposal proposal = Proposal.unordered(ByteString.EMPTY, 0);
+    Proposal proposal = Proposal.unordered(ByteString.EMPTY, null, 0);
     proposal.change = change.toBuilder().setId(session + lastSequence + 1).build();
     add(request, proposal, ByteString.EMPTY);
   }
@@ -436,6 +436,7 @@ public final class Proposals {
                   node.settings().retainedRequestIds(),
                   proposal.requestId,
                   proposal.stream,
+                  proposal.caller,
                   proposal.data));
     }
   }

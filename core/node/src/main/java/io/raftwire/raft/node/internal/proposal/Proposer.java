@@ -3,8 +3,8 @@
 package io.raftwire.raft.node.internal.proposal;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.NodeStatus;
-import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.internal.support.Request;
 
 /** The replica to which a caller's publishers pass their proposals. From any thread. */

@@ -4,7 +4,7 @@ package io.raftwire.raft.node.internal.read;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.ReadState;
-import io.raftwire.raft.node.ReadConsistency;
+import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.node.internal.replication.Divergence;
 import io.raftwire.raft.node.internal.state.RaftState;
 import io.raftwire.raft.node.internal.support.NodeContext;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.replica;
 
-import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.internal.support.Isolation;
 import io.raftwire.raft.node.internal.support.MemoryBudget;
 import io.raftwire.raft.node.internal.support.NodeContext;

@@ -5,7 +5,7 @@ package io.raftwire.raft.node.internal.snapshot;
 import io.raftwire.MemberId;
 import io.raftwire.RaftwireException;
 import io.raftwire.internal.LogLimiter;
-import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.apply.Applier;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.support;
 
+import io.raftwire.ClientPort;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.internal.LogLimiter;
@@ -56,6 +57,7 @@ public record HostConfig(
     boolean quiescence,
     HostRecorder recorder,
     @Nullable InstantSource clock,
+    @Nullable ClientPort clientPort,
     SupervisedEnvironment environment) {
 
   /** The size of a command that every member accepts, whatever its settings and its heap. */

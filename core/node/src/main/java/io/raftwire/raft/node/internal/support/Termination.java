@@ -5,7 +5,7 @@ package io.raftwire.raft.node.internal.support;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.RaftwireException;
 import io.raftwire.internal.CorruptedDataException;
-import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.client.RequestException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

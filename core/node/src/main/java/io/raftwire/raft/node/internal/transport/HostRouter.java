@@ -7,6 +7,9 @@ import io.netty.buffer.ByteBuf;
 import io.raftwire.ClusterId;
 import io.raftwire.DropReason;
 import io.raftwire.GroupMessage;
+import io.raftwire.GroupRequest;
+import io.raftwire.GroupResponse;
+import io.raftwire.GroupService;
 import io.raftwire.HostPeer;
 import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
@@ -113,8 +116,9 @@ public final class HostRouter implements HostTransport {
                 config.clusterName()));
   }
 
-  /** Starts the transport and the host's reports. */
-  public Mono<Void> start() {
+  /** Starts the transport and the host's reports, given the service for forwarded requests. */
+  public Mono<Void> start(GroupService service) {
+    transport().serve(service);
     FrameSubscriber frames =
         new FrameSubscriber(
             workers,
@@ -138,6 +142,11 @@ public final class HostRouter implements HostTransport {
   /** Releases a transport that was never started, so that {@link #open} can be called again. */
   public Mono<Void> discard() {
     return transport().stop();
+  }
+
+  /** Passes an application's request to the host at a peer URL. */
+  public Flux<GroupResponse> forward(PeerUrl url, GroupRequest request) {
+    return transport().forward(url, request);
   }
 
   /** Returns the URLs at which other hosts reach this one. */

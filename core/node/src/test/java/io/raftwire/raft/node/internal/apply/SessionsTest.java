@@ -111,6 +111,7 @@ class SessionsTest {
             Integer.parseInt(options.getOrDefault("retained", "2")),
             ByteString.copyFromUtf8(options.getOrDefault("id", "")),
             null,
+            null,
             ByteString.copyFromUtf8(options.getOrDefault("command", "same")));
     Sessions.Outcome earlier = sessions.findDuplicate(command, index, NodeRecorder.NONE);
     if (earlier != null) {

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.RaftRole;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.NodeStatus;
-import io.raftwire.raft.node.RequestException;
 import io.raftwire.raft.node.internal.NodeContexts;
 import io.raftwire.raft.node.internal.support.Request;
 import java.util.ArrayDeque;

@@ -10,7 +10,7 @@ import io.raftwire.raft.MemoryStorage;
 import io.raftwire.raft.RaftConfig;
 import io.raftwire.raft.RawNode;
 import io.raftwire.raft.Ready;
-import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.internal.NodeContexts;
 import io.raftwire.raft.node.internal.apply.SessionCommand;
 import io.raftwire.raft.node.internal.cluster.ClusterMode;
@@ -152,7 +152,7 @@ class ProposalsTest {
                 0);
         requests.put(name, request);
         Proposal proposal =
-            byName.computeIfAbsent(name, key -> Proposal.unordered(ByteString.EMPTY, 0));
+            byName.computeIfAbsent(name, key -> Proposal.unordered(ByteString.EMPTY, null, 0));
         proposals.add(request, proposal, ByteString.copyFromUtf8(name));
       }
       case "commit" -> {

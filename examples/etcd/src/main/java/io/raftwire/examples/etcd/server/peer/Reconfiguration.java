@@ -13,7 +13,7 @@ import io.raftwire.examples.etcd.replication.Replica;
 import io.raftwire.examples.etcd.store.membership.Member;
 import io.raftwire.examples.etcd.store.membership.MemberChange;
 import io.raftwire.raft.PeerProgress;
-import io.raftwire.raft.node.RequestException;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.spi.ForeignNode;
 import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.ConfChangeType;

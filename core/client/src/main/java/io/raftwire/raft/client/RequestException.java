@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.raft.node;
+package io.raftwire.raft.client;
 
 import io.raftwire.RaftwireException;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +25,9 @@ public final class RequestException extends RaftwireException {
     /** The request did not complete within the request timeout. */
     TIMEOUT,
     /**
-     * The membership operation is invalid or unsafe, the stream was fenced, or a member lacks the
-     * command's {@linkplain Codec#applicationVersion application version}.
+     * The membership operation is invalid or unsafe, the stream was fenced, the client is not
+     * authorized, or a member lacks the command's {@linkplain Codec#applicationVersion application
+     * version}.
      */
     REJECTED,
     /**
@@ -61,7 +62,7 @@ public final class RequestException extends RaftwireException {
   /**
    * Returns whether the request may have taken effect, or still may. If false, it never will. To
    * retry an indeterminate proposal safely, subscribe to the same {@code Mono} again, or use {@link
-   * RaftNode#propose(String, Object)}.
+   * RaftGroup#propose(String, Object)}.
    */
   public boolean isIndeterminate() {
     return indeterminate;

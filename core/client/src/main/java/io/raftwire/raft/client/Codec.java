@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.raft.node;
+package io.raftwire.raft.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
@@ -10,9 +10,10 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 
 /**
- * Converts commands or results to bytes and back. Called concurrently, on the proposer's thread and
- * on the apply thread. All members must be able to decode what any member encodes; a member that
- * cannot decode a committed command stops.
+ * Converts commands, queries or their results to bytes and back. Called concurrently, on the
+ * caller's thread, on apply threads, and in a {@link RaftClient} on its event loops. All members
+ * must be able to decode what any member encodes; a member that cannot decode a committed command
+ * stops.
  *
  * @param <T> the value type; a codec never sees null
  */
@@ -37,11 +38,10 @@ public interface Codec<T> {
   T decode(ByteString bytes) throws IOException;
 
   /**
-   * Returns the lowest {@linkplain AbstractRaftBuilder#applicationVersion application version} that
-   * can apply a command; by default 0. The command waits until the proposing member has caught up,
-   * and its {@link Members#minApplicationVersion} has reached that version. If a member's version
-   * is still lower after half of the request timeout, it fails with {@code REJECTED}. Not called
-   * for results.
+   * Returns the lowest application version that can apply a command; by default 0. The command
+   * waits until the proposing member has caught up, and all members have published that version. If
+   * a member's version is still lower after half of the request timeout, it fails with {@code
+   * REJECTED}. Not called for results.
    */
   default int applicationVersion(T command) {
     return 0;

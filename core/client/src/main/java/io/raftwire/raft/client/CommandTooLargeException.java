@@ -1,10 +1,10 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.raft.node;
+package io.raftwire.raft.client;
 
 /**
- * The failure of a proposal whose encoded command exceeds {@link
- * AbstractRaftBuilder#maxCommandBytes}. The command has no effect.
+ * The failure of a proposal whose encoded command exceeds the member's {@code maxCommandBytes}. The
+ * command has no effect.
  */
 public final class CommandTooLargeException extends IllegalArgumentException {
 

@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.raft.node;
+package io.raftwire.raft.client;
 
 /** How current the state must be that a read sees. */
 public enum ReadConsistency {
@@ -16,7 +16,7 @@ public enum ReadConsistency {
   LEASE,
   /**
    * Whatever this member has applied. Needs no leader, and may go back in time after a restart. A
-   * follower on a {@link RaftHost} may learn of a commit one heartbeat interval late.
+   * follower on a host of many groups may learn of a commit one heartbeat interval late.
    */
   STALE
 }

@@ -1,0 +1,25 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.raftwire</groupId>
+    <artifactId>raftwire-core-parent</artifactId>
+    <version>0.1.0</version>
+  </parent>
+  <artifactId>raftwire-client</artifactId>
+  <name>Raftwire Client</name>
+  <description>The handle of a Raft group, and a client for processes that are not members</description>
+
+  <properties>
+    <release.skip>false</release.skip>
+    <forkCount>1</forkCount>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-transport</artifactId>
+    </dependency>
+  </dependencies>
+</project>

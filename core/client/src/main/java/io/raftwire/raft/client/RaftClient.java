@@ -1,0 +1,199 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.client;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.GroupConnector;
+import io.raftwire.GroupRequest;
+import io.raftwire.GroupResponse;
+import io.raftwire.MemberId;
+import io.raftwire.PeerUrl;
+import io.raftwire.PeerUrls;
+import io.raftwire.raft.client.internal.ClientSession;
+import io.raftwire.raft.client.internal.DefaultRaftGroup;
+import io.raftwire.raft.client.internal.Router;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * Reaches the groups of a cluster from a process that is not a member, through the members' client
+ * ports:
+ *
+ * <pre>{@code
+ * RaftClient<Command, Result, Query, Integer> client =
+ *     RaftClient.builder(codecs).urls("http://a:2379").connector(RaftHttpConnector.create()).build();
+ * client.group(7).propose(new Add("a"));
+ * }</pre>
+ *
+ * <p>The client learns the other URLs and each group's leader from the responses, and refreshes the
+ * URLs twice per request timeout. So it survives the replacement of all hosts, one at a time. One
+ * client serves any number of groups and threads, and starts no thread of its own.
+ *
+ * @param <C> the command type
+ * @param <R> the type of a command's result
+ * @param <Q> the query type
+ * @param <V> the type of a query's result
+ */
+public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nullable Object>
+    implements AutoCloseable {
+
+  private final Codecs<C, R, Q, V> codecs;
+  private final List<PeerUrl> seeds;
+  private final GroupConnector connector;
+  private final Router router;
+  private final ClientSession session;
+  private final Disposable refresh;
+  private volatile GroupResponse.Cluster cluster = new GroupResponse.Cluster(0, Map.of());
+
+  private RaftClient(Builder<C, R, Q, V> builder, PeerUrls urls, GroupConnector connector) {
+    this.codecs = builder.codecs;
+    this.seeds = urls.urls();
+    this.connector = connector;
+    router = new Router(new Hosts(), builder.scheduler, builder.requestTimeout);
+    session = new ClientSession(builder.random.nextLong(), router, builder.scheduler);
+    GroupRequest ping = GroupRequest.of(GroupRequest.Kind.PING, 0, ByteString.EMPTY);
+    refresh =
+        router
+            .exchange(ping)
+            .then(Mono.delay(builder.requestTimeout.dividedBy(2), builder.scheduler))
+            .repeat()
+            .subscribe();
+  }
+
+  /** Returns a builder for groups with the given codecs. */
+  public static <C, R extends @Nullable Object, Q, V extends @Nullable Object>
+      Builder<C, R, Q, V> builder(Codecs<C, R, Q, V> codecs) {
+    return new Builder<>(Objects.requireNonNull(codecs, "codecs"));
+  }
+
+  /** Returns the handle of a group, without a request. A single node's cluster is the group 0. */
+  public RaftGroup<C, R, Q, V> group(long id) {
+    return group(id, codecs);
+  }
+
+  /** Returns the handle of a group that has another type than the builder's. */
+  public <D, T extends @Nullable Object, P, W extends @Nullable Object> RaftGroup<D, T, P, W> group(
+      long id, Codecs<D, T, P, W> other) {
+    return new DefaultRaftGroup<>(id, other, session, Schedulers.immediate());
+  }
+
+  /** Closes the connector, without waiting. Pending and later requests fail. Idempotent. */
+  @Override
+  public void close() {
+    refresh.dispose();
+    router.close();
+    connector.close().onErrorComplete().subscribe();
+  }
+
+  /** The cluster as the router sees it. */
+  private final class Hosts implements Router.Destinations {
+
+    @Override
+    public List<PeerUrl> urls(GroupRequest request, long leader) {
+      Map<MemberId, PeerUrl> known = cluster.urls();
+      List<PeerUrl> urls = new ArrayList<>(1 + seeds.size() + known.size());
+      PeerUrl first = known.get(MemberId.of(leader));
+      if (first != null) {
+        urls.add(first);
+      }
+      urls.addAll(seeds);
+      urls.addAll(known.values());
+      return urls;
+    }
+
+    @Override
+    public Flux<GroupResponse> send(PeerUrl url, GroupRequest request) {
+      // A learned address may have been given to another cluster. The configured ones win, so that
+      // the client follows a cluster that was restored, and so has a new id.
+      long expected = seeds.contains(url) ? 0 : cluster.id();
+      return connector.exchange(url, request.asAttempt(expected)).doOnNext(this::learn);
+    }
+
+    private void learn(GroupResponse response) {
+      GroupResponse.Cluster described = response.cluster();
+      if (described != null) {
+        cluster = described;
+      }
+    }
+  }
+
+  /**
+   * Configures a client. It needs {@link #urls} and a {@link #connector}. Not thread-safe.
+   *
+   * @param <C> the command type
+   * @param <R> the type of a command's result
+   * @param <Q> the query type
+   * @param <V> the type of a query's result
+   */
+  public static final class Builder<C, R extends @Nullable Object, Q, V extends @Nullable Object> {
+    private final Codecs<C, R, Q, V> codecs;
+    private @Nullable PeerUrls urls;
+    private @Nullable GroupConnector connector;
+    private Duration requestTimeout = Duration.ofSeconds(10);
+    private Scheduler scheduler = Schedulers.parallel();
+    private RandomGenerator random = new SecureRandom();
+
+    private Builder(Codecs<C, R, Q, V> codecs) {
+      this.codecs = codecs;
+    }
+
+    /**
+     * Sets the client URLs of one or more members, comma-separated.
+     *
+     * @throws IllegalArgumentException if a URL is malformed
+     */
+    public Builder<C, R, Q, V> urls(String urls) {
+      this.urls = PeerUrls.parse(Objects.requireNonNull(urls, "urls"));
+      return this;
+    }
+
+    /** Sets the connector, such as {@code RaftHttpConnector.create()}. The client closes it. */
+    public Builder<C, R, Q, V> connector(GroupConnector connector) {
+      this.connector = Objects.requireNonNull(connector, "connector");
+      return this;
+    }
+
+    /**
+     * Sets the timeout of a command or a query, including all attempts: 10 ms to 1 day. Default 10
+     * s. If it exceeds that of the members, their more precise errors arrive first.
+     */
+    public Builder<C, R, Q, V> requestTimeout(Duration timeout) {
+      if (Objects.requireNonNull(timeout, "timeout").compareTo(Duration.ofMillis(10)) < 0
+          || timeout.compareTo(Duration.ofDays(1)) > 0) {
+        throw new IllegalArgumentException(
+            "requestTimeout: " + timeout + " (expected: 10 ms to 1 day)");
+      }
+      this.requestTimeout = timeout;
+      return this;
+    }
+
+    /** Replaces the timers, the clock and the source of the session's id, for a simulation. */
+    public Builder<C, R, Q, V> environment(Scheduler scheduler, RandomGenerator random) {
+      this.scheduler = Objects.requireNonNull(scheduler, "scheduler");
+      this.random = Objects.requireNonNull(random, "random");
+      return this;
+    }
+
+    /** Builds a client, which starts to connect. The members need not be running. */
+    public RaftClient<C, R, Q, V> build() {
+      if (urls == null || connector == null) {
+        throw new IllegalArgumentException(
+            urls == null
+                ? "urls: not set (expected: the client URL of a member, such as http://a:2379)"
+                : "connector: not set (expected: one such as RaftHttpConnector.create())");
+      }
+      return new RaftClient<>(this, urls, connector);
+    }
+  }
+}

@@ -1,0 +1,192 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.client.internal;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.GroupRequest;
+import io.raftwire.GroupRequest.Kind;
+import io.raftwire.GroupRequest.Session;
+import io.raftwire.GroupResponse;
+import io.raftwire.GroupResponse.Status;
+import io.raftwire.GroupService;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * Numbers the commands of a client or a host, so that each group applies them at most once (Raft
+ * thesis, section 6.3). Other requests, and commands that have a number, pass through. Thread-safe.
+ *
+ * <p>A group forgets its least recently used sessions. It then refuses a command that was issued
+ * before the last use of such a session, since it may have applied that already. So a command names
+ * a recent index, which the first command of a group has to request.
+ */
+public final class ClientSession implements GroupService {
+
+  // With an older index, a broken connection would more often leave the outcome unknown.
+  private static final long MAX_INDEX_AGE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private static final int MAX_RENEWALS = 3;
+
+  private final long id;
+  private final GroupService router;
+  private final Scheduler clock;
+  private final Map<Long, Sequences> groups = new ConcurrentHashMap<>();
+
+  /** Creates a session with a random id. */
+  public ClientSession(long id, GroupService router, Scheduler clock) {
+    this.id = id;
+    this.router = router;
+    this.clock = clock;
+  }
+
+  /** {@inheritDoc} All subscriptions to one result are the same command. */
+  @Override
+  public Flux<GroupResponse> exchange(GroupRequest request) {
+    return request.kind() == Kind.COMMAND && request.session() == null
+        ? Flux.defer(new Command(request)::join)
+        : router.exchange(request);
+  }
+
+  /** The sequence numbers of one group. */
+  private final class Sequences {
+    // The commands whose outcome may still be needed, and whether an attempt is running.
+    private final NavigableMap<Long, Boolean> open = new TreeMap<>();
+    private long last;
+    private long index;
+    private long indexAt;
+
+    synchronized void learn(GroupResponse response) {
+      if (response.index() > 0) {
+        index = response.index();
+        indexAt = clock.now(TimeUnit.NANOSECONDS);
+      }
+    }
+
+    synchronized boolean hasRecentIndex() {
+      return index > 0 && clock.now(TimeUnit.NANOSECONDS) - indexAt < MAX_INDEX_AGE_NANOS;
+    }
+
+    /** Returns the number of a new command, or null if an earlier one is too far behind. */
+    synchronized @Nullable Session next() {
+      // A caller that never retries must not make the group store all later outcomes.
+      while (!open.isEmpty()
+          && !open.firstEntry().getValue()
+          && last - open.firstKey() > Session.WINDOW / 2) {
+        open.pollFirstEntry();
+      }
+      if (!open.isEmpty() && last + 1 - open.firstKey() >= Session.WINDOW) {
+        return null;
+      }
+      open.put(++last, true);
+      return new Session(id, last, open.firstKey(), index);
+    }
+
+    synchronized void setRunning(Session command, boolean running) {
+      open.replace(command.sequence(), running);
+    }
+
+    synchronized void close(Session command) {
+      open.remove(command.sequence());
+    }
+  }
+
+  /** One command. A subscription joins its running attempt, or else starts one. */
+  private final class Command {
+    private final GroupRequest request;
+
+    // Guarded by this. It stays once it has the final outcome.
+    private @Nullable Mono<GroupResponse> attempt;
+
+    // It is null unless an attempt is running, or an earlier one may have taken effect.
+    private volatile @Nullable Session number;
+
+    Command(GroupRequest request) {
+      this.request = request;
+    }
+
+    synchronized Mono<GroupResponse> join() {
+      if (attempt == null) {
+        // The attempt goes on after a cancellation, so that a later subscriber gets its outcome.
+        attempt = Mono.defer(this::start).doOnNext(this::finish).cache();
+      }
+      return attempt;
+    }
+
+    private synchronized void finish(GroupResponse response) {
+      attempt = isFinal(response.status()) ? attempt : null;
+    }
+
+    private Mono<GroupResponse> start() {
+      Sequences known = groups.get(request.group());
+      if (known != null && (number != null || known.hasRecentIndex())) {
+        return send(known, 0);
+      }
+      return router
+          .exchange(GroupRequest.of(Kind.LOCATE, request.group(), ByteString.EMPTY))
+          .single()
+          .flatMap(
+              located -> {
+                if (!located.isOk()) {
+                  return Mono.just(located);
+                }
+                Sequences found = groups.computeIfAbsent(request.group(), any -> new Sequences());
+                found.learn(located);
+                return send(found, 0);
+              });
+    }
+
+    private Mono<GroupResponse> send(Sequences sequences, int renewals) {
+      Session earlier = number;
+      Session session = earlier != null ? earlier : sequences.next();
+      if (session == null) {
+        String problem = "too many commands have followed one that is still pending; retry later";
+        return Mono.just(GroupResponse.failure(Status.OVERLOADED, false, problem));
+      }
+      sequences.setRunning(session, true);
+      return router
+          .exchange(request.withSession(session))
+          .single()
+          .flatMap(
+              response -> {
+                sequences.learn(response);
+                boolean indeterminate = earlier != null || response.indeterminate();
+                GroupResponse outcome = explain(response, indeterminate);
+                if (indeterminate && !isFinal(outcome.status())) {
+                  number = session;
+                  sequences.setRunning(session, false);
+                  return Mono.just(outcome);
+                }
+                sequences.close(session);
+                return outcome.status() == Status.SESSION_EXPIRED && renewals < MAX_RENEWALS
+                    ? send(sequences, renewals + 1)
+                    : Mono.just(outcome);
+              });
+    }
+  }
+
+  private static boolean isFinal(Status status) {
+    return status == Status.OK
+        || status == Status.COMMAND_REJECTED
+        || status == Status.RESULT_UNAVAILABLE;
+  }
+
+  /** Returns an attempt's response as it holds for all attempts. */
+  private static GroupResponse explain(GroupResponse response, boolean indeterminate) {
+    if (!indeterminate || isFinal(response.status())) {
+      return response;
+    }
+    return response.status() == Status.SESSION_EXPIRED
+        ? GroupResponse.failure(
+            Status.RESULT_UNAVAILABLE,
+            true,
+            "the group has forgotten this client's session; the command is not applied again")
+        : GroupResponse.failure(response.status(), true, response.message());
+  }
+}

@@ -1,0 +1,156 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.client.internal;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.GroupRequest;
+import io.raftwire.GroupRequest.Kind;
+import io.raftwire.GroupResponse;
+import io.raftwire.GroupService;
+import io.raftwire.RaftwireException;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.Codecs;
+import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.CommandTooLargeException;
+import io.raftwire.raft.client.RaftGroup;
+import io.raftwire.raft.client.ReadConsistency;
+import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.client.RequestException.Reason;
+import io.raftwire.raft.client.UnknownGroupException;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/** Converts between an application's values and exceptions, and requests and responses. */
+public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable Object>
+    implements RaftGroup<C, R, Q, V> {
+
+  private final long id;
+  private final Codecs<C, R, Q, V> codecs;
+  private final GroupService service;
+  private final Scheduler results;
+
+  /** Creates a handle that decodes and signals on the given scheduler. */
+  public DefaultRaftGroup(
+      long id, Codecs<C, R, Q, V> codecs, GroupService service, Scheduler results) {
+    if (id < 0) {
+      throw new IllegalArgumentException("group: " + id + " (expected: >= 0)");
+    }
+    this.id = id;
+    this.codecs = Objects.requireNonNull(codecs, "codecs");
+    this.service = service;
+    this.results = results;
+  }
+
+  @Override
+  public long id() {
+    return id;
+  }
+
+  @Override
+  public Mono<R> propose(C command) {
+    return command("", command);
+  }
+
+  @Override
+  public Mono<R> propose(String requestId, C command) {
+    return Objects.requireNonNull(requestId, "requestId").isEmpty()
+        ? Mono.error(new IllegalArgumentException("requestId: 0 bytes (expected: 1 to 256)"))
+        : command(requestId, command);
+  }
+
+  private Mono<R> command(String requestId, C command) {
+    Objects.requireNonNull(command, "command");
+    return exchange(Kind.COMMAND, codecs.commands(), command, "", requestId)
+        .single()
+        .publishOn(results)
+        .mapNotNull(response -> decode(codecs.results(), response, true));
+  }
+
+  @Override
+  public Mono<V> read(ReadConsistency consistency, Q query) {
+    String name =
+        Objects.requireNonNull(consistency, "consistency").name().toLowerCase(Locale.ROOT);
+    return exchange(Kind.QUERY, codecs.queries(), Objects.requireNonNull(query, "query"), name, "")
+        .single()
+        .publishOn(results)
+        .mapNotNull(response -> decode(codecs.values(), response, false));
+  }
+
+  @Override
+  public Flux<V> watch(Q query) {
+    return exchange(Kind.WATCH, codecs.queries(), Objects.requireNonNull(query, "query"), "", "")
+        // The connection is always read, or a slow subscriber would get the values in its buffers.
+        .onBackpressureLatest()
+        .publishOn(results, 1)
+        .onBackpressureLatest()
+        // Each replica starts with the present value, which the subscriber may have already.
+        .distinctUntilChanged(response -> response.isOk() ? response.body() : response)
+        .mapNotNull(response -> decode(codecs.values(), response, false));
+  }
+
+  private <T> Flux<GroupResponse> exchange(
+      Kind kind, Codec<T> codec, T value, String consistency, String requestId) {
+    ByteString body;
+    try {
+      body = Objects.requireNonNull(codec.encode(value), "encode returned null");
+    } catch (IOException | RuntimeException e) {
+      String problem = "the codec cannot encode a " + value.getClass().getName() + ": " + e;
+      return Flux.error(new IllegalArgumentException(problem, e));
+    }
+    return service.exchange(
+        new GroupRequest(kind, id, body, consistency, requestId, null, 0, false, Map.of()));
+  }
+
+  private static <T extends @Nullable Object> @Nullable T decode(
+      Codec<T> codec, GroupResponse response, boolean applied) {
+    if (!response.isOk()) {
+      throw toException(response);
+    }
+    ByteString body = response.body();
+    try {
+      return body == null ? null : codec.decode(body);
+    } catch (IOException | RuntimeException e) {
+      String problem = "the codec cannot decode the result: " + e;
+      throw applied
+          ? new RequestException(Reason.RESULT_UNAVAILABLE, true, problem, e)
+          : new RaftwireException(problem, e);
+    }
+  }
+
+  private static RuntimeException toException(GroupResponse failure) {
+    String message = failure.message();
+    Reason reason =
+        switch (failure.status()) {
+          case OVERLOADED, SESSION_EXPIRED -> Reason.OVERLOADED;
+          case TIMEOUT -> Reason.TIMEOUT;
+          case NO_LEADER -> Reason.NO_LEADER;
+          case NOT_RUNNING -> Reason.NOT_RUNNING;
+          case RESULT_UNAVAILABLE -> Reason.RESULT_UNAVAILABLE;
+          default -> Reason.REJECTED;
+        };
+    RequestException general = new RequestException(reason, failure.indeterminate(), message, null);
+    // Only that type can state that an earlier attempt may have taken effect.
+    if (failure.indeterminate()) {
+      return general;
+    }
+    return switch (failure.status()) {
+      case COMMAND_REJECTED -> new CommandRejectedException(message);
+      case QUERY_FAILED -> new RaftwireException(message);
+      case INVALID -> new IllegalArgumentException(message);
+      case TOO_LARGE -> new CommandTooLargeException(message);
+      case UNKNOWN_GROUP -> new UnknownGroupException(message);
+      default -> general;
+    };
+  }
+
+  @Override
+  public String toString() {
+    return "group " + id;
+  }
+}

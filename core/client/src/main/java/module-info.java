@@ -1,0 +1,15 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+import org.jspecify.annotations.NullMarked;
+
+/** The handle of a Raft group, and a client; see {@link io.raftwire.raft.client}. */
+@NullMarked
+@SuppressWarnings("module") // The module that it exports to is compiled later.
+module io.raftwire.client {
+  requires transitive io.raftwire.transport;
+  requires static transitive org.jspecify;
+
+  exports io.raftwire.raft.client;
+  exports io.raftwire.raft.client.internal to
+      io.raftwire.node;
+}

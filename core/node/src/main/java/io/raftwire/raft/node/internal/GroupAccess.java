@@ -1,0 +1,201 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node.internal;
+
+import io.raftwire.GroupRequest;
+import io.raftwire.GroupRequest.Kind;
+import io.raftwire.GroupResponse;
+import io.raftwire.GroupResponse.Status;
+import io.raftwire.GroupService;
+import io.raftwire.PeerUrl;
+import io.raftwire.raft.client.internal.ClientSession;
+import io.raftwire.raft.client.internal.Router;
+import io.raftwire.raft.node.NodeStatus;
+import io.raftwire.raft.node.internal.support.HostConfig;
+import io.raftwire.raft.node.spi.Environment;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * Gets a request to a replica of its group, in this process or on another host. The handles of a
+ * host and its client port use it alike. A forwarded request is never forwarded again. Methods may
+ * be called from any thread.
+ */
+final class GroupAccess {
+
+  /** Where the groups are. The defaults are those of a single node. */
+  interface Directory {
+
+    /** Returns the id of the cluster of nodes or of hosts, or 0 before this process is in one. */
+    long cluster();
+
+    /** Returns this process's running replica of a group, or null. */
+    @Nullable DefaultRaftNode<?, ?, ?> replica(long group);
+
+    /** Returns whether a group is known to exist, without a request. */
+    boolean knows(long group);
+
+    /** Returns whether no replica of this process has a leader. */
+    boolean isCutOff();
+
+    /** Completes once {@link #knows} covers all groups that were created before. */
+    default Mono<Void> refresh() {
+      return Mono.empty();
+    }
+
+    /** Returns the peer URLs of the other hosts that may serve a group, the best one first. */
+    default List<PeerUrl> remoteUrls(long group, long leader) {
+      return List.of();
+    }
+
+    default Flux<GroupResponse> forward(PeerUrl url, GroupRequest request) {
+      return Flux.empty();
+    }
+  }
+
+  private final Host host;
+  private final HostConfig config;
+  private final Directory directory;
+  private final PeerUrl own;
+  private final Router router;
+  private final GroupService session;
+
+  GroupAccess(Host host, Directory directory) {
+    this.host = host;
+    this.config = host.config;
+    this.directory = directory;
+    this.own = config.urls().urls().get(0);
+    Scheduler timers = config.environment().scheduler(Environment.Pool.RAFT);
+    router = new Router(new Replicas(), timers, config.requestTimeout());
+    session = new ClientSession(config.environment().random().nextLong(), this::route, timers);
+  }
+
+  /** Returns the service of this process's handles. */
+  GroupService handles() {
+    return session;
+  }
+
+  /** Fails the requests that wait for a replica. */
+  void close() {
+    router.close();
+  }
+
+  /** Serves a request that has arrived at the client port. */
+  Flux<GroupResponse> serveClient(GroupRequest request) {
+    if (isMisdirected(request)) {
+      return misdirected(request);
+    }
+    return switch (request.kind()) {
+      // A client then gives up its pending requests, and sends them to another process.
+      case PING ->
+          host.running.isDraining() || directory.isCutOff()
+              ? refuse(Status.NO_LEADER, config + " is stopping, or has no contact with a leader")
+              : Flux.just(describe(GroupResponse.ok(null)));
+      case LOCATE -> route(request).map(one -> one.isOk() ? describe(one) : one);
+      case COMMAND, QUERY -> session.exchange(request);
+      // The connection to another host is always read, or a slow client would get old values.
+      case WATCH -> route(request).onBackpressureLatest();
+    };
+  }
+
+  /** Serves a request that another host has forwarded. */
+  Flux<GroupResponse> serveHost(GroupRequest request) {
+    return isMisdirected(request) ? misdirected(request) : serveLocally(request);
+  }
+
+  private boolean isMisdirected(GroupRequest request) {
+    return request.cluster() != 0 && request.cluster() != directory.cluster();
+  }
+
+  private Flux<GroupResponse> misdirected(GroupRequest request) {
+    return refuse(
+        Status.NOT_RUNNING,
+        "cluster id: %x (expected: %x, that of %s)"
+            .formatted(request.cluster(), directory.cluster(), config));
+  }
+
+  private GroupResponse describe(GroupResponse response) {
+    GroupResponse.Cluster cluster =
+        new GroupResponse.Cluster(directory.cluster(), host.monitor().clientUrls());
+    return new GroupResponse(Status.OK, false, null, response.index(), response.leader(), cluster);
+  }
+
+  private Flux<GroupResponse> route(GroupRequest request) {
+    return Flux.defer(
+        () -> {
+          if (host.running.isDraining()) {
+            return Flux.just(ReplicaService.failure(host.notRunning()));
+          } else if (directory.knows(request.group())) {
+            // The group may be deleted while the request waits.
+            return router
+                .exchange(request)
+                .map(one -> one.isOk() || one.indeterminate() ? one : unlessUnknown(request, one));
+          }
+          // Another host may have created the group just now.
+          return directory
+              .refresh()
+              .thenMany(
+                  Flux.defer(
+                      () ->
+                          directory.knows(request.group())
+                              ? router.exchange(request)
+                              : Flux.just(unknown(request))))
+              .onErrorResume(e -> Mono.just(ReplicaService.failure(e)));
+        });
+  }
+
+  private GroupResponse unlessUnknown(GroupRequest request, GroupResponse failure) {
+    return failure.status() == Status.NO_LEADER && !directory.knows(request.group())
+        ? unknown(request)
+        : failure;
+  }
+
+  private static GroupResponse unknown(GroupRequest request) {
+    String problem = "group: %d (expected: one that was created, and not deleted)";
+    return GroupResponse.failure(Status.UNKNOWN_GROUP, false, problem.formatted(request.group()));
+  }
+
+  private Flux<GroupResponse> serveLocally(GroupRequest request) {
+    if (request.kind() == Kind.PING) {
+      return Flux.just(GroupResponse.ok(null));
+    }
+    DefaultRaftNode<?, ?, ?> replica = directory.replica(request.group());
+    return replica == null
+        ? refuse(Status.NOT_RUNNING, config + " runs no replica of group " + request.group())
+        : new ReplicaService<>(replica, host.applyPool).exchange(request);
+  }
+
+  private static Flux<GroupResponse> refuse(Status status, String problem) {
+    return Flux.just(GroupResponse.failure(status, false, problem));
+  }
+
+  /** The replicas of a group as the router sees them. */
+  private final class Replicas implements Router.Destinations {
+
+    @Override
+    public List<PeerUrl> urls(GroupRequest request, long leader) {
+      DefaultRaftNode<?, ?, ?> replica = directory.replica(request.group());
+      NodeStatus status = replica == null ? null : replica.status();
+      // Another replica may have the disk space that this one lacks.
+      if (status != null
+          && status.condition() != NodeStatus.Condition.NO_DISK_SPACE
+          && ReplicaService.accepts(status, request)) {
+        return List.of(own);
+      }
+      List<PeerUrl> urls = new ArrayList<>(directory.remoteUrls(request.group(), leader));
+      urls.add(own);
+      return urls;
+    }
+
+    @Override
+    public Flux<GroupResponse> send(PeerUrl url, GroupRequest request) {
+      return url.equals(own)
+          ? serveLocally(request)
+          : directory.forward(url, request.asAttempt(directory.cluster()));
+    }
+  }
+}

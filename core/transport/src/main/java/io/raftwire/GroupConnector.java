@@ -1,0 +1,26 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire;
+
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Carries requests to the {@link GroupService} of other processes. Methods do not block. */
+@FunctionalInterface
+public interface GroupConnector {
+
+  /**
+   * Sends a request at most once per subscription. It has no timeout. A {@code PING} never waits
+   * for other requests, because the sender gives those up if it gets no response.
+   *
+   * @return emits the service's responses on demand, and then completes. If the request was
+   *     certainly not sent, it emits a definite failure instead: {@code NOT_RUNNING}, or {@code
+   *     OVERLOADED} for a limit of its own. After an error, the request may have arrived.
+   */
+  Flux<GroupResponse> exchange(PeerUrl url, GroupRequest request);
+
+  /** Closes the connections, which fails the pending requests. */
+  default Mono<Void> close() {
+    return Mono.empty();
+  }
+}
