@@ -66,6 +66,12 @@ public record GroupRequest(
     return new GroupRequest(kind, group, body, "", "", null, 0, false, Map.of());
   }
 
+  /** Returns a copy with another body. */
+  public GroupRequest withBody(ByteString next) {
+    return new GroupRequest(
+        kind, group, next, consistency, requestId, session, cluster, retried, trace);
+  }
+
   /** Returns a copy with a session. */
   public GroupRequest withSession(Session next) {
     return new GroupRequest(

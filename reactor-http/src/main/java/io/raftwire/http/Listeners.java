@@ -209,6 +209,7 @@ final class Listeners {
         AcceptedConnection.accept(channel, config.linkTimeout(), budget);
     guard.count(channel);
     connections.put(channel, connection);
+    connection.onTransfer(() -> connections.remove(channel));
     channel.closeFuture().addListener(closed -> connections.remove(channel));
     SslHandler tls = channel.pipeline().get(SslHandler.class);
     if (tls != null) {

@@ -8,6 +8,7 @@ import io.raftwire.Delivery;
 import io.raftwire.MemberId;
 import io.raftwire.MultiplexTransport;
 import io.raftwire.Peer;
+import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
@@ -94,7 +95,7 @@ public final class RaftHttpTransport implements RaftTransport {
     this.config = config;
     this.inbox = new Inbox(config.laneBytes(), config.recorder());
     this.members = new PeerRegistry(config, resources.connector(), streams, inbox, events);
-    RequestGuard guard = new RequestGuard(config, members, resources.connector());
+    RequestGuard guard = new RequestGuard(config, members, resources.connector(), PeerChannel.CONTROL);
     this.lifecycle = new TransportLifecycle(resources, guard, new PeerService());
     StreamHandler stream = new StreamHandler(config, members, members::writer, streams);
 

@@ -4,6 +4,7 @@ package io.raftwire.http;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.raftwire.http.exchange.LateSignals;
+import io.raftwire.http.group.GroupHandler;
 import io.raftwire.http.server.AcceptedConnection;
 import io.raftwire.http.server.Endpoint;
 import io.raftwire.http.server.LingeringClose;
@@ -96,7 +97,9 @@ final class Router {
                   .checkAddress(connection.channel())
                   .flatMap(accepted -> accepted ? endpoint.apply(connection) : Mono.never());
             })
-        .onErrorResume(Refusal.class, refusal -> refusal.respond(request, response))
+        .onErrorResume(Refusal.class, refusal -> {
+  GroupHandler.label(refusal, refusing.getAsBoolean(), request, response);
+  return refusal.respond(request, response);})
         .contextWrite(LateSignals.context());
   }
 

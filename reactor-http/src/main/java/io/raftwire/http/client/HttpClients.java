@@ -125,6 +125,16 @@ public final class HttpClients {
     return dialer.to(url, counted(longLived ? dedicated : pooled, PeerChannel.CONTROL));
   }
 
+  /** Like {@link #pooled}, but the caller identifies itself and assigns the bytes of a request. */
+  public HttpClient bare(PeerUrl url) {
+    return dialer.to(url, pooled);
+  }
+
+  /** Returns whether {@link #close} has begun. */
+  public boolean isClosed() {
+    return channels.isClosed();
+  }
+
   private HttpClient counted(HttpClient client, PeerChannel channel) {
     return client.doOnRequest(
         (request, connection) -> SocketMeter.assign(connection.channel(), recorder, channel));

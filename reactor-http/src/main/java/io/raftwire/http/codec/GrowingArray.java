@@ -38,7 +38,7 @@ public final class GrowingArray {
   }
 
   /** Returns the number of bytes that have been appended. */
-  int size() {
+  public int size() {
     return size;
   }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The announced length is untrusted, so memory is allocated as data arrives.
  */
-final class PartReader {
+public final class PartReader {
 
   /** The largest array that every JVM can allocate; no protobuf message is longer. */
   private static final int MAX_BYTES = Integer.MAX_VALUE - 8;
@@ -19,6 +19,9 @@ final class PartReader {
   private long number;
   private int numberBytes;
   private final GrowingArray partial = new GrowingArray();
+
+  /** Creates a reader that is at the start of a part. */
+  public PartReader() {}
 
   /** Returns whether nothing has been read since the last complete part. */
   boolean atStart() {
@@ -51,7 +54,7 @@ final class PartReader {
    * @return an exactly sized array owned by the caller, or null if it is still incomplete
    * @throws CorruptStreamException if the length is over the limit
    */
-  byte @Nullable [] bytes(ByteBuf in, String name, long limit) {
+  public byte @Nullable [] bytes(ByteBuf in, String name, long limit) {
     if (!hasNumber(in)) {
       return null;
     }

@@ -43,6 +43,11 @@ public final class SocketMeter extends ChannelDuplexHandler {
     return meter;
   }
 
+  /** Sets the channel for the bytes of a connection that closes without a request. */
+  public void initially(PeerChannel initial) {
+    channel = initial;
+  }
+
   /** Counts the connection's bytes for a peer and a channel, until the next call. */
   public static void assign(Channel connection, PeerRecorder recorder, PeerChannel channel) {
     SocketMeter meter = of(connection, recorder);

@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.raftwire.GroupMessage;
+import io.raftwire.GroupService;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.MultiplexTransport;
@@ -14,6 +15,7 @@ import io.raftwire.PeerChannel;
 import io.raftwire.PeerUrls;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.exchange.PeerHeaders;
+import io.raftwire.http.group.GroupHandler;
 import io.raftwire.http.server.Endpoint;
 import io.raftwire.http.server.Refusal;
 import io.raftwire.http.server.RequestGuard;
@@ -59,9 +61,11 @@ public final class HostEndpoints {
             true);
   }
 
-  /** Returns the handler of each endpoint. */
-  public Map<Endpoint, Endpoint.Handler> handlers() {
+  /** Returns the handler of each endpoint, given the service for forwarded requests. */
+  public Map<Endpoint, Endpoint.Handler> handlers(GroupService service) {
     return Map.of(
+        Endpoint.FORWARD,
+        new GroupHandler(Endpoint.FORWARD, service, (request, head) -> checkName(request), config.linkTimeout(), Math.max(config.maxConnections(), GroupHandler.defaultMaxConnections())),
         Endpoint.HOST_CONTROL_STREAM,
         (request, response, body) -> stream(request, response, body.channel(), PeerChannel.MESSAGE),
         Endpoint.HOST_DATA_STREAM,
@@ -91,12 +95,16 @@ public final class HostEndpoints {
           HttpResponseStatus.PRECONDITION_FAILED,
           "host at this URL: " + config.id() + " (expected: " + to + ")");
     }
+    checkName(request);
+    return from;
+  }
+
+  private void checkName(HttpServerRequest request) {
     if (!PeerHeaders.matchesName(request.requestHeaders(), clusterName)) {
       throw new Refusal(
           HttpResponseStatus.PRECONDITION_FAILED,
           "clusterName at this URL: " + clusterName + " (expected: that of the caller)");
     }
-    return from;
   }
 
   private Mono<Void> stream(

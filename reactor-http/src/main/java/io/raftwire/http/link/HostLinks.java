@@ -8,6 +8,7 @@ import io.raftwire.HostPeer;
 import io.raftwire.MemberId;
 import io.raftwire.MultiplexTransport;
 import io.raftwire.PeerRecorder;
+import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportEvent;
 import io.raftwire.TransportStoppedException;
@@ -283,19 +284,9 @@ public final class HostLinks implements Callers {
   // ---- callers ----------------------------------------------------------------------------------
 
   @Override
-  public boolean isRemoved(MemberId id) {
-    return false;
-  }
-
-  @Override
   public boolean isMember(MemberId id) {
     HostLink host = hosts.get(id);
     return host != null && host.isWanted();
-  }
-
-  @Override
-  public void learnRemote(MemberId id, @Nullable String peerUrls) {
-    // Only the request of a stream adds a host.
   }
 
   @Override
@@ -309,8 +300,13 @@ public final class HostLinks implements Callers {
     return unknownPeers;
   }
 
-  @Override
-  public void seen(MemberId id) {
-    // The streams show that a host is alive.
+  /** Returns the recorder of the host at a URL, or that of the unknown peers. */
+  public PeerRecorder recorder(PeerUrl url) {
+    for (HostLink host : hosts.values()) {
+      if (host.member().urls().urls().urls().contains(url)) {
+        return host.member().recorder();
+      }
+    }
+    return unknownPeers;
   }
 }

@@ -28,6 +28,7 @@ import java.nio.channels.ClosedChannelException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
@@ -94,6 +95,9 @@ public final class AcceptedConnection {
 
   private volatile long lastActivityNanos;
   private volatile boolean peer;
+  private volatile ReceiveBudget.Share share = ReceiveBudget.Share.UNKNOWN;
+  private boolean transferred;
+  private Runnable onTransfer = () -> {};
 
   private AcceptedConnection(
       Channel channel, Duration linkTimeout, ReceiveBudget budget, LongSupplier nanoTime) {
@@ -209,6 +213,29 @@ public final class AcceptedConnection {
     }
   }
 
+  /** Sets what the listener does when the connection leaves its limit. */
+  public void onTransfer(Runnable action) {
+    onTransfer = action;
+  }
+
+  /**
+   * Counts a connection against another limit than its listener's, until it closes. Call it on the
+   * connection's event loop.
+   *
+   * @param share is charged for the responses from now on
+   * @return false if that limit is reached
+   */
+  public static boolean transfer(Channel channel, Semaphore limit, ReceiveBudget.Share share) {
+    AcceptedConnection connection = channel.attr(KEY).get();
+    if (!connection.transferred && limit.tryAcquire()) {
+      connection.transferred = true;
+      connection.onTransfer.run();
+      channel.closeFuture().addListener(closed -> limit.release());
+    }
+    connection.share = share;
+    return connection.transferred;
+  }
+
   // ---- responses --------------------------------------------------------------------------------
 
   /**
@@ -218,14 +245,20 @@ public final class AcceptedConnection {
    * @throws Refusal if the part exceeds the budget
    */
   public static void reserve(Channel channel, long bytes) {
-    if (!channel.attr(KEY).get().responses.hold(ReceiveBudget.Share.UNKNOWN, bytes)) {
+    if (!tryReserve(channel, bytes)) {
       throw noMemory();
     }
   }
 
+  /** Like {@link #reserve}, but returns whether the bytes fit. */
+  public static boolean tryReserve(Channel channel, long bytes) {
+    AcceptedConnection connection = channel.attr(KEY).get();
+    return connection.responses.hold(connection.share, bytes);
+  }
+
   /** Charges the unwritten responses, the queued requests and further bytes. */
   private boolean fits(long moreBytes) {
-    return responses.hold(ReceiveBudget.Share.UNKNOWN, unwrittenBytes + pipelinedBytes + moreBytes);
+    return responses.hold(share, unwrittenBytes + pipelinedBytes + moreBytes);
   }
 
   private static Refusal noMemory() {

@@ -7,28 +7,31 @@ import io.raftwire.PeerRecorder;
 import io.raftwire.http.member.RemoteMember;
 import org.jspecify.annotations.Nullable;
 
-/** The transport's membership, as the endpoints need it to identify callers. Thread-safe. */
+/** The transport's membership, as the endpoints need it to identify callers. The defaults are those of a port without members. Thread-safe. */
 public interface Callers {
 
   /** Returns whether the member was permanently removed from the cluster. */
-  boolean isRemoved(MemberId id);
+  default boolean isRemoved(MemberId id) {
+return false;}
 
   /** Returns whether the local side has asked for this peer or host, and not only the caller. */
-  boolean isMember(MemberId id);
+  default boolean isMember(MemberId id) {
+return false;}
 
   /**
    * Adds an unknown caller as a remote, provided that its URLs are valid.
    *
    * @param peerUrls its {@code X-PeerURLs}, or null
    */
-  void learnRemote(MemberId id, @Nullable String peerUrls);
+  default void learnRemote(MemberId id, @Nullable String peerUrls) {}
 
   /** Returns the peer or remote with this id, or null if it is unknown. */
-  @Nullable RemoteMember member(MemberId id);
+  default @Nullable RemoteMember member(MemberId id) {
+return null;}
 
   /** Returns the metrics recorder shared by all unknown peers. */
   PeerRecorder unknownPeers();
 
   /** Reports an accepted request from a peer, which is therefore alive and can be dialled now. */
-  void seen(MemberId id);
+  default void seen(MemberId id) {}
 }

@@ -14,10 +14,14 @@ import reactor.netty.http.server.HttpServerRequest;
 import reactor.netty.http.server.HttpServerResponse;
 
 /**
- * The table of all routes of both transports, with their limits. The router enforces them before a
+ * The table of all routes of both transports and of the client port, with their limits. The router enforces them before a
  * handler sees a request. {@link AcceptedConnection} applies the same timeouts to all of them.
  */
 public enum Endpoint {
+  /** All requests at a client port. The handler checks the rest of the path, and the method. */
+  CLIENT("/|/groups/.*", null, Access.ANY, Body.REQUEST),
+  /** The same requests, from another host. */
+  FORWARD(Endpoint.FORWARD_PREFIX + "/.*", null, Access.CLUSTER, Body.REQUEST),
   PIPELINE("/raft|" + Extensions.PATH, "POST", Access.CLUSTER, Body.MESSAGE),
   STREAM("/raft/stream/.*", "GET", Access.CLUSTER, Body.IGNORED),
   SNAPSHOT("(/raft|" + Extensions.PATH + ")/snapshot", "POST", Access.CLUSTER, Body.SNAPSHOT),
@@ -36,6 +40,9 @@ public enum Endpoint {
   /** The routes that the application has added. It is last, because it matches all other paths. */
   ADDITIONAL("(?s)(?!/raft(/|$)).*", null, Access.ANY, Body.APPLICATION);
 
+  /** What precedes the path of a client's request when a host forwards it. */
+  public static final String FORWARD_PREFIX = "/raftwire/groups/v1/forward";
+
   /** Which clients may call, of those that have passed the TLS checks. */
   public enum Access {
     /** All of them. Their bodies are charged to the share of unknown clients. */
@@ -50,6 +57,8 @@ public enum Endpoint {
     IGNORED,
     /** One Raft message, which is buffered. */
     MESSAGE,
+    /** One command or query, which is buffered. */
+    REQUEST,
     /** One control request, which is buffered. */
     CONTROL,
     /** Whatever an additional route reads. It is charged as if it were buffered. */
@@ -61,7 +70,7 @@ public enum Endpoint {
     public long maxBytes(RaftHttpConfig config) {
       return switch (this) {
         case IGNORED -> 4096;
-        case MESSAGE -> config.maxMessageBytes();
+        case MESSAGE, REQUEST -> config.maxMessageBytes();
         case CONTROL -> TransportFactory.MAX_CONTROL_BYTES;
         case APPLICATION -> 1 << 20;
         case SNAPSHOT -> Long.MAX_VALUE;
@@ -104,6 +113,8 @@ public enum Endpoint {
       case PIPELINE -> PeerChannel.PIPELINE;
       case SNAPSHOT, GROUP_SNAPSHOT -> PeerChannel.SNAPSHOT;
       case PROBE -> PeerChannel.PROBE;
+      case CLIENT -> PeerChannel.CLIENT;
+      case FORWARD -> PeerChannel.FORWARD;
       default -> PeerChannel.CONTROL;
     };
   }

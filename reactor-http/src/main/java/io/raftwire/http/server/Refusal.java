@@ -42,7 +42,7 @@ public final class Refusal extends RuntimeException {
   }
 
   /** Returns a 405 refusal that names the allowed method. */
-  static Refusal methodNotAllowed(String allowed) {
+  public static Refusal methodNotAllowed(String allowed) {
     return new Refusal(HttpResponseStatus.METHOD_NOT_ALLOWED, "Method Not Allowed", allowed);
   }
 

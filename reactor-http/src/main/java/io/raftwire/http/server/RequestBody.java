@@ -76,6 +76,11 @@ public final class RequestBody {
     return channel;
   }
 
+  /** Returns the share of the budget that the sender may use. */
+  public Share share() {
+    return share;
+  }
+
   /** Reads the whole body. Fails with a {@link Refusal} if it violates a limit. */
   public Mono<byte[]> readAll() {
     int expected = (int) (announcedBytes < 0 ? maxBytes : announcedBytes);

@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import io.raftwire.MemberId;
+import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.http.client.Connector;
 import io.raftwire.http.config.ProtocolVersion;
@@ -46,13 +47,15 @@ public final class RequestGuard {
   private final RaftHttpConfig config;
   private final SanVerifier sans;
   private final Callers callers;
+  private final PeerChannel initial;
   private final LogLimiter untrusted = new LogLimiter();
   private final LogLimiter wrongAddress = new LogLimiter();
   private final LogLimiter otherVersion = new LogLimiter();
   private final LogLimiter otherCluster = new LogLimiter();
 
-  /** Creates the guard of the local member. */
-  public RequestGuard(RaftHttpConfig config, Callers callers, Connector connector) {
+  /** Creates the guard of a port, given the channel for the bytes that precede any request. */
+  public RequestGuard(RaftHttpConfig config, Callers callers, Connector connector, PeerChannel initial) {
+    this.initial = initial;
     this.config = config;
     this.sans = new SanVerifier(connector.resolver(), config.linkTimeout());
     this.callers = callers;
@@ -173,7 +176,7 @@ public final class RequestGuard {
 
   /** Starts to count the bytes of an accepted connection. */
   public void count(Channel channel) {
-    SocketMeter.of(channel, callers.unknownPeers());
+    SocketMeter.of(channel, callers.unknownPeers()).initially(initial);
   }
 
   /** Counts the bytes of a request for its sender, or for the unknown peers. */

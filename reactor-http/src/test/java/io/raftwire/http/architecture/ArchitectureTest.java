@@ -58,7 +58,7 @@ class ArchitectureTest {
           Set.of("exchange"),
           Set.of("client"),
           Set.of("server"),
-          Set.of("stream", "pipeline", "snapshot", "probe", "control"),
+          Set.of("stream", "pipeline", "snapshot", "probe", "control", "group"),
           Set.of("peer"),
           Set.of("link"),
           Set.of(""));
@@ -212,7 +212,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void onlyTheTransportAndExceptionsArePublicInTheRootPackage() {
+  void onlyTheEntryPointsAndExceptionsArePublicInTheRootPackage() {
     List<String> open = new ArrayList<>();
     for (JavaClass javaClass : CLASSES) {
       if (javaClass.getPackageName().equals(ROOT)
@@ -221,7 +221,7 @@ class ArchitectureTest {
         open.add(javaClass.getSimpleName());
       }
     }
-    assertThat(open).containsExactly("RaftHttpTransport");
+    assertThat(open).containsExactlyInAnyOrder("RaftHttpTransport", "RaftHttpClientPort", "RaftHttpConnector", "Authorizer", "Builder", "Builder");
   }
 
   @Test

@@ -19,6 +19,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.TransportEvent;
 import io.raftwire.TransportFactory;
+import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.server.testkit.Ports;
 import io.raftwire.raft.client.Codec;
@@ -55,6 +56,8 @@ final class AbusedCluster {
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
 
   private static final Map<Integer, ClusterId> clusterIds = new ConcurrentHashMap<>();
+
+  private static final String CLIENT_URL = Ports.freeUrl();
 
   private AbusedCluster() {}
 
@@ -178,7 +181,7 @@ final class AbusedCluster {
     List<RaftNode<String, Long, Length>> victims = List.of(all.get(0), all.get(3));
     Flux.fromIterable(victims).flatMap(node -> node.propose("first").retry(10)).blockLast(WAIT);
     out.println(
-        urls.get(0) + " " + clusterIds.get(0) + " " + urls.get(3) + " " + clusterIds.get(3));
+        urls.get(0) + " " + clusterIds.get(0) + " " + urls.get(3) + " " + clusterIds.get(3) + " " + CLIENT_URL);
 
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     while (in.readLine() != null) {
@@ -215,6 +218,7 @@ final class AbusedCluster {
             .urls(PeerUrls.of(urls.get(index % 3)))
             .initialMembers(members)
             .electionTimeout(ELECTION_TIMEOUT)
+            .clientPort(RaftHttpClientPort.at(index == 3 ? CLIENT_URL : "http://127.0.0.1:0"))
             .transport(context -> new NotingHost(index, RaftHttpTransport.multiplex(context)))
             .build();
     return host.start().then(host.found().then(host.createGroup(1)).retry(5));

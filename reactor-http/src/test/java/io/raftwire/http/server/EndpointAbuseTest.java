@@ -206,6 +206,8 @@ class EndpointAbuseTest {
       case ADDITIONAL -> "/additional";
       case LATER_HOST_VERSION -> "/raftwire/groups/v2/stream/data";
       case GROUP_SNAPSHOT -> "/raftwire/groups/v1/snapshot/1/" + victims[3];
+      case CLIENT -> "/groups/1/queries";
+      case FORWARD -> Endpoint.FORWARD_PREFIX + "/groups/1/queries";
       case PIPELINE -> "/raft";
       case SNAPSHOT -> "/raft/snapshot";
       case PROBE, REPORT, CONTROL, HOST_CONTROL_STREAM, HOST_DATA_STREAM ->
@@ -219,9 +221,10 @@ class EndpointAbuseTest {
 
   /** Returns the head of a request from a new, unknown sender. */
   private byte[] head(String framing) {
+    boolean toGroup = endpoint.body() == Endpoint.Body.REQUEST;
     return String.join(
             "\r\n",
-            Objects.toString(endpoint.method(), "GET") + " " + path() + " HTTP/1.1",
+            Objects.toString(endpoint.method(), toGroup ? "POST" : "GET") + " " + path() + " HTTP/1.1",
             "Host: victim",
             "X-Server-From: " + Integer.toHexString(sender++),
             "X-Server-Version: 3.7.0",
@@ -229,14 +232,14 @@ class EndpointAbuseTest {
             "X-Etcd-Cluster-ID: " + (isOfHost() ? "1" : victims[1]),
             "X-Raft-To: 1",
             "X-PeerURLs: http://127.0.0.1:1",
-            "Content-Type: application/vnd.raftwire.control",
+            "Content-Type: application/" + (toGroup ? "json" : "vnd.raftwire.control"),
             framing,
             "\r\n")
         .getBytes(ISO_8859_1);
   }
 
   private InetSocketAddress address() {
-    URI url = URI.create(victims[isOfHost() ? 2 : 0]);
+    URI url = URI.create(victims[endpoint == Endpoint.CLIENT ? 4 : isOfHost() ? 2 : 0]);
     return new InetSocketAddress(url.getHost(), url.getPort());
   }
 

@@ -1,0 +1,128 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.http;
+
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.raftwire.ClusterId;
+import io.raftwire.GroupConnector;
+import io.raftwire.GroupRequest;
+import io.raftwire.GroupResponse;
+import io.raftwire.MemberId;
+import io.raftwire.PeerRecorder;
+import io.raftwire.PeerUrl;
+import io.raftwire.TransportRecorder;
+import io.raftwire.http.client.Connector;
+import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.http.exchange.PeerHeaders;
+import io.raftwire.http.group.GroupClient;
+import io.raftwire.http.server.Endpoint;
+import io.raftwire.http.tls.PeerTls;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.netty.http.HttpResources;
+import reactor.netty.resources.LoopResources;
+
+/**
+ * Connects a client to {@linkplain RaftHttpClientPort client ports}. It sends up to 512 commands
+ * and queries to a URL at a time, lets further ones wait, and refuses those beyond 8,192 as {@code
+ * OVERLOADED}. Each watch has a connection of its own. Thread-safe; signals on event loops.
+ */
+public final class RaftHttpConnector implements GroupConnector {
+
+  // A client is not a member, so it has no id.
+  private static final MemberId NO_ID = MemberId.of(0);
+
+  private final Connector connector;
+  private final GroupClient client;
+  private final Disposable certificates;
+
+  private RaftHttpConnector(Builder builder) {
+    // The requests carry no ids, so these are placeholders.
+    RaftHttpConfig.Builder settings = RaftHttpConfig.builder(MemberId.of(1), ClusterId.of(0));
+    LoopResources loops = builder.loops != null ? builder.loops : HttpResources.get();
+    PeerTls tls = builder.tls;
+    RaftHttpConfig config =
+        (tls == null ? settings : settings.tls(tls)).loopResources(loops).build();
+    PeerRecorder recorder = builder.recorder.unknownPeers(NO_ID);
+    Supplier<String> authorization = builder.authorization;
+    this.connector = new Connector(config, new PeerHeaders(config, ""), loops);
+    this.client =
+        new GroupClient(
+            Endpoint.CLIENT,
+            connector,
+            recorder,
+            url -> recorder,
+            headers -> {
+              if (authorization != null) {
+                headers.set(HttpHeaderNames.AUTHORIZATION, authorization.get());
+              }
+            });
+    this.certificates = tls == null ? () -> {} : tls.watch(NO_ID, builder.recorder);
+  }
+
+  /** Returns a connector with the defaults. It verifies an https URL with the platform's trust. */
+  public static RaftHttpConnector create() {
+    return builder().build();
+  }
+
+  /** Returns a builder with the defaults. */
+  public static Builder builder() {
+    return new Builder();
+  }
+
+  @Override
+  public Flux<GroupResponse> exchange(PeerUrl url, GroupRequest request) {
+    return client.exchange(url, request);
+  }
+
+  @Override
+  public Mono<Void> close() {
+    return Mono.fromRunnable(certificates::dispose).then(connector.close());
+  }
+
+  /** The settings of a connector. Not thread-safe. */
+  public static final class Builder {
+    private @Nullable PeerTls tls;
+    private @Nullable LoopResources loops;
+    private @Nullable Supplier<String> authorization;
+    private TransportRecorder recorder = TransportRecorder.noop();
+
+    private Builder() {}
+
+    /** Sets the trust and the client certificate for https URLs. PEM files are reloaded. */
+    public Builder tls(PeerTls tls) {
+      this.tls = Objects.requireNonNull(tls, "tls");
+      return this;
+    }
+
+    /**
+     * Sets the source of each request's {@code Authorization} header. It is called on an event
+     * loop, and must not block. If it throws, the request is not sent.
+     */
+    public Builder authorization(Supplier<String> authorization) {
+      this.authorization = Objects.requireNonNull(authorization, "authorization");
+      return this;
+    }
+
+    /** Sets the event loops, which the caller disposes; by default, Reactor Netty's shared ones. */
+    public Builder loopResources(LoopResources loops) {
+      this.loops = Objects.requireNonNull(loops, "loops");
+      return this;
+    }
+
+    /** Sets the recorder, which gets the bytes as those of the unknown peers of member 0. */
+    public Builder recorder(TransportRecorder recorder) {
+      this.recorder = TransportRecorder.safe(Objects.requireNonNull(recorder, "recorder"));
+      return this;
+    }
+
+    /** Returns a connector, which the caller closes. Reads the system's DNS configuration. */
+    public RaftHttpConnector build() {
+      return new RaftHttpConnector(this);
+    }
+  }
+}

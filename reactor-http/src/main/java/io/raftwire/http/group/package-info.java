@@ -1,0 +1,10 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The requests of applications to groups: one protocol, one handler and one client, for the client
+ * port and for the forwarding between hosts. The module's README specifies the protocol.
+ */
+@NullMarked
+package io.raftwire.http.group;
+
+import org.jspecify.annotations.NullMarked;
