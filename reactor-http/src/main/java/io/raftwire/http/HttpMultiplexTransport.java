@@ -21,7 +21,6 @@ import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.control.ControlClient;
 import io.raftwire.http.control.ControlHandler;
 import io.raftwire.http.group.GroupClient;
-import io.raftwire.http.group.GroupHandler;
 import io.raftwire.http.link.HostEndpoints;
 import io.raftwire.http.link.HostLinks;
 import io.raftwire.http.probe.Prober;
@@ -50,7 +49,11 @@ final class HttpMultiplexTransport implements MultiplexTransport {
   private final HostLinks hosts;
   private final Router router;
   private final TransportLifecycle lifecycle;
-  private volatile GroupService service = request -> Flux.just(GroupResponse.failure(GroupResponse.Status.NOT_RUNNING, false, "this host serves no requests"));
+  private volatile GroupService service =
+      request ->
+          Flux.just(
+              GroupResponse.failure(
+                  GroupResponse.Status.NOT_RUNNING, false, "this host serves no requests"));
 
   static MultiplexTransport create(
       Context context, ClusterId clusterId, Consumer<RaftHttpConfig.Builder> customizer) {
@@ -73,11 +76,19 @@ final class HttpMultiplexTransport implements MultiplexTransport {
         new HostLinks(
             config, resources.connector(), resources.streamLoops(), context.memoryBytes());
     this.client = new ControlClient(resources.connector(), hosts.unknownPeers());
-    this.forwarder = new GroupClient(Endpoint.FORWARD, resources.connector(), hosts.unknownPeers(), hosts::recorder, resources.headers()::identify);
-    RequestGuard guard = new RequestGuard(config, hosts, resources.connector(), PeerChannel.CONTROL);
+    this.forwarder =
+        new GroupClient(
+            Endpoint.FORWARD,
+            resources.connector(),
+            hosts.unknownPeers(),
+            hosts::recorder,
+            resources.headers()::identify);
+    RequestGuard guard =
+        new RequestGuard(config, hosts, resources.connector(), PeerChannel.CONTROL);
     this.lifecycle = new TransportLifecycle(resources, guard, new HostService());
     HostEndpoints endpoints = new HostEndpoints(config, context, guard, hosts);
-    Map<Endpoint, Endpoint.Handler> handlers = new HashMap<>(endpoints.handlers(request -> service.exchange(request)));
+    Map<Endpoint, Endpoint.Handler> handlers =
+        new HashMap<>(endpoints.handlers(request -> service.exchange(request)));
     handlers.put(Endpoint.PROBE, (request, response, body) -> Prober.respond(response));
     handlers.put(Endpoint.REPORT, (request, response, body) -> Prober.report(config, response));
     Function<ByteString, Flux<ByteString>> control = context.controlHandler();
@@ -143,7 +154,8 @@ final class HttpMultiplexTransport implements MultiplexTransport {
 
   @Override
   public void serve(GroupService service) {
-this.service = service;}
+    this.service = service;
+  }
 
   @Override
   public Flux<GroupResponse> forward(PeerUrl url, GroupRequest request) {

@@ -95,7 +95,8 @@ public final class RaftHttpTransport implements RaftTransport {
     this.config = config;
     this.inbox = new Inbox(config.laneBytes(), config.recorder());
     this.members = new PeerRegistry(config, resources.connector(), streams, inbox, events);
-    RequestGuard guard = new RequestGuard(config, members, resources.connector(), PeerChannel.CONTROL);
+    RequestGuard guard =
+        new RequestGuard(config, members, resources.connector(), PeerChannel.CONTROL);
     this.lifecycle = new TransportLifecycle(resources, guard, new PeerService());
     StreamHandler stream = new StreamHandler(config, members, members::writer, streams);
 

@@ -97,9 +97,15 @@ final class Router {
                   .checkAddress(connection.channel())
                   .flatMap(accepted -> accepted ? endpoint.apply(connection) : Mono.never());
             })
-        .onErrorResume(Refusal.class, refusal -> {
-  GroupHandler.label(refusal, refusing.getAsBoolean(), request, response);
-  return refusal.respond(request, response);})
+        .onErrorResume(
+            Refusal.class,
+            refusal -> {
+              Endpoint at = Endpoint.at(request.fullPath());
+              if (at != null && handlers.get(at) instanceof GroupHandler groups) {
+                groups.label(refusal, refusing.getAsBoolean(), response);
+              }
+              return refusal.respond(request, response);
+            })
         .contextWrite(LateSignals.context());
   }
 

@@ -76,13 +76,8 @@ public final class GroupHandler implements Endpoint.Handler {
     return (int) Math.max(1024, Math.min(16384, Runtime.getRuntime().maxMemory() / (128 << 10)));
   }
 
-  /** Marks the response to a refused request as a definite failure, if it is one to a group. */
-  public static void label(
-      Refusal refusal, boolean stopping, HttpServerRequest request, HttpServerResponse response) {
-    Endpoint endpoint = Endpoint.at(request.fullPath());
-    if (endpoint == null || endpoint.body() != Endpoint.Body.REQUEST) {
-      return;
-    }
+  /** Marks the response to a refused request as a definite failure. */
+  public void label(Refusal refusal, boolean stopping, HttpServerResponse response) {
     Status status =
         switch (refusal.status().code()) {
           case 401, 403 -> endpoint == Endpoint.CLIENT ? Status.FORBIDDEN : Status.NOT_RUNNING;

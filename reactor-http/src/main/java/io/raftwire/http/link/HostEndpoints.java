@@ -65,7 +65,12 @@ public final class HostEndpoints {
   public Map<Endpoint, Endpoint.Handler> handlers(GroupService service) {
     return Map.of(
         Endpoint.FORWARD,
-        new GroupHandler(Endpoint.FORWARD, service, (request, head) -> checkName(request), config.linkTimeout(), Math.max(config.maxConnections(), GroupHandler.defaultMaxConnections())),
+        new GroupHandler(
+            Endpoint.FORWARD,
+            service,
+            (request, head) -> checkName(request),
+            config.linkTimeout(),
+            Math.max(config.maxConnections(), GroupHandler.defaultMaxConnections())),
         Endpoint.HOST_CONTROL_STREAM,
         (request, response, body) -> stream(request, response, body.channel(), PeerChannel.MESSAGE),
         Endpoint.HOST_DATA_STREAM,

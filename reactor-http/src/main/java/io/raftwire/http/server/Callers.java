@@ -7,16 +7,21 @@ import io.raftwire.PeerRecorder;
 import io.raftwire.http.member.RemoteMember;
 import org.jspecify.annotations.Nullable;
 
-/** The transport's membership, as the endpoints need it to identify callers. The defaults are those of a port without members. Thread-safe. */
+/**
+ * The transport's membership, as the endpoints need it to identify callers. The defaults are those
+ * of a port without members. Thread-safe.
+ */
 public interface Callers {
 
   /** Returns whether the member was permanently removed from the cluster. */
   default boolean isRemoved(MemberId id) {
-return false;}
+    return false;
+  }
 
   /** Returns whether the local side has asked for this peer or host, and not only the caller. */
   default boolean isMember(MemberId id) {
-return false;}
+    return false;
+  }
 
   /**
    * Adds an unknown caller as a remote, provided that its URLs are valid.
@@ -27,7 +32,8 @@ return false;}
 
   /** Returns the peer or remote with this id, or null if it is unknown. */
   default @Nullable RemoteMember member(MemberId id) {
-return null;}
+    return null;
+  }
 
   /** Returns the metrics recorder shared by all unknown peers. */
   PeerRecorder unknownPeers();

@@ -14,8 +14,9 @@ import reactor.netty.http.server.HttpServerRequest;
 import reactor.netty.http.server.HttpServerResponse;
 
 /**
- * The table of all routes of both transports and of the client port, with their limits. The router enforces them before a
- * handler sees a request. {@link AcceptedConnection} applies the same timeouts to all of them.
+ * The table of all routes of both transports and of the client port, with their limits. The router
+ * enforces them before a handler sees a request. {@link AcceptedConnection} applies the same
+ * timeouts to all of them.
  */
 public enum Endpoint {
   /** All requests at a client port. The handler checks the rest of the path, and the method. */

@@ -54,7 +54,8 @@ public final class RequestGuard {
   private final LogLimiter otherCluster = new LogLimiter();
 
   /** Creates the guard of a port, given the channel for the bytes that precede any request. */
-  public RequestGuard(RaftHttpConfig config, Callers callers, Connector connector, PeerChannel initial) {
+  public RequestGuard(
+      RaftHttpConfig config, Callers callers, Connector connector, PeerChannel initial) {
     this.initial = initial;
     this.config = config;
     this.sans = new SanVerifier(connector.resolver(), config.linkTimeout());

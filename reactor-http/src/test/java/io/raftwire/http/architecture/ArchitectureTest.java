@@ -221,7 +221,14 @@ class ArchitectureTest {
         open.add(javaClass.getSimpleName());
       }
     }
-    assertThat(open).containsExactlyInAnyOrder("RaftHttpTransport", "RaftHttpClientPort", "RaftHttpConnector", "Authorizer", "Builder", "Builder");
+    assertThat(open)
+        .containsExactlyInAnyOrder(
+            "RaftHttpTransport",
+            "RaftHttpClientPort",
+            "RaftHttpConnector",
+            "Authorizer",
+            "Builder",
+            "Builder");
   }
 
   @Test

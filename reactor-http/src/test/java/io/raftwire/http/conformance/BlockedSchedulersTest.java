@@ -171,7 +171,10 @@ class BlockedSchedulersTest {
     List<RaftNode<Long, Long, Sum>> group =
         Flux.just(host(1), host(2), third)
             .flatMapSequential(
-                host -> host.start().then(host.found().then(host.createGroup(7)).retry(5)))
+                host ->
+                    host.start()
+                        .then(host.found().then(host.createGroup(7)).retry(5))
+                        .map(created -> host.replica(7).orElseThrow()))
             .collectList()
             .block(WAIT);
     RaftNode<Long, Long, Sum> first = group.get(0);
@@ -189,7 +192,7 @@ class BlockedSchedulersTest {
 
     RaftHost<Long, Long, Sum> lagging = host(3);
     lagging.start().block(WAIT);
-    RaftNode<Long, Long, Sum> replica = lagging.group(7).orElseThrow();
+    RaftNode<Long, Long, Sum> replica = lagging.replica(7).orElseThrow();
     assertThat(replica.read(sum -> sum.value).retry(5).block(WAIT)).isEqualTo(10);
     assertThat(replica.read(sum -> sum.restored).retry(5).block(WAIT)).isTrue();
 

@@ -43,6 +43,7 @@ class EphemeralPortTest {
             host.start()
                 .then(host.found())
                 .then(host.createGroup(0))
+                .map(created -> host.replica(0).orElseThrow())
                 .blockOptional(BOUND)
                 .orElseThrow();
         assertThat(node.propose(5L).block(BOUND)).isEqualTo(sum);

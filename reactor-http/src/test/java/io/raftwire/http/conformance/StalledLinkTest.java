@@ -83,7 +83,9 @@ class StalledLinkTest {
               .transport(RaftHttpTransport.multiplexFactory(ClusterId.of(1), http))
               .build();
       stops.add(Mono.defer(host::stop));
-      return host.start().then(host.found().then(host.createGroup(1)).retry(5));
+      return host.start()
+          .then(host.found().then(host.createGroup(1)).retry(5))
+          .map(created -> host.replica(1).orElseThrow());
     }
     RaftNode<Long, Long, Echo> node =
         RaftNode.builder(MemberId.of(id), new Echo(), Codec.LONG, Codec.LONG)

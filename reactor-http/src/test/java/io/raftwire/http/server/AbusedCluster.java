@@ -181,7 +181,15 @@ final class AbusedCluster {
     List<RaftNode<String, Long, Length>> victims = List.of(all.get(0), all.get(3));
     Flux.fromIterable(victims).flatMap(node -> node.propose("first").retry(10)).blockLast(WAIT);
     out.println(
-        urls.get(0) + " " + clusterIds.get(0) + " " + urls.get(3) + " " + clusterIds.get(3) + " " + CLIENT_URL);
+        urls.get(0)
+            + " "
+            + clusterIds.get(0)
+            + " "
+            + urls.get(3)
+            + " "
+            + clusterIds.get(3)
+            + " "
+            + CLIENT_URL);
 
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     while (in.readLine() != null) {
@@ -221,6 +229,8 @@ final class AbusedCluster {
             .clientPort(RaftHttpClientPort.at(index == 3 ? CLIENT_URL : "http://127.0.0.1:0"))
             .transport(context -> new NotingHost(index, RaftHttpTransport.multiplex(context)))
             .build();
-    return host.start().then(host.found().then(host.createGroup(1)).retry(5));
+    return host.start()
+        .then(host.found().then(host.createGroup(1)).retry(5))
+        .map(created -> host.replica(1).orElseThrow());
   }
 }

@@ -224,7 +224,10 @@ class EndpointAbuseTest {
     boolean toGroup = endpoint.body() == Endpoint.Body.REQUEST;
     return String.join(
             "\r\n",
-            Objects.toString(endpoint.method(), toGroup ? "POST" : "GET") + " " + path() + " HTTP/1.1",
+            Objects.toString(endpoint.method(), toGroup ? "POST" : "GET")
+                + " "
+                + path()
+                + " HTTP/1.1",
             "Host: victim",
             "X-Server-From: " + Integer.toHexString(sender++),
             "X-Server-Version: 3.7.0",
