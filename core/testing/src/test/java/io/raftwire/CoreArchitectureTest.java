@@ -28,6 +28,7 @@ import io.raftwire.raft.node.AbstractRaftBuilder;
 import io.raftwire.raft.node.RaftHostBuilder;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.internal.host.SystemEnvironment;
+import io.raftwire.raft.node.internal.support.ElasticPool;
 import io.raftwire.raft.node.internal.support.Isolation;
 import io.raftwire.testing.MemoryNetwork;
 import io.raftwire.testing.Simulation;
@@ -221,10 +222,13 @@ class CoreArchitectureTest {
   @Test
   void theNodeAndStorageGetTimeThreadsAndRandomnessFromTheEnvironment() {
     noClasses()
-        // Isolation only inspects the current thread, and clears its interrupt flag.
+        // These only inspect a thread, to log its stack or to clear its interrupt flag.
         .that(
             resideInAnyPackage(NODE, STORAGE)
-                .and(not(belongToAnyOf(SystemEnvironment.class, Isolation.class))))
+                .and(
+                    not(
+                        belongToAnyOf(
+                            SystemEnvironment.class, Isolation.class, ElasticPool.class))))
         // It is a client, which runs outside of any node.
         .and()
         .haveNameNotMatching(ADMIN + ".RaftAdmin")

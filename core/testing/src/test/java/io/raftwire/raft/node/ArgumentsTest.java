@@ -237,7 +237,9 @@ class ArgumentsTest extends HostFixture {
     }
     assertThat(type).as("a parameter type without a sample").isInterface();
     return Proxy.newProxyInstance(
-        getClass().getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> null);
+        getClass().getClassLoader(),
+        new Class<?>[] {type},
+        (proxy, method, arguments) -> method.getReturnType() == boolean.class ? false : null);
   }
 
   /** Returns what a call throws or signals, or null. */

@@ -100,7 +100,7 @@ class HostReadinessTest {
           RUNNING,     false, false,  , READY,     true,  ready
           RUNNING,     false, false,  , NO_LEADER, true,  ready
           RUNNING,     false, false,  , NO_LEADER, false, catalog: no leader
-          RUNNING,     true,  false,  , READY,     true,  short of disk or log space
+          RUNNING,     true,  false,  , READY,     true,  short of disk space
           RUNNING,     false, true,   , READY,     true,  the write-ahead log hangs
           STOPPING,    true,  false,  , READY,     true,  stopping
           """)

@@ -19,6 +19,7 @@ import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * Runs application code, which may block. Tasks start in the order of their arrival, on the free
@@ -50,7 +51,21 @@ public final class ElasticPool implements Executor {
    */
   public record Limits(int size, int maxThreads, Duration spareAfter, Duration warnAfter) {}
 
-  private final SupervisedEnvironment environment;
+  /** Where a pool gets its threads, and reports errors. */
+  public interface Threads {
+
+    /** Returns a worker itself, without a queue in front of it. */
+    Scheduler thread(Pool pool, int worker);
+
+    long nanoTime();
+
+    /** Returns the name with which log lines start. */
+    String owner();
+
+    void subscriberFailed(Throwable cause);
+  }
+
+  private final Threads environment;
   private final Pool pool;
   private final IntUnaryOperator workerOfThread;
   private final Limits limits;
@@ -71,10 +86,7 @@ public final class ElasticPool implements Executor {
 
   /** Creates a pool, given the environment's worker for each of its thread numbers. */
   public ElasticPool(
-      SupervisedEnvironment environment,
-      Pool pool,
-      IntUnaryOperator workerOfThread,
-      Limits limits) {
+      Threads environment, Pool pool, IntUnaryOperator workerOfThread, Limits limits) {
     this.environment = environment;
     this.pool = pool;
     this.workerOfThread = workerOfThread;

@@ -21,7 +21,7 @@ import reactor.core.scheduler.Scheduler;
  *
  * <p>A full heap is the JVM's failure. The shutdown needs memory too, so it may not complete.
  */
-public final class SupervisedEnvironment implements Environment {
+public final class SupervisedEnvironment implements Environment, ElasticPool.Threads {
 
   private static final int MAX_RESULTS_QUEUES = 64;
   private static final ElasticPool.Limits RESULTS_LIMITS =
@@ -47,7 +47,8 @@ public final class SupervisedEnvironment implements Environment {
     this.owner = owner;
   }
 
-  String owner() {
+  @Override
+  public String owner() {
     return owner;
   }
 
@@ -64,6 +65,7 @@ public final class SupervisedEnvironment implements Environment {
   /**
    * Logs what a subscriber has thrown. A lack of memory may have hit the node's own code instead.
    */
+  @Override
   public void subscriberFailed(Throwable cause) {
     if (cause instanceof OutOfMemoryError) {
       escalate(cause);
@@ -84,8 +86,8 @@ public final class SupervisedEnvironment implements Environment {
         : thread(pool, worker);
   }
 
-  /** Returns a worker itself, where {@link #scheduler} may return a queue in front of it. */
-  Scheduler thread(Pool pool, int worker) {
+  @Override
+  public Scheduler thread(Pool pool, int worker) {
     return supervised(delegate.scheduler(pool, worker));
   }
 
