@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
+import reactor.util.context.ContextView;
 
 /**
  * A decorator that catches the exceptions of a recorder, so that a faulty recorder can make metrics
@@ -77,6 +78,20 @@ final class SafeRecorder implements TransportRecorder {
   @Override
   public void partitions(BiPredicate<MemberId, PeerRecorder.Direction> partitioned) {
     runSafely(() -> recorder.partitions(partitioned));
+  }
+
+  @Override
+  public GroupSpan span(
+      PeerChannel channel,
+      PeerRecorder.Direction direction,
+      GroupRequest request,
+      ContextView context) {
+    GroupSpan span =
+        getSafely(() -> recorder.span(channel, direction, request, context), GroupSpan.NONE);
+    return span.equals(GroupSpan.NONE)
+        ? span
+        : new GroupSpan(
+            span.headers(), span.context(), outcome -> runSafely(() -> span.end().accept(outcome)));
   }
 
   @Override

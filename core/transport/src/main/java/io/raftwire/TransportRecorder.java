@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.BiPredicate;
 import reactor.core.publisher.Mono;
+import reactor.util.context.ContextView;
 
 /**
  * Records the metrics of a transport. Methods are called on I/O threads and on sending threads, so
@@ -38,8 +39,8 @@ public interface TransportRecorder {
 
   /**
    * Returns the recorder for requests from members that are neither peers nor remotes. They share
-   * one recorder, so that unknown senders cannot create new time series. A host and its transport
-   * each call this method, and use both results at the same time.
+   * one recorder, so that unknown senders cannot create new time series. A host, its transport and
+   * its client port each call this method, and use the results at the same time.
    */
   PeerRecorder unknownPeers(MemberId local);
 
@@ -80,6 +81,22 @@ public interface TransportRecorder {
    *     any thread
    */
   default void partitions(BiPredicate<MemberId, PeerRecorder.Direction> partitioned) {}
+
+  /**
+   * Starts the span of a request to a group, on the subscribing thread. See {@link
+   * GroupSpan#around}.
+   *
+   * @param channel {@code CLIENT} or {@code FORWARD}
+   * @param direction whether this process sends the request or has received it
+   * @param context the subscriber's, which may have the parent of a request that is sent
+   */
+  default GroupSpan span(
+      PeerChannel channel,
+      PeerRecorder.Direction direction,
+      GroupRequest request,
+      ContextView context) {
+    return GroupSpan.NONE;
+  }
 
   /**
    * Returns this member's current figures for the dashboards of its peers, as a JSON text of at

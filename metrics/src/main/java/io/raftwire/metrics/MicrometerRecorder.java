@@ -9,7 +9,10 @@ import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
+import io.raftwire.GroupRequest;
+import io.raftwire.GroupSpan;
 import io.raftwire.MemberId;
+import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.TransportRecorder;
@@ -28,6 +31,7 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
+import reactor.util.context.ContextView;
 
 /**
  * Publishes the activity of one transport as Micrometer meters.
@@ -52,6 +56,7 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
   private final Set<MeterNames> names;
   private final Tags tags;
   private final ObservationRegistry observations;
+  private final ObservationRegistry groupObservations;
   private final MeterSet transport;
   private final Clock clock;
   private final Reports reports;
@@ -72,6 +77,7 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
     this.names = builder.names;
     this.tags = builder.tags;
     this.observations = builder.observations;
+    this.groupObservations = builder.groupObservations;
     this.transport = new MeterSet(registry, tags, Map.of());
     if (!names.contains(MeterNames.RAFTWIRE)) {
       transport.close(); // etcd has no meters of this kind
@@ -112,6 +118,12 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
   @Override
   public void partitions(BiPredicate<MemberId, Direction> partitioned) {
     this.partitioned = partitioned;
+  }
+
+  @Override
+  public GroupSpan span(
+      PeerChannel channel, Direction direction, GroupRequest request, ContextView context) {
+    return RequestObserver.span(groupObservations, channel, direction, request, context);
   }
 
   @Override
@@ -197,6 +209,7 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
     private Set<MeterNames> names = EnumSet.of(MeterNames.RAFTWIRE);
     private Tags tags = Tags.empty();
     private ObservationRegistry observations = ObservationRegistry.NOOP;
+    private ObservationRegistry groupObservations = ObservationRegistry.NOOP;
 
     private Builder(MeterRegistry registry) {
       this.registry = Objects.requireNonNull(registry, "registry");
@@ -221,11 +234,18 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
     }
 
     /**
-     * Sets the registry that observes every message and snapshot POST, for tracing. See {@link
-     * RaftwireObservation}. Default: no observations.
+     * Sets the registry that observes every message and snapshot POST, and every request to a group
+     * that crosses the network, for tracing. See {@link RaftwireObservation}. Default: no
+     * observations.
      */
     public Builder observations(ObservationRegistry observations) {
       this.observations = Objects.requireNonNull(observations, "observations");
+      return groupObservations(observations);
+    }
+
+    /** Leaves out the POSTs, since each heartbeat to an unreachable peer would start a trace. */
+    Builder groupObservations(ObservationRegistry observations) {
+      this.groupObservations = Objects.requireNonNull(observations, "observations");
       return this;
     }
 

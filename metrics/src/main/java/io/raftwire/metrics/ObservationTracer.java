@@ -15,9 +15,6 @@ import reactor.util.context.ContextView;
 /** Creates an observation for each proposal and read of a node. Thread-safe. */
 final class ObservationTracer implements RequestTracer {
 
-  // ObservationThreadLocalAccessor.KEY, whose class needs the optional context-propagation library.
-  private static final String PARENT_KEY = "micrometer.observation";
-
   private final ObservationRegistry registry;
 
   private ObservationTracer(ObservationRegistry registry) {
@@ -54,7 +51,8 @@ final class ObservationTracer implements RequestTracer {
     if (observation.isNoop()) {
       return Span.NONE;
     }
-    if (context.<Object>getOrDefault(PARENT_KEY, null) instanceof Observation parent) {
+    if (context.<Object>getOrDefault(RequestObserver.PARENT_KEY, null)
+        instanceof Observation parent) {
       observation.parentObservation(parent);
     }
     return new ObservationSpan(observation.start());

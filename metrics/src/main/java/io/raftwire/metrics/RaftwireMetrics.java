@@ -31,14 +31,17 @@ public final class RaftwireMetrics {
 
   /**
    * Registers the meters of {@link #of(MeterRegistry)}, and makes each proposal and read a {@link
-   * RaftwireObservation}, as a child of the observation in the subscriber's Reactor context.
+   * RaftwireObservation}, as a child of the observation in the subscriber's Reactor context. The
+   * trace continues that of a client, or of a host that has forwarded the request.
    *
    * @param observations receives the observations; {@code NOOP} turns them off
    */
   public static NodeRecorder of(MeterRegistry registry, ObservationRegistry observations) {
     PooledBufferMetrics.ofDefaultAllocator().bindTo(registry);
     return new RaftNodeMetrics(
-        registry, MicrometerRecorder.builder(registry).build(), observations);
+        registry,
+        MicrometerRecorder.builder(registry).groupObservations(observations).build(),
+        observations);
   }
 
   /**
@@ -57,7 +60,10 @@ public final class RaftwireMetrics {
   public static HostRecorder ofHost(MeterRegistry registry, ObservationRegistry observations) {
     PooledBufferMetrics.ofDefaultAllocator().bindTo(registry);
     return new RaftHostMetrics(
-        registry, MicrometerRecorder.builder(registry).build(), group -> false, observations);
+        registry,
+        MicrometerRecorder.builder(registry).groupObservations(observations).build(),
+        group -> false,
+        observations);
   }
 
   /**

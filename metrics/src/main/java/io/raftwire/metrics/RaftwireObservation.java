@@ -13,6 +13,13 @@ public enum RaftwireObservation implements ObservationDocumentation {
    * context is a {@code SenderContext}, so that a tracer can add its headers.
    */
   REQUEST("raftwire.request"),
+  /**
+   * One attempt of a client or a host to send a request to a group, until its first response. Its
+   * context is a {@code SenderContext}.
+   */
+  CALL("raftwire.call"),
+  /** The other end of a {@link #CALL}. Its context is a {@code ReceiverContext}. */
+  SERVE("raftwire.serve"),
   /** One subscription to a node's {@code propose}, with the events commit and apply. */
   PROPOSE("raftwire.propose"),
   /** One subscription to a node's {@code proposeAll}. It has no events, since it may be endless. */
@@ -41,6 +48,8 @@ public enum RaftwireObservation implements ObservationDocumentation {
   public KeyName[] getLowCardinalityKeyNames() {
     return switch (this) {
       case REQUEST -> new KeyName[] {RaftwireTag.PEER, RaftwireTag.CHANNEL, RaftwireTag.REASON};
+      case CALL, SERVE ->
+          new KeyName[] {RaftwireTag.CHANNEL, RaftwireTag.KIND, RaftwireTag.OUTCOME};
       case PROPOSE, PROPOSE_ALL -> new KeyName[] {RaftwireTag.OUTCOME};
       case READ -> new KeyName[] {RaftwireTag.CONSISTENCY, RaftwireTag.OUTCOME};
     };
@@ -49,7 +58,7 @@ public enum RaftwireObservation implements ObservationDocumentation {
   @Override
   public Observation.Event[] getEvents() {
     return switch (this) {
-      case REQUEST, PROPOSE_ALL -> new Observation.Event[0];
+      case REQUEST, CALL, SERVE, PROPOSE_ALL -> new Observation.Event[0];
       case PROPOSE -> new Observation.Event[] {COMMIT, APPLY};
       case READ -> new Observation.Event[] {APPLY};
     };

@@ -20,11 +20,14 @@ public enum RaftwireTag implements KeyName {
   MEMORY("memory"),
   /** {@code peer} for a transport, or the name passed to {@link CertificateExpiryMetrics}. */
   CERTIFICATE("certificate"),
+  /** What a request to a group asks for. See {@link io.raftwire.GroupRequest.Kind}. */
+  KIND("kind"),
   /** The consistency of a read: {@code linearizable}, {@code lease} or {@code stale}. */
   CONSISTENCY("consistency"),
   /**
    * {@code success} or {@code failure}. An observation of a node has {@code cancelled}, {@code
-   * rejected}, {@code error} or a {@code RequestException.Reason} instead of the latter.
+   * rejected}, {@code error} or a {@code RequestException.Reason} instead of the latter, and that
+   * of a request to a group may have a {@code GroupResponse.Status}.
    */
   OUTCOME("outcome"),
   /** The position among a host's busiest groups, from 1 (the busiest) to 10. */

@@ -171,7 +171,7 @@ public final class DefaultRaftHost implements Host.Groups {
         .cluster(() -> Objects.requireNonNull(store.identity(Catalog.GROUP)).cluster());
     return router
         .start(access::serveHost)
-        .then(host.openClientPort(access::serveClient, config.recorder()::transport));
+        .then(host.openClientPort(access::serveClient, config.recorder().transport()));
   }
 
   private boolean claim() throws IOException {

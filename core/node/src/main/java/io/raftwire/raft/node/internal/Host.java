@@ -5,8 +5,11 @@ package io.raftwire.raft.node.internal;
 import com.google.protobuf.ByteString;
 import io.raftwire.ClientPort;
 import io.raftwire.GroupService;
+import io.raftwire.GroupSpan;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
+import io.raftwire.PeerChannel;
+import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportRecorder;
 import io.raftwire.internal.LogLimiter;
@@ -57,7 +60,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -258,16 +260,18 @@ final class Host implements Service {
   }
 
   /** Opens the client port, if there is one. It is closed after the last replica. */
-  Mono<Void> openClientPort(GroupService service, Supplier<TransportRecorder> recorder) {
+  Mono<Void> openClientPort(GroupService service, TransportRecorder recorder) {
     ClientPort port = config.clientPort();
     if (port == null) {
       return Mono.empty();
     }
+    GroupService traced =
+        GroupSpan.around(recorder, PeerChannel.CLIENT, Direction.RECEIVE, service);
     return Mono.defer(
             () ->
                 port.bind(
                     new ClientPort.Context(
-                        config.id(), service, recorder.get(), config.maxCommandBytes())))
+                        config.id(), traced, recorder, config.maxCommandBytes())))
         .doOnNext(
             listener -> {
               closeClientPort = listener.close();

@@ -67,7 +67,7 @@ public final class SingleGroupHost<C, R extends @Nullable Object, S extends Stat
     return host.onIoThread(this::openDirectory)
         .filter(opened -> spec.discovers())
         .flatMap(opened -> host.checkDirectory(DataDirectory.DEFAULT_GROUP, transport, peers))
-        .then(host.openClientPort(access::serveClient, spec.node().recorder()::transport));
+        .then(host.openClientPort(access::serveClient, spec.node().recorder().transport()));
   }
 
   private Flux<AdminEvent> backup(Set<Long> groups) {

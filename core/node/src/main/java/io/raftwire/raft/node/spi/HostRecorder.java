@@ -21,8 +21,8 @@ public interface HostRecorder {
   HostRecorder NONE = new HostRecorder() {};
 
   /**
-   * Returns the recorder for the host's transport. It receives the totals of all groups per pair of
-   * hosts, with host ids in the place of member ids. Called once.
+   * Returns the recorder for the host's transport and its client port. It receives the totals of
+   * all groups per pair of hosts, with host ids in the place of member ids. Called once.
    */
   default TransportRecorder transport() {
     return TransportRecorder.noop();

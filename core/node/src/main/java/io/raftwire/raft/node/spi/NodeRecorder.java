@@ -22,7 +22,7 @@ public interface NodeRecorder {
   /** A recorder that does nothing. */
   NodeRecorder NONE = new NodeRecorder() {};
 
-  /** Returns the recorder for the node's transport. Called once. */
+  /** Returns the recorder for the node's transport and its client port. Called once. */
   default TransportRecorder transport() {
     return TransportRecorder.noop();
   }

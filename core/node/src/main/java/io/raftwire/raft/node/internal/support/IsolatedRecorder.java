@@ -79,18 +79,24 @@ public final class IsolatedRecorder {
     return none.equals(result) ? none : decorator.apply(result);
   }
 
+  /** Calls the source once, since a second recorder could replace the meters of the first. */
+  private TransportRecorder shared(Supplier<TransportRecorder> source) {
+    return get(
+        () -> TransportRecorder.safe(requireNonNull(source.get())), TransportRecorder.noop());
+  }
+
   private final class Node implements NodeRecorder {
     private final NodeRecorder delegate;
+    private final TransportRecorder transport;
 
     Node(NodeRecorder delegate) {
       this.delegate = delegate;
+      this.transport = shared(delegate::transport);
     }
 
     @Override
     public TransportRecorder transport() {
-      return get(
-          () -> TransportRecorder.safe(requireNonNull(delegate.transport())),
-          TransportRecorder.noop());
+      return transport;
     }
 
     @Override
@@ -166,16 +172,16 @@ public final class IsolatedRecorder {
 
   private final class Host implements HostRecorder {
     private final HostRecorder delegate;
+    private final TransportRecorder transport;
 
     Host(HostRecorder delegate) {
       this.delegate = delegate;
+      this.transport = shared(delegate::transport);
     }
 
     @Override
     public TransportRecorder transport() {
-      return get(
-          () -> TransportRecorder.safe(requireNonNull(delegate.transport())),
-          TransportRecorder.noop());
+      return transport;
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.raftwire.GroupMessage;
 import io.raftwire.GroupRequest;
 import io.raftwire.GroupResponse;
 import io.raftwire.GroupService;
+import io.raftwire.GroupSpan;
 import io.raftwire.HostPeer;
 import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
@@ -19,6 +20,7 @@ import io.raftwire.MessageClass;
 import io.raftwire.MultiplexTransport;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
+import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.Raft;
@@ -118,7 +120,7 @@ public final class HostRouter implements HostTransport {
 
   /** Starts the transport and the host's reports, given the service for forwarded requests. */
   public Mono<Void> start(GroupService service) {
-    transport().serve(service);
+    transport().serve(traced(Direction.RECEIVE, service));
     FrameSubscriber frames =
         new FrameSubscriber(
             workers,
@@ -146,7 +148,11 @@ public final class HostRouter implements HostTransport {
 
   /** Passes an application's request to the host at a peer URL. */
   public Flux<GroupResponse> forward(PeerUrl url, GroupRequest request) {
-    return transport().forward(url, request);
+    return traced(Direction.SEND, one -> transport().forward(url, one)).exchange(request);
+  }
+
+  private GroupService traced(Direction direction, GroupService service) {
+    return GroupSpan.around(config.recorder().transport(), PeerChannel.FORWARD, direction, service);
   }
 
   /** Returns the URLs at which other hosts reach this one. */
