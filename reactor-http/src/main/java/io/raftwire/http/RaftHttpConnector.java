@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http;
 
+import io.raftwire.GroupSpan;
+import io.raftwire.PeerChannel;
+import io.raftwire.PeerRecorder.Direction;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.raftwire.ClusterId;
 import io.raftwire.GroupConnector;
@@ -38,6 +41,7 @@ public final class RaftHttpConnector implements GroupConnector {
 
   private final Connector connector;
   private final GroupClient client;
+  private final TransportRecorder tracer;
   private final Disposable certificates;
 
   private RaftHttpConnector(Builder builder) {
@@ -61,6 +65,7 @@ public final class RaftHttpConnector implements GroupConnector {
                 headers.set(HttpHeaderNames.AUTHORIZATION, authorization.get());
               }
             });
+    this.tracer = builder.recorder;
     this.certificates = tls == null ? () -> {} : tls.watch(NO_ID, builder.recorder);
   }
 
@@ -76,7 +81,7 @@ public final class RaftHttpConnector implements GroupConnector {
 
   @Override
   public Flux<GroupResponse> exchange(PeerUrl url, GroupRequest request) {
-    return client.exchange(url, request);
+    return GroupSpan.around(tracer, PeerChannel.CLIENT, Direction.SEND, one -> client.exchange(url, one)).exchange(request);
   }
 
   @Override
@@ -114,7 +119,7 @@ public final class RaftHttpConnector implements GroupConnector {
       return this;
     }
 
-    /** Sets the recorder, which gets the bytes as those of the unknown peers of member 0. */
+    /** Sets the recorder, which gets the bytes as those of the unknown peers of member 0, and starts the {@link GroupSpan} of each request. */
     public Builder recorder(TransportRecorder recorder) {
       this.recorder = TransportRecorder.safe(Objects.requireNonNull(recorder, "recorder"));
       return this;
