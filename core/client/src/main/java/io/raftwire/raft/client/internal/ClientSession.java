@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
+import reactor.util.context.ContextView;
 
 /**
  * Numbers the commands of a client or a host, so that each group applies them at most once (Raft
@@ -50,7 +51,7 @@ public final class ClientSession implements GroupService {
   @Override
   public Flux<GroupResponse> exchange(GroupRequest request) {
     return request.kind() == Kind.COMMAND && request.session() == null
-        ? Flux.defer(new Command(request)::join)
+        ? Flux.deferContextual(new Command(request)::join)
         : router.exchange(request);
   }
 
@@ -111,10 +112,11 @@ public final class ClientSession implements GroupService {
       this.request = request;
     }
 
-    synchronized Mono<GroupResponse> join() {
+    synchronized Mono<GroupResponse> join(ContextView context) {
       if (attempt == null) {
         // The attempt goes on after a cancellation, so that a later subscriber gets its outcome.
-        attempt = Mono.defer(this::start).doOnNext(this::finish).cache();
+        // The cache would then lose the context, and with it the caller's trace.
+        attempt = Mono.defer(this::start).doOnNext(this::finish).contextWrite(context).cache();
       }
       return attempt;
     }

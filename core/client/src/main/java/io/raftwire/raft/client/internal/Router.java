@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
+import reactor.util.context.Context;
 
 /**
  * Sends a request to one process after another, until one serves it or the timeout has passed. A
@@ -91,6 +92,8 @@ public final class Router implements GroupService {
               .timeout(pingInterval.multipliedBy(2), timers)
               .onErrorReturn(false)
               .doOnNext(up -> down = !up)
+              // The shared ping must not have the context of the caller that happens to start it.
+              .contextWrite(any -> Context.empty())
               .cache(pingInterval, timers);
     }
   }
