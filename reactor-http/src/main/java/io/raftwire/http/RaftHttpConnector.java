@@ -2,16 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http;
 
-import io.raftwire.GroupSpan;
-import io.raftwire.PeerChannel;
-import io.raftwire.PeerRecorder.Direction;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.raftwire.ClusterId;
 import io.raftwire.GroupConnector;
 import io.raftwire.GroupRequest;
 import io.raftwire.GroupResponse;
+import io.raftwire.GroupSpan;
 import io.raftwire.MemberId;
+import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
+import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.PeerUrl;
 import io.raftwire.TransportRecorder;
 import io.raftwire.http.client.Connector;
@@ -81,7 +81,9 @@ public final class RaftHttpConnector implements GroupConnector {
 
   @Override
   public Flux<GroupResponse> exchange(PeerUrl url, GroupRequest request) {
-    return GroupSpan.around(tracer, PeerChannel.CLIENT, Direction.SEND, one -> client.exchange(url, one)).exchange(request);
+    return GroupSpan.around(
+            tracer, PeerChannel.CLIENT, Direction.SEND, one -> client.exchange(url, one))
+        .exchange(request);
   }
 
   @Override
@@ -119,7 +121,10 @@ public final class RaftHttpConnector implements GroupConnector {
       return this;
     }
 
-    /** Sets the recorder, which gets the bytes as those of the unknown peers of member 0, and starts the {@link GroupSpan} of each request. */
+    /**
+     * Sets the recorder, which gets the bytes as those of the unknown peers of member 0, and starts
+     * the {@link GroupSpan} of each request.
+     */
     public Builder recorder(TransportRecorder recorder) {
       this.recorder = TransportRecorder.safe(Objects.requireNonNull(recorder, "recorder"));
       return this;
