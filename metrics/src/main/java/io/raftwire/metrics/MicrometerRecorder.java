@@ -109,8 +109,11 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
 
   @Override
   public PeerRecorder unknownPeers(MemberId local) {
-    member = local;
-    reports.show(local);
+    // A client has the ID 0, and must not displace a member that shares its registry.
+    if (local.value() != 0) {
+      member = local;
+      reports.show(local);
+    }
     // A host and its transport each have such a recorder, so one must not replace the other.
     return recorder(local, UNKNOWN, new Object());
   }

@@ -40,7 +40,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       "raftwire.sent.wire.bytes",
       COUNTER,
       "bytes",
-      "Bytes written to the sockets, including HTTP framing and TLS",
+      "Bytes written to the sockets of peers and clients, including HTTP framing and TLS",
       PEER,
       CHANNEL),
   /** Messages received. */
@@ -59,7 +59,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       "raftwire.received.wire.bytes",
       COUNTER,
       "bytes",
-      "Bytes read from the sockets, including HTTP framing and TLS",
+      "Bytes read from the sockets of peers and clients, including HTTP framing and TLS",
       PEER,
       CHANNEL),
   /** Bytes that compression has saved. */

@@ -4,6 +4,7 @@ package io.raftwire.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.PeerChannel;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -35,6 +36,12 @@ class MetersTableTest {
     StringBuilder text = new StringBuilder();
     text.append("<!-- Generated from the DocumentedMeter enums by MetersTableTest. -->\n");
     section(text, "Raftwire naming scheme", RaftwireMeter.values());
+    text.append("\nThe values of `channel` are ")
+        .append(
+            Stream.of(PeerChannel.values())
+                .map(one -> code(one.label()))
+                .collect(Collectors.joining(", ")))
+        .append(".\nAll clients share the `peer` `unknown`.\n");
     section(text, "Node, and in part a host", NodeMeter.values());
     section(text, "Host with many groups", HostMeter.values());
     text.append("\n## etcd naming scheme\n\n");

@@ -7,18 +7,26 @@ import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.search.Search;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.raftwire.ClusterId;
+import io.raftwire.GroupConnector;
+import io.raftwire.GroupRequest;
 import io.raftwire.MemberId;
+import io.raftwire.MultiplexTransport;
+import io.raftwire.PeerUrl;
+import io.raftwire.http.RaftHttpConnector;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.metrics.MeteredHost.Discard;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,22 +38,26 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Compares the wire bytes of three members with the kernel's counters for their connections. */
+/**
+ * Compares the wire bytes of members and clients with the kernel's counters for their connections.
+ */
 @Tag("interop")
 class SocketBytesInteropTest {
 
   private static final Duration BOUND = Duration.ofSeconds(90);
   private static final Pattern RECEIVED = Pattern.compile("bytes_received:(\\d+)");
 
-  private final List<Integer> ports = Stream.generate(Program::freePort).limit(3).toList();
+  private List<Integer> ports = Stream.generate(Program::freePort).limit(3).toList();
   private final List<MeterRegistry> registries =
-      Stream.<MeterRegistry>generate(SimpleMeterRegistry::new).limit(3).toList();
+      Stream.<MeterRegistry>generate(SimpleMeterRegistry::new).limit(6).toList();
   private final List<Mono<Void>> kills = new ArrayList<>();
 
   @TempDir private Path directory;
@@ -67,6 +79,93 @@ class SocketBytesInteropTest {
     assertAgreement("idle", Mono.delay(Duration.ofSeconds(3)));
     assertAgreement("small commands", propose(node, 500, 10));
     assertAgreement("large commands", propose(node, 50, 200_000));
+  }
+
+  @Test
+  void clientsAndForwardedRequestsAreChannelsOfTheirOwn() throws Exception {
+    Program.require("ss", "iproute2");
+    try (CountingProxy clients = new CountingProxy();
+        CountingProxy forwards = new CountingProxy();
+        FiveHosts cluster =
+            new FiveHosts(
+                directory,
+                (host, id) ->
+                    host.recorder(RaftwireMetrics.ofHost(registries.get(id - 1)))
+                        .transport(
+                            context ->
+                                forwardingVia(forwards, RaftHttpTransport.multiplex(context))))) {
+      clients.forwardTo(cluster.clientUrl);
+      forwards.forwardTo(cluster.peerUrls.get(0));
+      // The kernel lists the connections behind the proxies, which carry the same bytes.
+      ports =
+          Stream.concat(cluster.peerUrls.stream(), Stream.of(cluster.clientUrl))
+              .map(url -> PeerUrl.parse(url).port())
+              .toList();
+      cluster.start();
+      GroupConnector connector =
+          RaftHttpConnector.builder()
+              .recorder(MicrometerRecorder.builder(registries.get(5)).build())
+              .build();
+      RaftGroup<String, String, String, String> group =
+          cluster.client(clients.url(), connector).group(FiveHosts.GROUP);
+      Disposable watch = group.watch("w".repeat(5000)).retry().subscribe();
+
+      assertAgreement(
+          "small commands", Flux.range(0, 500).flatMap(n -> group.propose("x"), 4).then());
+      assertAgreement(
+          "large commands",
+          Flux.range(0, 30).flatMap(n -> group.propose("x".repeat(200_000)), 4).then());
+      assertAgreement(
+          "queries", Flux.range(0, 200).flatMap(n -> group.read("x".repeat(5000)), 4).then());
+
+      assertChannel("client", clients, registries.get(5), registries.get(4));
+      assertChannel("forward", forwards, registries.get(4), registries.get(0));
+      watch.dispose();
+      for (MeterRegistry withoutPort : registries.subList(0, 4)) {
+        assertThat(Search.in(withoutPort).tag("channel", "client").meters()).isEmpty();
+      }
+      assertThat(Search.in(registries.get(4)).tag("channel", "client").meters()).hasSize(2);
+      assertThat(registries.get(4).get("raftwire.peer.active").gauges()).hasSize(4);
+    }
+  }
+
+  /** Returns a transport that sends every forwarded request to a proxy. */
+  private static MultiplexTransport forwardingVia(CountingProxy proxy, MultiplexTransport real) {
+    return (MultiplexTransport)
+        Proxy.newProxyInstance(
+            MultiplexTransport.class.getClassLoader(),
+            new Class<?>[] {MultiplexTransport.class},
+            (self, method, arguments) ->
+                method.getName().equals("forward")
+                    ? real.forward(PeerUrl.parse(proxy.url()), (GroupRequest) arguments[1])
+                    : method.invoke(real, arguments));
+  }
+
+  private static void assertChannel(
+      String channel, CountingProxy proxy, MeterRegistry sender, MeterRegistry receiver) {
+    await()
+        .atMost(BOUND)
+        .untilAsserted(
+            () -> {
+              assertThat(proxy.toServer.get())
+                  .as("requests of %s", channel)
+                  .isEqualTo(bytes(sender, "sent", channel))
+                  .isEqualTo(bytes(receiver, "received", channel));
+              assertThat(proxy.toClient.get())
+                  .as("responses of %s", channel)
+                  .isEqualTo(bytes(receiver, "sent", channel))
+                  .isEqualTo(bytes(sender, "received", channel));
+            });
+  }
+
+  private static long bytes(MeterRegistry registry, String direction, String channel) {
+    return registry
+        .get("raftwire." + direction + ".wire.bytes")
+        .tag("channel", channel)
+        .counters()
+        .stream()
+        .mapToLong(counter -> (long) counter.count())
+        .sum();
   }
 
   private static Mono<?> propose(RaftNode<String, String, Discard> node, int count, int bytes) {
@@ -126,7 +225,7 @@ class SocketBytesInteropTest {
         .mapToDouble(
             name ->
                 registries.stream()
-                    .flatMap(registry -> registry.get(name).counters().stream())
+                    .flatMap(registry -> registry.find(name).counters().stream())
                     .mapToDouble(Counter::count)
                     .sum())
         .toArray();

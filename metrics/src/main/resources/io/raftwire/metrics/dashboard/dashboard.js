@@ -15,7 +15,8 @@ const RECEIVED = 'raftwire.received.wire.bytes';
 const SAVED = 'raftwire.compression.saved.bytes';
 const DROPPED = 'raftwire.dropped.messages';
 const COMMITTED = 'etcd.server.proposals.committed';
-const CHANNELS = ['msgapp', 'message', 'pipeline', 'snapshot', 'probe', 'control'];
+const CHANNELS = ['msgapp', 'message', 'pipeline', 'snapshot', 'probe', 'control', 'forward', 'client'];
+const NON_PEERS = {unknown: 'others', clients: 'clients'};
 
 const url = file => new URL(file, import.meta.url);
 
@@ -114,12 +115,12 @@ function viewOf(data, cluster, settings, extension) {
   }
 
   const links = meters.groups([SENT, RECEIVED], ['source', 'peer'])
-    .filter(filter => filter.peer !== 'unknown' || meters.now(RECEIVED, filter) > 0)
+    .filter(filter => !NON_PEERS[filter.peer] || meters.now(RECEIVED, filter) > 0)
     .map((filter, color) => ({
       filter,
       color,
-      label: filter.source && !meters.source ? `${filter.source} ↔ ${nameOf(filter.peer)}` : filter.peer === 'unknown' ? 'others' : titleOf(filter.peer),
-      state: filter.peer === 'unknown' ? 'not a peer' : stateOf(filter),
+      label: filter.source && !meters.source ? `${filter.source} ↔ ${nameOf(filter.peer)}` : NON_PEERS[filter.peer] ?? titleOf(filter.peer),
+      state: NON_PEERS[filter.peer] ? 'not a peer' : stateOf(filter),
     }));
   return {
     meters, cluster, nameOf, titleOf, members, local, leader, links, stateOf, isHost,

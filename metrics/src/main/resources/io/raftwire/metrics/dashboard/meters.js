@@ -48,7 +48,8 @@ export class Meters {
     const traffic = all.filter(one => one.name === 'raftwire.sent.wire.bytes' || one.name === 'raftwire.node.ready');
     const keys = [...new Set(traffic.flatMap(one => Object.keys(one.tags)))]
       .filter(key => !OWN_TAGS.includes(key) && new Set(traffic.map(one => one.tags[key]).filter(Boolean)).size > 1);
-    const label = one => ({...one, tags: {...one.tags, source: keys.filter(key => key in one.tags).map(key => `${key} ${one.tags[key]}`).join(', ')}});
+    // The page shows all clients as one link, apart from the other senders that are not peers.
+    const label = one => ({...one, tags: {...one.tags, ...one.tags.channel === 'client' && {peer: 'clients'}, source: keys.filter(key => key in one.tags).map(key => `${key} ${one.tags[key]}`).join(', ')}});
     this.data = data;
     this.#sampled = data.times.map((time, i) => all.some(one => one.values[i] !== null));
     this.sources = [...new Set(traffic.map(one => label(one).tags.source))].filter(Boolean).sort();

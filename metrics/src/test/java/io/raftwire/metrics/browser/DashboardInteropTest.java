@@ -30,8 +30,10 @@ import io.raftwire.RaftTransport;
 import io.raftwire.TransportFactory;
 import io.raftwire.faults.Faults;
 import io.raftwire.faults.FaultyTransport;
+import io.raftwire.http.RaftHttpConnector;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.metrics.FiveHosts;
 import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.metrics.Program;
 import io.raftwire.metrics.RaftwireMetrics;
@@ -390,6 +392,46 @@ class DashboardInteropTest {
     assertThat(page.locator("#timeline")).containsText("No quorum in 1 of the groups");
     page.screenshot(
         new Page.ScreenshotOptions().setPath(Path.of("target", "two-dead.png")).setFullPage(true));
+  }
+
+  @Test
+  void aHostForwardsTheRequestsOfAClient() {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    FiveHosts cluster =
+        new FiveHosts(
+            directory,
+            (host, id) ->
+                host.recorder(
+                    RaftwireMetrics.ofHost(id == 5 ? registry : new SimpleMeterRegistry())));
+    resources.push(cluster);
+    cluster.start();
+    Page page = open(dashboard(registry).serve(0), 1280, ColorScheme.LIGHT);
+    assertThat(page.locator("#peers strong")).hasText("4 of 4");
+    assertThat(page.locator("#links")).not().containsText("client");
+
+    var group =
+        cluster.client(cluster.clientUrl, RaftHttpConnector.create()).group(FiveHosts.GROUP);
+    var load =
+        Mono.defer(() -> group.propose("x".repeat(2000)).then(group.read("y".repeat(1000))))
+            .delayElement(Duration.ofMillis(50))
+            .repeat()
+            .retry()
+            .subscribe();
+    resources.push(load::dispose);
+
+    assertThat(page.locator("#links tr.peer", text("clients"))).containsText("not a peer");
+    assertThat(page.locator("#links tr.channel", text("client"))).hasCount(1);
+    assertThat(page.locator("#links tr.channel", text("forward")).first()).isVisible();
+    assertThat(page.locator("#peers strong")).hasText("4 of 4");
+    assertThat(page.locator("#members tbody tr")).hasCount(5);
+    assertThat(page.locator("#leaders tbody tr")).hasCount(5);
+    Locator legend = page.locator("figure", text("Bytes received")).locator(".legend");
+    assertThat(legend).containsText("clients: ");
+    page.getByText("By channel").click();
+    assertThat(legend).containsText(Pattern.compile("forward: [1-9].*client: [1-9]"));
+    assertTotals(page, registry);
+    page.screenshot(
+        new Page.ScreenshotOptions().setPath(Path.of("target", "clients.png")).setFullPage(true));
   }
 
   private static Set<MemberId> ids(int... hosts) {
