@@ -3,6 +3,7 @@
 package io.raftwire.examples.bench;
 
 import io.raftwire.PeerUrls;
+import io.raftwire.examples.bench.node.ClientCommand;
 import io.raftwire.examples.bench.node.GroupsCommand;
 import io.raftwire.examples.bench.node.NodeCommand;
 import io.raftwire.examples.learner.cluster.ClusterException;
@@ -18,6 +19,7 @@ import picocli.CommandLine.TypeConversionException;
     subcommands = {
       Compare.class,
       NodeCommand.class,
+      ClientCommand.class,
       GroupsCommand.class,
       Replica.class,
       Simulate.class

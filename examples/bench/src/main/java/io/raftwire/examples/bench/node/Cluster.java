@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
-/** The members of one library's cluster, in this JVM. Their state machines count the commands. */
+/** One library's members in this JVM, or their client. The state machines count the commands. */
 interface Cluster {
 
   /** Starts the lines of standard output that are responses; libraries and agents print others. */
@@ -21,6 +22,9 @@ interface Cluster {
 
   /** Returns the leader, if one is ready for proposals. */
   Optional<Proposer> leader();
+
+  /** Returns the number of commands that each member in this JVM has applied. */
+  List<Long> applied();
 
   /** Waits up to a minute for a leader. */
   default Proposer awaitLeader() throws IOException, InterruptedException {
@@ -35,10 +39,30 @@ interface Cluster {
     throw new IOException("no leader was elected within a minute");
   }
 
+  /** Responds to {@code load IN_FLIGHT MILLISECONDS}, and to {@code applied}. */
+  default String respond(String... request) throws IOException, InterruptedException {
+    return switch (request[0]) {
+      case "load" -> load(awaitLeader(), request);
+      case "applied" -> applied().stream().map(String::valueOf).collect(Collectors.joining(" "));
+      default -> throw new IOException("unknown request: " + request[0]);
+    };
+  }
+
+  /**
+   * Runs the load of a request. Returns the number of commands, and the elapsed time and the median
+   * and 99th percentile latency in nanoseconds.
+   */
+  static String load(Proposer proposer, String... request)
+      throws IOException, InterruptedException {
+    Load load = Load.start(proposer, Integer.parseInt(request[1]), Load.BYTES);
+    Thread.sleep(Long.parseLong(request[2]));
+    Load.Result result = load.stop();
+    return result.count() + " " + result.nanos() + " " + result.p50() + " " + result.p99();
+  }
+
   /**
    * Runs a contender's process until standard input is closed, and exits. It responds once when the
-   * cluster is ready, and then to each line {@code IN_FLIGHT MILLISECONDS} with the number of
-   * commands, the elapsed time, and the median and 99th percentile latency, in nanoseconds.
+   * cluster is ready, and then to each line; see {@link #respond}.
    *
    * @param args the directory, then one port per member
    */
@@ -51,19 +75,7 @@ interface Cluster {
       BufferedReader input =
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
       for (String line = input.readLine(); line != null; line = input.readLine()) {
-        String[] request = line.split(" ", -1);
-        Load load = Load.start(cluster.awaitLeader(), Integer.parseInt(request[0]), Load.BYTES);
-        Thread.sleep(Long.parseLong(request[1]));
-        Load.Result result = load.stop();
-        System.out.println(
-            RESPONSE
-                + result.count()
-                + " "
-                + result.nanos()
-                + " "
-                + result.p50()
-                + " "
-                + result.p99());
+        System.out.println(RESPONSE + cluster.respond(line.split(" ", -1)));
       }
       System.exit(0);
     } catch (Throwable e) { // the libraries' threads would keep the process alive
@@ -72,7 +84,7 @@ interface Cluster {
     }
   }
 
-  /** Starts a cluster with one member per port of 127.0.0.1, and its files in a directory. */
+  /** Starts a member per port of 127.0.0.1, or their client, with its files in a directory. */
   interface Factory {
     Cluster start(Path directory, List<Integer> ports) throws Exception;
   }

@@ -14,7 +14,7 @@ import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** The contenders of the node and groups benchmarks. */
+/** The contenders of the node, client and groups benchmarks. */
 enum Library {
   RAFTWIRE("Raftwire"),
   SOFAJRAFT("SofaJraft"),
@@ -31,6 +31,10 @@ enum Library {
 
   String mainClass() {
     return Library.class.getPackageName() + "." + adapter + "Cluster";
+  }
+
+  String clientClass() {
+    return Library.class.getPackageName() + "." + adapter + "Client";
   }
 
   String hostClass() {

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
+import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.RaftNode;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,16 +38,35 @@ final class RaftwireCluster implements Cluster, AutoCloseable {
     this.directory = directory;
     this.settings = settings;
     for (int port : ports) {
-      members.put(MemberId.of(members.size() + 1L), PeerUrls.of("http://127.0.0.1:" + port));
+      members.put(MemberId.of(members.size() + 1L), PeerUrls.of(url(port)));
     }
     members.keySet().forEach(id -> nodes.add(build(id)));
     Flux.fromIterable(nodes).flatMap(RaftNode::start).blockLast();
     nodes.get(0).found().retry(10).block();
   }
 
-  /** Runs the contender's process, with the default settings; see {@link Cluster#serve}. */
+  /**
+   * Runs the contender's process, with the default settings; see {@link Cluster#serve}. Any ports
+   * after the third are the members' client ports.
+   */
   public static void main(String[] args) {
-    Cluster.serve(args, (directory, ports) -> new RaftwireCluster(directory, ports, node -> {}));
+    Cluster.serve(
+        args,
+        (directory, ports) -> {
+          Iterator<Integer> clientPorts = ports.listIterator(3);
+          return new RaftwireCluster(
+              directory,
+              ports.subList(0, 3),
+              node -> {
+                if (clientPorts.hasNext()) {
+                  node.clientPort(RaftHttpClientPort.at(url(clientPorts.next())));
+                }
+              });
+        });
+  }
+
+  static String url(int port) {
+    return "http://127.0.0.1:" + port;
   }
 
   private RaftNode<ByteString, Long, Counter> build(MemberId id) {
@@ -76,6 +97,11 @@ final class RaftwireCluster implements Cluster, AutoCloseable {
   @Override
   public Optional<Proposer> leader() {
     return leaderNode().map(RaftwireCluster::proposer);
+  }
+
+  @Override
+  public List<Long> applied() {
+    return Flux.fromIterable(nodes).concatMap(node -> node.read(Counter::count)).toStream().toList();
   }
 
   static Proposer proposer(RaftNode<ByteString, Long, Counter> node) {

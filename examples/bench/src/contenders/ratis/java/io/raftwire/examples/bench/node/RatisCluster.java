@@ -7,16 +7,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
+import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -29,15 +32,14 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.TimeDuration;
 
-/** Ratis over gRPC. Proposals go directly to the leader's server, without a client connection. */
+/** Ratis over gRPC. Local proposals go directly to the leader's server, without a client connection. */
 final class RatisCluster implements Cluster {
 
-  private final RaftGroupId groupId = RaftGroupId.randomId();
   private final Submitter submitter = new Submitter();
   private final List<RaftServer.Division> members = new ArrayList<>();
 
   private RatisCluster(Path directory, List<Integer> ports) throws IOException {
-    RaftGroup group = RaftGroup.valueOf(groupId, ports.stream().map(RatisCluster::peer).toList());
+    RaftGroup group = group(ports);
     for (int port : ports) {
       RaftServer server =
           RaftServer.newBuilder()
@@ -48,7 +50,7 @@ final class RatisCluster implements Cluster {
               .setOption(RaftStorage.StartupOption.FORMAT)
               .build();
       server.start();
-      members.add(server.getDivision(groupId));
+      members.add(server.getDivision(group.getGroupId()));
     }
   }
 
@@ -56,6 +58,11 @@ final class RatisCluster implements Cluster {
   public static void main(String[] args) {
     System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "error");
     Cluster.serve(args, RatisCluster::new);
+  }
+
+  static RaftGroup group(List<Integer> ports) {
+    return RaftGroup.valueOf(
+        RaftGroupId.valueOf(new UUID(1, 0)), ports.stream().map(RatisCluster::peer).toList());
   }
 
   static RaftPeer peer(int port) {
@@ -85,6 +92,24 @@ final class RatisCluster implements Cluster {
         .filter(member -> member.getInfo().isLeaderReady())
         .findFirst()
         .map(submitter::proposer);
+  }
+
+  @Override
+  public List<Long> applied() {
+    return members.stream().map(member -> ((Counter) member.getStateMachine()).count).toList();
+  }
+
+  static BiConsumer<RaftClientReply, Throwable> callback(
+      Runnable onSuccess, Consumer<Throwable> onFailure) {
+    return (reply, failure) -> {
+      if (failure != null) {
+        onFailure.accept(failure);
+      } else if (reply.isSuccess()) {
+        onSuccess.run();
+      } else {
+        onFailure.accept(new IOException(reply.toString()));
+      }
+    };
   }
 
   /** A submission takes the log's lock, so it must not run on the thread that applies commands. */
@@ -117,16 +142,7 @@ final class RatisCluster implements Cluster {
         // RaftServer's method of this name makes the same call on another thread, and waits for it.
         ((RaftClientAsynchronousProtocol) leader)
             .submitClientRequestAsync(request)
-            .whenComplete(
-                (reply, failure) -> {
-                  if (failure != null) {
-                    onFailure.accept(failure);
-                  } else if (reply.isSuccess()) {
-                    onSuccess.run();
-                  } else {
-                    onFailure.accept(new IOException(reply.toString()));
-                  }
-                });
+            .whenComplete(callback(onSuccess, onFailure));
       } catch (IOException e) {
         onFailure.accept(e);
       }
@@ -135,7 +151,7 @@ final class RatisCluster implements Cluster {
 
   static final class Counter extends BaseStateMachine {
 
-    private long count;
+    private volatile long count; // one thread writes it
 
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {

@@ -12,6 +12,8 @@ import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.rpc.RpcContext;
+import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -23,12 +25,17 @@ import java.util.Optional;
 /** SOFAJRaft with its defaults: Bolt, RocksDB, pipelined replication and fsync. */
 final class SofaJraftCluster implements Cluster {
 
+  static final String GROUP = "bench";
+
   private final List<Node> nodes = new ArrayList<>();
 
   private SofaJraftCluster(Path directory, List<Integer> ports) throws IOException {
     for (int port : ports) {
       NodeOptions options = options(directory.resolve("member-" + port), ports);
-      nodes.add(new RaftGroupService("bench", peer(port), options).start());
+      RaftGroupService service = new RaftGroupService(GROUP, peer(port), options);
+      Node node = service.start();
+      service.getRpcServer().registerProcessor(new Commands(proposer(node)));
+      nodes.add(node);
     }
   }
 
@@ -36,10 +43,14 @@ final class SofaJraftCluster implements Cluster {
     return new PeerId("127.0.0.1", port);
   }
 
+  static Configuration configuration(List<Integer> ports) {
+    return new Configuration(ports.stream().map(SofaJraftCluster::peer).toList());
+  }
+
   static NodeOptions options(Path home, List<Integer> ports) throws IOException {
     Files.createDirectories(home);
     NodeOptions options = new NodeOptions();
-    options.setInitialConf(new Configuration(ports.stream().map(SofaJraftCluster::peer).toList()));
+    options.setInitialConf(configuration(ports));
     options.setFsm(new Counter());
     options.setLogUri(home.resolve("log").toString());
     options.setRaftMetaUri(home.resolve("meta").toString());
@@ -60,6 +71,11 @@ final class SofaJraftCluster implements Cluster {
     return nodes.stream().filter(Node::isLeader).findFirst().map(SofaJraftCluster::proposer);
   }
 
+  @Override
+  public List<Long> applied() {
+    return nodes.stream().map(node -> ((Counter) node.getOptions().getFsm()).count).toList();
+  }
+
   static Proposer proposer(Node node) {
     return (command, onSuccess, onFailure) -> {
       Closure done =
@@ -74,9 +90,26 @@ final class SofaJraftCluster implements Cluster {
     };
   }
 
+  /** Serves {@link SofaJraftClient}. The response is true, or the text of the failure. */
+  private record Commands(Proposer proposer) implements RpcProcessor<byte[]> {
+
+    @Override
+    public void handleRequest(RpcContext context, byte[] command) {
+      proposer.propose(
+          command,
+          () -> context.sendResponse(true),
+          failure -> context.sendResponse(failure.toString()));
+    }
+
+    @Override
+    public String interest() {
+      return byte[].class.getName();
+    }
+  }
+
   private static final class Counter extends StateMachineAdapter {
 
-    private long count;
+    private volatile long count; // one thread writes it
 
     @Override
     public void onApply(Iterator entries) {

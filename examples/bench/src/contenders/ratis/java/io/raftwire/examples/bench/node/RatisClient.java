@@ -1,0 +1,49 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.bench.node;
+
+import java.util.List;
+import java.util.Optional;
+import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.client.RaftClientConfigKeys;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+
+/** Ratis's asynchronous client over gRPC, which finds the leader itself. */
+final class RatisClient implements Cluster {
+
+  private final RaftClient client;
+
+  private RatisClient(List<Integer> ports) {
+    RaftProperties properties = new RaftProperties();
+    // With the default of 100, any further command would block the thread that sends it.
+    RaftClientConfigKeys.Async.setOutstandingRequestsMax(properties, Integer.MAX_VALUE);
+    client =
+        RaftClient.newBuilder()
+            .setRaftGroup(RatisCluster.group(ports))
+            .setProperties(properties)
+            .build();
+  }
+
+  /** Runs the client's process; see {@link Cluster#serve}. */
+  public static void main(String[] args) {
+    System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "error");
+    Cluster.serve(args, (directory, ports) -> new RatisClient(ports));
+  }
+
+  @Override
+  public Optional<Proposer> leader() {
+    return Optional.of(
+        (command, onSuccess, onFailure) ->
+            client
+                .async()
+                .send(Message.valueOf(UnsafeByteOperations.unsafeWrap(command)))
+                .whenComplete(RatisCluster.callback(onSuccess, onFailure)));
+  }
+
+  @Override
+  public List<Long> applied() {
+    return List.of();
+  }
+}

@@ -1,0 +1,84 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.bench.node;
+
+import io.raftwire.examples.bench.node.Processes.Measurement;
+import io.raftwire.examples.bench.node.Workspace.Jvm;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.ToDoubleFunction;
+import picocli.CommandLine.Command;
+
+/** Measures the proposals of a client in a process of its own. */
+@Command(
+    name = "client",
+    description = {
+      "Measures the remote clients of Raftwire, SOFAJRaft and Ratis under the same workload.",
+      "",
+      "Each contender has the process of the node benchmark, and a second one with its client,"
+          + " which sends commands of 128 bytes to the leader. With 1 in flight, Raftwire's local"
+          + " proposal and the round trip of a PING are also measured. A failed command aborts the"
+          + " run, and so does a member that has not applied as many as were acknowledged. The"
+          + " defaults take about four minutes.",
+      ""
+    },
+    sortOptions = false,
+    mixinStandardHelpOptions = true)
+public final class ClientCommand extends RoundsCommand {
+
+  /** The duration of a measurement of local proposals, and of one of PINGs. */
+  private static final long MILLIS = 1000;
+
+  private final List<Latencies> latencies = new ArrayList<>();
+
+  ClientCommand() {
+    super(1, 16, 256);
+  }
+
+  @Override
+  Processes start(Library library, Workspace workspace) throws IOException {
+    // Only Raftwire serves its clients on ports of their own.
+    List<Integer> ports = workspace.ports(library == Library.RAFTWIRE ? 6 : 3);
+    List<Integer> clientPorts = ports.subList(ports.size() - 3, ports.size());
+    Jvm members = startJvm(library, library.mainClass(), workspace, ports);
+    return new Processes(members, startJvm(library, library.clientClass(), workspace, clientPorts));
+  }
+
+  @Override
+  void after(Processes processes, int concurrency, Measurement remote, boolean counted)
+      throws IOException, InterruptedException {
+    if (processes.library() == Library.RAFTWIRE && concurrency == 1) {
+      Measurement local = processes.local(MILLIS);
+      Measurement ping = processes.ping(MILLIS);
+      if (counted) {
+        latencies.add(new Latencies(remote.p50Millis(), local.p50Millis(), ping.p50Millis()));
+      }
+    }
+  }
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    int status = super.call();
+    if (!latencies.isEmpty()) {
+      System.out.printf("%nRaftwire with 1 in flight, medians of the rounds' p50:%n%n");
+      System.out.println("| | Median | In each round |");
+      System.out.println("|---|---|---|");
+      print("remote command, ms", Latencies::remote);
+      print("local proposal, ms", Latencies::local);
+      print("PING, ms", Latencies::ping);
+      print("(remote - local) / PING", round -> (round.remote() - round.local()) / round.ping());
+    }
+    return status;
+  }
+
+  private void print(String name, ToDoubleFunction<Latencies> quantity) {
+    Samples samples = new Samples(latencies.stream().mapToDouble(quantity));
+    System.out.printf(
+        Locale.ROOT, "| %s | %.3f | %s |%n", name, samples.median(), samples.format("%.3f"));
+  }
+
+  /** The median latencies of one round, in milliseconds. */
+  private record Latencies(double remote, double local, double ping) {}
+}

@@ -1,0 +1,73 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.bench.node;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.raftwire.GroupConnector;
+import io.raftwire.GroupRequest;
+import io.raftwire.GroupResponse;
+import io.raftwire.PeerUrl;
+import io.raftwire.http.RaftHttpConnector;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.Codecs;
+import io.raftwire.raft.client.RaftClient;
+import io.raftwire.raft.client.RaftGroup;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Raftwire's client with the default settings. It is given one URL, and finds the leader. */
+final class RaftwireClient implements Cluster {
+
+  private final GroupConnector connector = RaftHttpConnector.create();
+  private final PeerUrl url;
+  private final RaftGroup<ByteString, Long, Void, Void> group;
+
+  private RaftwireClient(String url) {
+    this.url = PeerUrl.parse(url);
+    group =
+        RaftClient.builder(Codecs.withoutQueries(Codec.BYTES, Codec.LONG))
+            .urls(url)
+            .connector(connector)
+            .build()
+            .group(0);
+  }
+
+  /** Runs the client's process; see {@link Cluster#serve}. */
+  public static void main(String[] args) {
+    Cluster.serve(
+        args, (directory, ports) -> new RaftwireClient(RaftwireCluster.url(ports.get(0))));
+  }
+
+  @Override
+  public Optional<Proposer> leader() {
+    return Optional.of(
+        (command, onSuccess, onFailure) ->
+            group
+                .propose(UnsafeByteOperations.unsafeWrap(command))
+                .subscribe(count -> onSuccess.run(), onFailure));
+  }
+
+  @Override
+  public List<Long> applied() {
+    return List.of();
+  }
+
+  /** Also responds to {@code ping}, which is like {@code load} with a PING for each command. */
+  @Override
+  public String respond(String... request) throws IOException, InterruptedException {
+    return request[0].equals("ping")
+        ? Cluster.load((command, onSuccess, onFailure) -> ping(onSuccess, onFailure), request)
+        : Cluster.super.respond(request);
+  }
+
+  private void ping(Runnable onSuccess, Consumer<Throwable> onFailure) {
+    connector
+        .exchange(url, GroupRequest.of(GroupRequest.Kind.PING, 0, ByteString.EMPTY))
+        .filter(GroupResponse::isOk)
+        .single()
+        .subscribe(response -> onSuccess.run(), onFailure);
+  }
+}
