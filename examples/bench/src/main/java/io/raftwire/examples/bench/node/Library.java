@@ -72,6 +72,9 @@ enum Library {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("--enable-native-access=ALL-UNNAMED");
     command.add("-Draftwire.log=ERROR"); // a member dials before the others listen
+    if (this == SOFAJRAFT) {
+      command.add("--add-opens=java.base/java.lang=ALL-UNNAMED"); // for Bolt's Hessian serializer
+    }
     command.addAll(options);
     Collections.addAll(command, "-cp", classPath(), mainClass);
     return command;

@@ -101,7 +101,10 @@ final class RaftwireCluster implements Cluster, AutoCloseable {
 
   @Override
   public List<Long> applied() {
-    return Flux.fromIterable(nodes).concatMap(node -> node.read(Counter::count)).toStream().toList();
+    return Flux.fromIterable(nodes)
+        .concatMap(node -> node.read(Counter::count))
+        .toStream()
+        .toList();
   }
 
   static Proposer proposer(RaftNode<ByteString, Long, Counter> node) {

@@ -104,7 +104,8 @@ abstract class RoundsCommand implements Callable<Integer> {
                 "round %d  %5d in flight  %-9s  %s%n",
                 round, concurrency, processes.library(), measurement);
             results
-                .computeIfAbsent(new Cell(concurrency, processes.library()), first -> new ArrayList<>())
+                .computeIfAbsent(
+                    new Cell(concurrency, processes.library()), first -> new ArrayList<>())
                 .add(measurement);
             after(processes, concurrency, measurement, true);
           }

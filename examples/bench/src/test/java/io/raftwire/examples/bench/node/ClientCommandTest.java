@@ -38,7 +38,9 @@ class ClientCommandTest {
     }
 
     assertThat(exit).isZero();
-    assertThat(output.toString(UTF_8)).containsPattern("\\| 1 \\| raftwire \\| [0-9,]+ \\|").contains("| local proposal, ms |", "| PING, ms |");
+    assertThat(output.toString(UTF_8))
+        .containsPattern("\\| 1 \\| raftwire \\| [0-9,]+ \\|")
+        .contains("| local proposal, ms |", "| PING, ms |");
     assertThat(directory).isEmptyDirectory();
   }
 }

@@ -32,7 +32,9 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.TimeDuration;
 
-/** Ratis over gRPC. Local proposals go directly to the leader's server, without a client connection. */
+/**
+ * Ratis over gRPC. Local proposals go directly to the leader's server, without a client connection.
+ */
 final class RatisCluster implements Cluster {
 
   private final Submitter submitter = new Submitter();
