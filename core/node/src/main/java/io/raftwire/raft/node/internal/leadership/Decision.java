@@ -120,16 +120,20 @@ record Decision(
 
     /** Returns whether either of two members reports that commands are lost between them. */
     boolean losesCommands(Replica other) {
-      return report.getBrokenList().contains(other.process)
-          || other.report.getBrokenList().contains(process);
+      return other.isIn(report.getBrokenList()) || isIn(other.report.getBrokenList());
     }
 
     /** Returns whether commands pass between two members, as far as either has reported. */
     boolean reaches(Replica other) {
       return other.running
           && !losesCommands(other)
-          && !report.getSilentList().contains(other.process)
-          && !other.report.getSilentList().contains(process);
+          && !other.isIn(report.getSilentList())
+          && !isIn(other.report.getSilentList());
+    }
+
+    // The lists are mostly empty, and each tick of each group would box the id dozens of times.
+    private boolean isIn(List<Long> processes) {
+      return !processes.isEmpty() && processes.contains(process);
     }
   }
 
@@ -187,13 +191,15 @@ record Decision(
       return count(
           to ->
               from.reaches(to)
-                  && (to.id.equals(from.id)
-                      || to.id.equals(self.id)
-                      || verified.contains(to.process)));
+                  && (to.id.equals(from.id) || to.id.equals(self.id) || to.isIn(verified)));
     }
 
     private long count(Predicate<Replica> reached) {
-      return isQuorum(reached) ? members.stream().filter(reached).count() : 0;
+      long count = 0;
+      for (Replica member : members) {
+        count += reached.test(member) ? 1 : 0;
+      }
+      return isQuorum(reached) ? count : 0;
     }
 
     /** Returns whether a member could commit a command if it were the leader. */
@@ -272,11 +278,14 @@ record Decision(
     } else if (!facts.request.leaving.isEmpty()) {
       return Cause.REMOVAL;
     }
-    return facts.others().stream()
-        .filter(member -> member.mayLead() && member.inContact)
-        .map(member -> advantage(facts, member))
-        .min(Comparator.naturalOrder())
-        .orElse(Cause.NONE);
+    Cause first = Cause.NONE;
+    for (Replica member : facts.members) {
+      if (!member.id.equals(self.id) && member.mayLead() && member.inContact) {
+        Cause cause = advantage(facts, member);
+        first = cause.compareTo(first) < 0 ? cause : first;
+      }
+    }
+    return first;
   }
 
   /** Returns the first respect in which a member would be a better leader than this one. */
@@ -372,8 +381,8 @@ record Decision(
   // The member that is asked to propose a command refuses it, so that the failure is definite.
   private static boolean leaderRefuses(Facts facts) {
     return facts.leader != null
-        && facts.members.stream().anyMatch(Replica::shortOfSpace)
-        && !facts.canServe(facts.leader);
+        && !facts.canServe(facts.leader)
+        && facts.members.stream().anyMatch(Replica::shortOfSpace);
   }
 
   private static Condition condition(Facts facts, boolean leaderRefuses) {
