@@ -4,11 +4,13 @@ package io.raftwire.examples.bench.node;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.client.RaftClientConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.TimeDuration;
 
 /** Ratis's asynchronous client over gRPC, which finds the leader itself. */
 final class RatisClient implements Cluster {
@@ -19,6 +21,9 @@ final class RatisClient implements Cluster {
     RaftProperties properties = new RaftProperties();
     // With the default of 100, any further command would block the thread that sends it.
     RaftClientConfigKeys.Async.setOutstandingRequestsMax(properties, Integer.MAX_VALUE);
+    // The same timeout as the other clients; the default is 3 s.
+    RaftClientConfigKeys.Rpc.setRequestTimeout(
+        properties, TimeDuration.valueOf(10, TimeUnit.SECONDS));
     client =
         RaftClient.newBuilder()
             .setRaftGroup(RatisCluster.group(ports))
