@@ -14,7 +14,7 @@ import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** The contenders of the node and groups benchmarks. */
+/** The contenders of the node, client and groups benchmarks. */
 enum Library {
   RAFTWIRE("Raftwire"),
   SOFAJRAFT("SofaJraft"),
@@ -31,6 +31,10 @@ enum Library {
 
   String mainClass() {
     return Library.class.getPackageName() + "." + adapter + "Cluster";
+  }
+
+  String clientClass() {
+    return Library.class.getPackageName() + "." + adapter + "Client";
   }
 
   String hostClass() {
@@ -68,6 +72,9 @@ enum Library {
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("--enable-native-access=ALL-UNNAMED");
     command.add("-Draftwire.log=ERROR"); // a member dials before the others listen
+    if (this == SOFAJRAFT) {
+      command.add("--add-opens=java.base/java.lang=ALL-UNNAMED"); // for Bolt's Hessian serializer
+    }
     command.addAll(options);
     Collections.addAll(command, "-cp", classPath(), mainClass);
     return command;
