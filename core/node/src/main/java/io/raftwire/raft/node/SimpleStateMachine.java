@@ -1,0 +1,67 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.raft.client.Codec;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A state machine whose whole state is one mutable object with a codec, so that it needs no
+ * snapshot code. Commands wait while a snapshot encodes the state, so this class suits a state of
+ * up to some megabytes.
+ *
+ * <p>A decoded state must behave like the encoded one. A snapshot that the codec cannot decode
+ * fails, so that it never replaces the log.
+ *
+ * @param <C> the command type
+ * @param <R> the result type
+ * @param <T> the state's type
+ */
+public abstract class SimpleStateMachine<C, R extends @Nullable Object, T>
+    implements StateMachine<C, R> {
+
+  private final Codec<T> codec;
+  private T state;
+
+  /**
+   * Creates a state machine.
+   *
+   * @param initial the state before the first command, which no other state machine may share
+   * @param codec encodes on the apply thread, and also decodes on the snapshot thread
+   */
+  protected SimpleStateMachine(T initial, Codec<T> codec) {
+    this.state = Objects.requireNonNull(initial, "initial");
+    this.codec = Objects.requireNonNull(codec, "codec");
+  }
+
+  /** Returns the state. A restore replaces it, so do not keep it or its parts in a field. */
+  protected T state() {
+    return state;
+  }
+
+  @Override
+  public final SnapshotWriter snapshot() throws IOException {
+    ByteString captured = codec.encode(state);
+    return target -> {
+      // The log would otherwise be compacted in favor of a snapshot that no member can restore.
+      Objects.requireNonNull(codec.decode(captured), "the decoded state");
+      try (OutputStream out = Files.newOutputStream(target)) {
+        captured.writeTo(out);
+      }
+    };
+  }
+
+  @Override
+  public final void restore(Path snapshot) throws IOException {
+    try (InputStream in = Files.newInputStream(snapshot)) {
+      state = codec.decode(ByteString.readFrom(in));
+    }
+  }
+}
