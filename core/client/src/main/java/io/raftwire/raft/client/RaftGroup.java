@@ -55,7 +55,8 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
    * Proposes a command that may be repeated by another call, for example after this process has
    * restarted. A repetition gets the first outcome, also if that is a rejection.
    *
-   * @param requestId 1 to 256 bytes in UTF-8; the group remembers the latest ones by count
+   * @param requestId 1 to 256 bytes in UTF-8, or the command fails with an {@link
+   *     InvalidRequestIdException}. The group remembers the latest ones by count.
    */
   Mono<R> propose(String requestId, C command);
 

@@ -6,6 +6,7 @@ import io.raftwire.MemberId;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.InvalidRequestIdException;
 import io.raftwire.raft.client.RequestException;
 import java.nio.file.Path;
 import java.util.Objects;

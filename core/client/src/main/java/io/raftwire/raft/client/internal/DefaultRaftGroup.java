@@ -12,6 +12,7 @@ import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.CommandTooLargeException;
+import io.raftwire.raft.client.InvalidRequestIdException;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.client.RequestException;
@@ -59,8 +60,10 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
 
   @Override
   public Mono<R> propose(String requestId, C command) {
-    return Objects.requireNonNull(requestId, "requestId").isEmpty()
-        ? Mono.error(new IllegalArgumentException("requestId: 0 bytes (expected: 1 to 256)"))
+    int size = ByteString.copyFromUtf8(Objects.requireNonNull(requestId, "requestId")).size();
+    return size == 0 || size > 256
+        ? Mono.error(
+            new InvalidRequestIdException("requestId: " + size + " bytes (expected: 1 to 256)"))
         : command(requestId, command);
   }
 

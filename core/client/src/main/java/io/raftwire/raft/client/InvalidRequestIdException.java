@@ -1,10 +1,9 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.raft.node;
+package io.raftwire.raft.client;
 
 /**
- * The failure of {@link RaftNode#propose(String, Object)} with a request id that is empty or too
- * long, or of a stream with such an id. The command has no effect.
+ * The failure of a command or a stream whose request id is empty or too long. It has no effect.
  */
 public final class InvalidRequestIdException extends IllegalArgumentException {
 
