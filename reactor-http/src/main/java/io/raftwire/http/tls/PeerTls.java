@@ -210,11 +210,14 @@ public final class PeerTls {
    * Replaces the contexts that were passed to {@link #of}, for new connections. Open connections
    * are not affected. May be called from any thread.
    *
+   * @param server null only if this configuration has no server context, like that of a client
    * @param own the certificates that the new contexts present, as for {@link #of}
    * @throws IllegalStateException if this configuration is from PEM files
    */
-  public void update(SslContext server, SslContext client, X509Certificate... own) {
-    Objects.requireNonNull(server, "server");
+  public void update(@Nullable SslContext server, SslContext client, X509Certificate... own) {
+    if (hasServer()) {
+      Objects.requireNonNull(server, "server");
+    }
     Objects.requireNonNull(client, "client");
     if (files != null) {
       throw new IllegalStateException("TLS: from " + this + " (expected: given contexts)");
