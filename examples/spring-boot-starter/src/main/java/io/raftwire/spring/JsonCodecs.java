@@ -15,13 +15,15 @@ import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.core.util.JsonGeneratorDelegate;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
 /**
- * The default codecs of commands and results, also for use in a simulation or a test cluster.
+ * The default codecs of commands, queries and their results, also for use in a simulation or a test
+ * cluster.
  *
  * <p>They use Jackson 3 if it is present and Jackson 2 otherwise, configured for the same JSON.
  * They do not use Spring's mapper, whose settings must not change the format of the log. An unknown
@@ -39,16 +41,16 @@ public final class JsonCodecs {
 
   /** Returns the thread-safe codec of a class. */
   public static <T> Codec<T> of(Class<T> type) {
-    return ofType(type);
+    return ofType(type, /* sorted= */ true);
   }
 
-  static <T> Codec<T> ofType(Type type) {
+  static <T> Codec<T> ofType(Type type, boolean sorted) {
     ClassLoader loader = JsonCodecs.class.getClassLoader();
     if (ClassUtils.isPresent("tools.jackson.databind.ObjectMapper", loader)) {
-      return Jackson3.codec(type);
+      return Jackson3.codec(type, sorted);
     }
     if (ClassUtils.isPresent("com.fasterxml.jackson.databind.ObjectMapper", loader)) {
-      return Jackson2.codec(type);
+      return Jackson2.codec(type, sorted);
     }
     throw new InvalidSetupException(
         "There is no codec for " + type.getTypeName() + ", and Jackson is not on the class path.",
@@ -58,13 +60,14 @@ public final class JsonCodecs {
   static final class Jackson3 {
     private Jackson3() {}
 
-    static <T> Codec<T> codec(Type type) {
+    static <T> Codec<T> codec(Type type, boolean sorted) {
       var mapper =
           JsonMapper.builder()
               .findAndAddModules()
               .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
               // A field without a getter would otherwise be left out of the command, unnoticed.
               .changeDefaultVisibility(visible -> visible.withFieldVisibility(Visibility.ANY))
+              .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
               // A HashSet of enums would iterate differently on each member.
               .addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
               // Double.toString has changed in Java 19.
@@ -76,7 +79,9 @@ public final class JsonCodecs {
               .build();
       var writer = mapper.writerFor(mapper.constructType(type));
       var reader = mapper.readerFor(mapper.constructType(type));
-      return Codec.<T>ofArrays(value -> encode(writer, value), reader::readValue);
+      return Codec.<T>ofArrays(
+          value -> sorted ? encode(writer, value) : writer.writeValueAsBytes(value),
+          reader::readValue);
     }
 
     private static byte[] encode(ObjectWriter writer, Object value) {
@@ -102,7 +107,7 @@ public final class JsonCodecs {
   static final class Jackson2 {
     private Jackson2() {}
 
-    static <T> Codec<T> codec(Type type) {
+    static <T> Codec<T> codec(Type type, boolean sorted) {
       var mapper =
           com.fasterxml.jackson.databind.json.JsonMapper.builder()
               .findAndAddModules()
@@ -110,6 +115,8 @@ public final class JsonCodecs {
                   new com.fasterxml.jackson.databind.module.SimpleModule()
                       .addAbstractTypeMapping(Set.class, LinkedHashSet.class))
               .visibility(PropertyAccessor.FIELD, Visibility.ANY)
+              // A client could otherwise commit a command at which a member with Jackson 3 stops.
+              .enable(com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
               .enable(com.fasterxml.jackson.core.StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
               .disable(
                   com.fasterxml.jackson.databind.SerializationFeature.FAIL_ON_EMPTY_BEANS,
@@ -118,7 +125,9 @@ public final class JsonCodecs {
               .build();
       var writer = mapper.writerFor(mapper.constructType(type));
       var reader = mapper.readerFor(mapper.constructType(type));
-      return Codec.<T>ofArrays(value -> encode(writer, value), reader::readValue);
+      return Codec.<T>ofArrays(
+          value -> sorted ? encode(writer, value) : writer.writeValueAsBytes(value),
+          reader::readValue);
     }
 
     private static byte[] encode(com.fasterxml.jackson.databind.ObjectWriter writer, Object value)

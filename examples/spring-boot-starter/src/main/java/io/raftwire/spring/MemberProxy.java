@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.spring;
 
+import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.RaftHost;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,7 @@ import reactor.core.publisher.Sinks;
  */
 final class MemberProxy implements SmartLifecycle {
 
+  private final AtomicInteger rebuilds = new AtomicInteger();
   private volatile Runnable rebuild = () -> {};
   private volatile Sinks.Empty<Void> stopping = Sinks.empty();
   private volatile boolean used;
@@ -52,6 +55,7 @@ final class MemberProxy implements SmartLifecycle {
   void prepareStart() {
     if (used) {
       rebuild.run();
+      rebuilds.incrementAndGet();
       stopping = Sinks.empty();
     }
     used = true;
@@ -73,24 +77,52 @@ final class MemberProxy implements SmartLifecycle {
         var unused = call.get(); // Checks the argument.
         yield proxy(RaftHost.class, call);
       }
-      default -> method.getDeclaringClass() == RaftHost.class ? proxyNodes(call.get()) : call.get();
+      default ->
+          method.getDeclaringClass() == RaftHost.class
+              ? proxyParts(call.get(), target)
+              : call.get();
     };
   }
 
-  /** Replaces the nodes in what a host returns, so that their watches fail too. */
-  private Object proxyNodes(Object result) {
+  /** Replaces the nodes and handles in what a host returns, so that their watches fail too. */
+  private Object proxyParts(Object result, Supplier<Object> host) {
     if (result instanceof RaftNode) {
       return proxy(RaftNode.class, () -> result);
+    } else if (result instanceof RaftGroup<?, ?, ?, ?> group) {
+      return proxy(RaftGroup.class, new Handle(host, group.id()));
     } else if (result instanceof Optional<?> optional) {
-      return optional.map(this::proxyNodes);
+      return optional.map(value -> proxyParts(value, host));
     } else if (result instanceof Mono<?> mono) {
-      return mono.map(this::proxyNodes);
+      return mono.map(value -> proxyParts(value, host));
     } else if (result instanceof Map<?, ?> map) {
       Map<Object, Object> copy = new LinkedHashMap<>(map);
-      copy.replaceAll((key, value) -> proxyNodes(value));
+      copy.replaceAll((key, value) -> proxyParts(value, host));
       return Collections.unmodifiableMap(copy);
     }
     return result;
+  }
+
+  /** A group's handle on the present host, since an application keeps it across restarts. */
+  private final class Handle implements Supplier<Object> {
+    private final Supplier<Object> host;
+    private final long group;
+    private @Nullable Object handle;
+    private int builtAt;
+
+    Handle(Supplier<Object> host, long group) {
+      this.host = host;
+      this.group = group;
+    }
+
+    @Override
+    public synchronized Object get() {
+      int present = rebuilds.get();
+      if (handle == null || builtAt != present) {
+        handle = ((RaftHost<?, ?, ?>) host.get()).group(group);
+        builtAt = present;
+      }
+      return handle;
+    }
   }
 
   @Override

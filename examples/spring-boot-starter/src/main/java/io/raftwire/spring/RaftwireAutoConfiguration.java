@@ -6,9 +6,13 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Metrics;
 import io.micrometer.observation.ObservationRegistry;
 import io.raftwire.ClusterId;
+import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.metrics.RaftwireMetrics;
 import io.raftwire.metrics.dashboard.RaftwireDashboard;
+import io.raftwire.raft.client.Codecs;
+import io.raftwire.raft.node.AbstractRaftBuilder;
+import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftHostBuilder;
 import io.raftwire.raft.node.RaftNode;
@@ -19,6 +23,7 @@ import io.raftwire.raft.node.spi.NodeRecorder;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongFunction;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
@@ -81,9 +86,8 @@ public final class RaftwireAutoConfiguration {
         RaftNode.class,
         () -> {
           RaftNodeBuilder<C, R, S> builder =
-              RaftNode.builder((S) bean.unusedInstance(), bean.<C>commands(), bean.<R>results());
-          settings.apply(builder);
-          testClock(beans).ifPresent(builder::clock);
+              nodeBuilder((S) bean.unusedInstance(), bean.<C, R>codecs());
+          configure(builder, settings, beans);
           builder
               .transport(RaftHttpTransport.factory(settings.transport(customizers(beans))))
               .recorder(recorder);
@@ -107,14 +111,16 @@ public final class RaftwireAutoConfiguration {
     }
     StateMachineBean bean = new StateMachineBean(beans, StateMachineFactory.class);
     StateMachineFactory<S> factory = (StateMachineFactory<S>) bean.instance();
+    if (bean.is(JsonStateMachine.class)) {
+      // A state that JSON cannot restore fails the application's start, not later each group's.
+      var unused = factory.create(0);
+    }
     HostRecorder recorder = RaftwireMetrics.ofHost(meters(beans), observations(beans, properties));
     return proxy.<RaftHost<C, R, S>>create(
         RaftHost.class,
         () -> {
-          RaftHostBuilder<C, R, S> builder =
-              RaftHost.builder(factory::create, bean.<C>commands(), bean.<R>results());
-          settings.apply(builder);
-          testClock(beans).ifPresent(builder::clock);
+          RaftHostBuilder<C, R, S> builder = hostBuilder(factory::create, bean.<C, R>codecs());
+          configure(builder, settings, beans);
           builder
               .transport(
                   RaftHttpTransport.multiplexFactory(
@@ -165,6 +171,28 @@ public final class RaftwireAutoConfiguration {
     return new RaftwireEndpoint(member);
   }
 
+  @SuppressWarnings({"unchecked", "rawtypes"}) // Only the bean's type knows the queries' types.
+  private static <C, R, S extends StateMachine<C, R>> RaftNodeBuilder<C, R, S> nodeBuilder(
+      S machine, Codecs<C, R, ?, ?> codecs) {
+    return machine instanceof Queryable
+        ? RaftNode.builder((StateMachine & Queryable) machine, (Codecs) codecs)
+        : RaftNode.builder(machine, codecs.commands(), codecs.results());
+  }
+
+  @SuppressWarnings({"unchecked", "rawtypes"}) // Without queries, the codecs refuse every query.
+  private static <C, R, S extends StateMachine<C, R>> RaftHostBuilder<C, R, S> hostBuilder(
+      LongFunction<S> machines, Codecs<C, R, ?, ?> codecs) {
+    return RaftHost.builder((LongFunction) machines, (Codecs) codecs);
+  }
+
+  private static void configure(
+      AbstractRaftBuilder<?> builder, Settings settings, ConfigurableListableBeanFactory beans) {
+    settings.apply(builder);
+    testClock(beans).ifPresent(builder::clock);
+    var authorizer = beans.getBeanProvider(RaftHttpClientPort.Authorizer.class).getIfAvailable();
+    settings.clientPort(authorizer, customizers(beans)).ifPresent(builder::clientPort);
+  }
+
   private static boolean isTemporary(ConfigurableListableBeanFactory beans) {
     return beans.getBeanNamesForType(TemporaryMember.class, false, false).length > 0;
   }
@@ -175,15 +203,15 @@ public final class RaftwireAutoConfiguration {
         isTemporary(beans) ? beans.getBeanProvider(InstantSource.class).getIfUnique() : null);
   }
 
-  private static List<RaftwireCustomizer> customizers(ConfigurableListableBeanFactory beans) {
+  static List<RaftwireCustomizer> customizers(ConfigurableListableBeanFactory beans) {
     return beans.getBeanProvider(RaftwireCustomizer.class).orderedStream().toList();
   }
 
-  private static MeterRegistry meters(ConfigurableListableBeanFactory beans) {
+  static MeterRegistry meters(ConfigurableListableBeanFactory beans) {
     return beans.getBeanProvider(MeterRegistry.class).getIfAvailable(() -> Metrics.globalRegistry);
   }
 
-  private static ObservationRegistry observations(
+  static ObservationRegistry observations(
       ConfigurableListableBeanFactory beans, RaftwireProperties properties) {
     if (!properties.observations()) {
       return ObservationRegistry.NOOP;

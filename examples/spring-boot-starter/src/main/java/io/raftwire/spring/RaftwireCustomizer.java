@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.spring;
 
+import io.raftwire.http.RaftHttpClientPort;
+import io.raftwire.http.RaftHttpConnector;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.raft.node.RaftHostBuilder;
 import io.raftwire.raft.node.RaftNodeBuilder;
@@ -20,4 +22,10 @@ public interface RaftwireCustomizer {
 
   /** Changes the transport's settings. May be called several times, on any thread. */
   default void transport(RaftHttpConfig.Builder builder) {}
+
+  /** Changes the client port's settings, once for each start, if the port has a URL. */
+  default void clientPort(RaftHttpClientPort.Builder builder) {}
+
+  /** Changes the settings of each client's connector, such as its authorization header. */
+  default void connector(RaftHttpConnector.Builder builder) {}
 }

@@ -4,8 +4,9 @@ package io.raftwire.spring;
 
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.CommandTooLargeException;
+import io.raftwire.raft.client.InvalidRequestIdException;
 import io.raftwire.raft.client.RequestException;
-import io.raftwire.raft.node.InvalidRequestIdException;
+import io.raftwire.raft.client.UnknownGroupException;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.http.ProblemDetail;
 import org.springframework.web.bind.annotation.ExceptionHandler;
@@ -36,6 +37,11 @@ final class RaftwireProblemDetails {
   @ExceptionHandler
   ProblemDetail invalid(InvalidRequestIdException e) {
     return problem(400, e);
+  }
+
+  @ExceptionHandler
+  ProblemDetail unknown(UnknownGroupException e) {
+    return problem(404, e);
   }
 
   private static ProblemDetail problem(int status, Exception e) {

@@ -13,10 +13,12 @@ import org.springframework.util.unit.DataSize;
  * The properties with the prefix {@code raftwire}. Those that are not set, or are empty, have the
  * defaults of {@link io.raftwire.raft.node.AbstractRaftBuilder}. An unknown one fails the start.
  *
- * @param directory This member's own data directory, which is created if it is missing. Required.
- * @param url URL at which peers reach this member, such as http://raft-0.raft:2380. Required.
+ * @param directory This member's own data directory, which is created if it is missing. Required
+ *     for a member.
+ * @param url URL at which peers reach this member, such as http://raft-0.raft:2380. Required for a
+ *     member.
  * @param initialMembers URLs of the members with which the cluster is founded, the same on all
- *     members. Required.
+ *     members. Required for a member.
  * @param clusterName Name that keeps deployments apart, of up to 128 characters.
  * @param applicationVersion Version of the application that this member publishes, so that all
  *     members can see the lowest one. By default it is 0.
@@ -41,9 +43,12 @@ import org.springframework.util.unit.DataSize;
  *     a host at most the maximum heap.
  * @param groups Number of groups, with ids from 0, that the hosts create once their cluster is
  *     founded.
- * @param observations Whether proposals and reads are Micrometer observations, for tracing.
+ * @param observations Whether proposals, reads and a client's requests are Micrometer observations,
+ *     for tracing.
  * @param exitOnTermination Whether the JVM exits with status 1 if the node or host terminates while
  *     the application runs.
+ * @param clientPort The port at which this member serves clients.
+ * @param client The client of a cluster, for an application that need not be a member.
  */
 @ConfigurationProperties(prefix = "raftwire", ignoreUnknownFields = false)
 public record RaftwireProperties(
@@ -63,4 +68,34 @@ public record RaftwireProperties(
     @Nullable DataSize maxLogSize,
     @DefaultValue("0") int groups,
     @DefaultValue("false") boolean observations,
-    @DefaultValue("true") boolean exitOnTermination) {}
+    @DefaultValue("true") boolean exitOnTermination,
+    @DefaultValue ClientPort clientPort,
+    @DefaultValue Client client) {
+
+  /**
+   * The properties with the prefix {@code raftwire.client-port}.
+   *
+   * @param url URL at which clients reach this member, such as http://raft-0.raft:2379. Without it,
+   *     the port is closed.
+   * @param listenUrl URL on which to listen for clients. By default it is the port's URL, with a
+   *     host name replaced by all addresses.
+   * @param sslBundle Name of the SSL bundle of the port. If the bundle has a trust store, clients
+   *     must present a certificate.
+   */
+  public record ClientPort(
+      @Nullable String url, @Nullable String listenUrl, @Nullable String sslBundle) {}
+
+  /**
+   * The properties with the prefix {@code raftwire.client}.
+   *
+   * @param urls URLs of the client ports of one or more members. The client learns the others.
+   * @param sslBundle Name of the SSL bundle with the trusted certificates, and with the client's
+   *     key for mutual TLS.
+   * @param requestTimeout Time limit of a command or a query, including retries. By default it is
+   *     10 s.
+   */
+  public record Client(
+      @DefaultValue List<String> urls,
+      @Nullable String sslBundle,
+      @Nullable Duration requestTimeout) {}
+}

@@ -4,35 +4,25 @@ package io.raftwire.spring;
 
 import static io.raftwire.spring.InvalidSetupException.property;
 
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
+import io.raftwire.ClientPort;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
+import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.raft.node.AbstractRaftBuilder;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
-import java.security.KeyStoreException;
-import java.security.cert.Certificate;
-import java.security.cert.X509Certificate;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
-import org.springframework.boot.ssl.SslOptions;
 import org.springframework.util.ObjectUtils;
+import org.springframework.util.StringUtils;
 
 /** Applies the properties to the builders, which validate them. Each error names its property. */
 final class Settings {
@@ -42,6 +32,7 @@ final class Settings {
   private final PeerUrls members;
   private final @Nullable PeerUrls listenUrls;
   private final @Nullable PeerTls tls;
+  private final @Nullable PeerTls clientPortTls;
 
   Settings(RaftwireProperties properties, ObjectProvider<SslBundles> bundles) {
     this.properties = properties;
@@ -53,14 +44,22 @@ final class Settings {
             "ssl-bundle",
             properties.sslBundle(),
             name ->
-                tls(bundles.getObject(), name)
+                Bundles.member(bundles.getObject(), name)
                     .verifyClientAddress(properties.verifyClientAddress()));
     if (tls != null) {
-      // An http URL would silently bypass the bundle.
-      requireTls("url", urls);
-      requireTls("initial-members", members);
-      requireTls("listen-url", listenUrls != null ? listenUrls : urls);
+      requireTls("url", urls, "ssl-bundle");
+      requireTls("initial-members", members, "ssl-bundle");
+      requireTls("listen-url", listenUrls != null ? listenUrls : urls, "ssl-bundle");
     }
+    RaftwireProperties.ClientPort port = properties.clientPort();
+    if (StringUtils.hasLength(port.listenUrl()) || StringUtils.hasLength(port.sslBundle())) {
+      required("client-port.url", port.url(), PeerUrl::parse, "https://127.0.0.1:6081");
+    }
+    clientPortTls =
+        optional(
+            "client-port.ssl-bundle",
+            port.sslBundle(),
+            name -> Bundles.member(bundles.getObject(), name));
     if (properties.groups() < 0) {
       throw property("groups", properties.groups() + " (expected: at least 0)");
     }
@@ -84,6 +83,40 @@ final class Settings {
         size -> builder.maxCommandBytes(Math.toIntExact(size.toBytes())));
   }
 
+  /** Returns the client port, if it has a URL. */
+  Optional<ClientPort> clientPort(
+      RaftHttpClientPort.@Nullable Authorizer authorizer, List<RaftwireCustomizer> customizers) {
+    RaftwireProperties.ClientPort given = properties.clientPort();
+    PeerUrl url = optional("client-port.url", given.url(), PeerUrl::parse);
+    if (url == null) {
+      return Optional.empty();
+    }
+    PeerUrl listenUrl = optional("client-port.listen-url", given.listenUrl(), PeerUrl::parse);
+    PeerUrl listening = listenUrl != null ? listenUrl : url;
+    String name = listenUrl != null ? "client-port.listen-url" : "client-port.url";
+    RaftHttpClientPort.Builder builder = RaftHttpClientPort.builder(url.toString());
+    if (listenUrl != null) {
+      builder.listenUrl(listenUrl.toString());
+    }
+    if (clientPortTls != null) {
+      requireTls("client-port.url", PeerUrls.of(url), "client-port.ssl-bundle");
+      requireTls(name, PeerUrls.of(listening), "client-port.ssl-bundle");
+      builder.tls(clientPortTls);
+    } else if (listening.secure() && customizers.isEmpty()) {
+      throw missingBundle("client-port.ssl-bundle", listening);
+    }
+    if (authorizer != null) {
+      builder.authorizer(authorizer);
+    }
+    customizers.forEach(customizer -> customizer.clientPort(builder));
+    ClientPort port = builder.build();
+    return Optional.of(context -> port.bind(context).onErrorMap(e -> explain(name, e)));
+  }
+
+  private static InvalidSetupException missingBundle(String name, Object listening) {
+    return property(name, "not set (expected: a bundle, to listen on " + listening + ")");
+  }
+
   private static Path directory(String name) {
     Path path = Path.of(name);
     if (Files.isRegularFile(path)) {
@@ -96,13 +129,16 @@ final class Settings {
    * Names the property if the start has failed on the peer port. Returns other errors as they are.
    */
   Throwable explain(Throwable failure) {
+    return explain(listenUrls != null ? "listen-url" : "url", failure);
+  }
+
+  private static Throwable explain(String name, Throwable failure) {
     String problem = String.valueOf(failure.getMessage());
     if (!problem.startsWith("cannot listen on ")) {
       return failure;
     }
     // The rest of the message names the builder's method.
-    InvalidSetupException invalid =
-        property(listenUrls != null ? "listen-url" : "url", problem.replaceFirst(";.*", ""));
+    InvalidSetupException invalid = property(name, problem.replaceFirst(";.*", ""));
     invalid.addSuppressed(failure);
     return invalid;
   }
@@ -126,7 +162,7 @@ final class Settings {
     if (tls == null
         && customizers.isEmpty()
         && listening.urls().stream().anyMatch(PeerUrl::secure)) {
-      throw property("ssl-bundle", "not set (expected: a bundle, to listen on " + listening + ")");
+      throw missingBundle("ssl-bundle", listening);
     }
     return builder -> {
       if (listenUrls != null) {
@@ -139,62 +175,14 @@ final class Settings {
     };
   }
 
-  private static void requireTls(String name, PeerUrls urls) {
+  /** Refuses an http URL, which would silently bypass the bundle. */
+  static void requireTls(String name, PeerUrls urls, String bundle) {
     if (!urls.urls().stream().allMatch(PeerUrl::secure)) {
-      throw property(name, urls + " (expected: https, because raftwire.ssl-bundle is set)");
+      throw property(name, urls + " (expected: https, because raftwire." + bundle + " is set)");
     }
   }
 
-  private static PeerTls tls(SslBundles bundles, String name) {
-    SslBundle bundle = bundles.getBundle(name);
-    PeerTls tls = PeerTls.of(context(bundle, true), context(bundle, false), certificates(bundle));
-    bundles.addBundleUpdateHandler(
-        name,
-        updated ->
-            tls.update(context(updated, true), context(updated, false), certificates(updated)));
-    return tls;
-  }
-
-  /** Returns the certificate chain of the bundle's key, or of all keys if it names none. */
-  private static X509Certificate[] certificates(SslBundle bundle) {
-    KeyStore store = Objects.requireNonNull(bundle.getStores().getKeyStore());
-    String selected = bundle.getKey().getAlias();
-    List<Certificate> all = new ArrayList<>();
-    try {
-      for (String alias :
-          selected != null ? List.of(selected) : Collections.list(store.aliases())) {
-        if (store.isKeyEntry(alias) && store.getCertificate(alias) != null) {
-          Collections.addAll(all, store.getCertificateChain(alias));
-        }
-      }
-    } catch (KeyStoreException e) {
-      throw new IllegalArgumentException("an unreadable key store: " + e.getMessage(), e);
-    }
-    return all.stream().map(X509Certificate.class::cast).toArray(X509Certificate[]::new);
-  }
-
-  private static SslContext context(SslBundle bundle, boolean server) {
-    if (bundle.getStores().getKeyStore() == null) {
-      throw new IllegalArgumentException("no key store (expected: this member's certificate)");
-    }
-    var keys = bundle.getManagers().getKeyManagerFactory();
-    boolean mutual = bundle.getStores().getTrustStore() != null;
-    SslContextBuilder builder =
-        server ? SslContextBuilder.forServer(keys) : SslContextBuilder.forClient().keyManager(keys);
-    try {
-      return builder
-          .trustManager(bundle.getManagers().getTrustManagerFactory())
-          .clientAuth(server && mutual ? ClientAuth.REQUIRE : ClientAuth.NONE)
-          .protocols(bundle.getOptions().getEnabledProtocols())
-          .ciphers(SslOptions.asSet(bundle.getOptions().getCiphers()))
-          .build();
-    } catch (SSLException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static <V, T> T required(
-      String name, @Nullable V value, Function<V, T> use, Object example) {
+  static <V, T> T required(String name, @Nullable V value, Function<V, T> use, Object example) {
     T result = optional(name, value, use);
     if (result == null) {
       throw property(name, "not set (expected: a value such as " + example + ")");
@@ -202,7 +190,7 @@ final class Settings {
     return result;
   }
 
-  private static <V, T> @Nullable T optional(String name, @Nullable V value, Function<V, T> use) {
+  static <V, T> @Nullable T optional(String name, @Nullable V value, Function<V, T> use) {
     try {
       return value == null || ObjectUtils.isEmpty(value) ? null : use.apply(value);
     } catch (RuntimeException e) {

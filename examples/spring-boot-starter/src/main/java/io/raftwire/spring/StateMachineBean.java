@@ -3,8 +3,10 @@
 package io.raftwire.spring;
 
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.Codecs;
+import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.StateMachine;
-import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.NamedBeanHolder;
@@ -18,7 +20,7 @@ final class StateMachineBean {
 
   private final ConfigurableListableBeanFactory beans;
   private final NamedBeanHolder<?> bean;
-  private final ResolvableType type;
+  private final List<ResolvableType> machines;
   private boolean used;
 
   /** Finds the only or primary bean of a kind: {@link StateMachine} or its factory. */
@@ -31,18 +33,47 @@ final class StateMachineBean {
         beans.containsBeanDefinition(name)
             ? beans.getMergedBeanDefinition(name).getResolvableType()
             : ResolvableType.NONE;
-    type =
+    machines =
         Stream.of(
                 declared, ResolvableType.forClass(ClassUtils.getUserClass(bean.getBeanInstance())))
             .map(own -> kind == StateMachine.class ? own : own.as(kind).getGeneric(0))
-            .map(machine -> machine.as(StateMachine.class))
-            .filter(machine -> machine.hasGenerics() && !machine.hasUnresolvableGenerics())
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    new InvalidSetupException(
-                        "The command and result types of the bean '" + name + "' are unknown.",
-                        "Declare the bean with all its type arguments, and without wildcards."));
+            .toList();
+  }
+
+  /** Returns whether the state machines are known to have a type. */
+  boolean is(Class<?> type) {
+    return machines.stream().anyMatch(machine -> type.isAssignableFrom(machine.toClass()));
+  }
+
+  /** Returns the codecs, which include those of queries if the state machines are queryable. */
+  <C, R> Codecs<C, R, ?, ?> codecs() {
+    ResolvableType machine = as(StateMachine.class, "command");
+    Codec<C> commands = BeanCodecs.of(beans, machine, 0);
+    Codec<R> results = BeanCodecs.of(beans, machine, 1);
+    if (!is(Queryable.class)) {
+      return Codecs.withoutQueries(commands, results);
+    }
+    ResolvableType queryable = as(Queryable.class, "query");
+    return new Codecs<>(
+        commands, results, BeanCodecs.of(beans, queryable, 0), BeanCodecs.of(beans, queryable, 1));
+  }
+
+  private ResolvableType as(Class<?> type, String request) {
+    String problem =
+        "The "
+            + request
+            + " and result types of the bean '"
+            + bean.getBeanName()
+            + "' are unknown.";
+    return machines.stream()
+        .map(machine -> machine.as(type))
+        .filter(BeanCodecs::isComplete)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new InvalidSetupException(
+                    problem,
+                    "Declare the bean with all its type arguments, and without wildcards."));
   }
 
   Object instance() {
@@ -74,30 +105,5 @@ final class StateMachineBean {
     throw new InvalidSetupException(
         "The member cannot start again, because the bean '" + name + "' has only one instance.",
         "Define it as a component, or with a @Bean method that returns a new state machine.");
-  }
-
-  <C> Codec<C> commands() {
-    return codec(resolve(type.getGeneric(0)));
-  }
-
-  <R> Codec<R> results() {
-    return codec(resolve(type.getGeneric(1)));
-  }
-
-  private <T> Codec<T> codec(ResolvableType value) {
-    return beans
-        .<Codec<T>>getBeanProvider(ResolvableType.forClassWithGenerics(Codec.class, value))
-        .getIfAvailable(() -> JsonCodecs.ofType(value.getType()));
-  }
-
-  /** Replaces type variables by their values, which Jackson could not find. */
-  private static ResolvableType resolve(ResolvableType type) {
-    return type.hasGenerics()
-        ? ResolvableType.forClassWithGenerics(
-            type.toClass(),
-            Arrays.stream(type.getGenerics())
-                .map(StateMachineBean::resolve)
-                .toArray(ResolvableType[]::new))
-        : ResolvableType.forClass(type.toClass());
   }
 }

@@ -15,7 +15,8 @@ public interface StateMachineFactory<S extends StateMachine<?, ?>> {
 
   /**
    * Returns a new instance in its initial state. Called on an apply thread at each start of a
-   * group, concurrently for different groups.
+   * group, concurrently for different groups. For a {@link JsonStateMachine}, it is also called
+   * once for the group 0 while the application starts, to check the state.
    */
   S create(long group);
 }

@@ -38,6 +38,12 @@ final class TemporaryMember implements BeanFactoryPostProcessor, DisposableBean 
             "",
             "raftwire.ssl-bundle",
             "",
+            "raftwire.client-port.url",
+            "",
+            "raftwire.client-port.listen-url",
+            "",
+            "raftwire.client-port.ssl-bundle",
+            "",
             "raftwire.exit-on-termination",
             false);
     beans

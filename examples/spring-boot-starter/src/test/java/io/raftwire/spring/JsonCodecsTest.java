@@ -3,9 +3,11 @@
 package io.raftwire.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
@@ -116,8 +118,17 @@ class JsonCodecsTest {
     assertThat(codec.encode(5).toStringUtf8()).isEqualTo("5");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void trailingTextIsRefused(int jackson) {
+    assertThatThrownBy(() -> codec(jackson, Long.class).decode(ByteString.copyFromUtf8("1 2")))
+        .hasMessageContaining("Trailing token");
+  }
+
   private static <T> Codec<T> codec(int jackson, Type type) {
-    return jackson == 2 ? JsonCodecs.Jackson2.codec(type) : JsonCodecs.Jackson3.codec(type);
+    return jackson == 2
+        ? JsonCodecs.Jackson2.codec(type, true)
+        : JsonCodecs.Jackson3.codec(type, true);
   }
 
   @SafeVarargs

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
@@ -88,6 +89,10 @@ class RaftwireAutoConfigurationTest {
           application-version=-1       | application-version| at least 0
           groups=-1                    | groups             | at least 0
           groups=2                     | groups             | StateMachine bean
+          client-port.url=localhost:6081 | client-port.url  | localhost:6081
+          client-port.url=https://a:1  | client-port.ssl-bundle | not set
+          client-port.ssl-bundle=absent | client-port.url   | not set
+          client-port.listen-url=http://a:1 | client-port.url | not set
           observations=true            | observations       | ObservationRegistry
           """)
   void aWrongPropertyIsNamed(String setting, String property, String problem) {
@@ -113,6 +118,47 @@ class RaftwireAutoConfigurationTest {
                   assertThat(analyze(context.getStartupFailure()))
                       .contains("raftwire.url is invalid: cannot listen on " + url));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Sum.class, Sums.class})
+  void aTakenClientPortIsNamed(Class<?> bean) throws IOException {
+    try (ServerSocket taken = new ServerSocket(0)) {
+      String url = "http://127.0.0.1:" + taken.getLocalPort();
+      application()
+          .withUserConfiguration(bean)
+          .withPropertyValues("raftwire.client-port.url=" + url)
+          .run(
+              context ->
+                  assertThat(analyze(context.getStartupFailure()))
+                      .contains("raftwire.client-port.url is invalid: cannot listen on " + url));
+    }
+  }
+
+  @Test
+  void aHandleFromBeforeTheStartFollowsRestartsAndItsWatchesFailFirst() {
+    application()
+        .withUserConfiguration(JobQueue.Factory.class, EarlyHandle.class, OnTestMember.class)
+        .withPropertyValues("raftwire.groups=1", "raftwire.request-timeout=1m")
+        .run(
+            context -> {
+              var jobs = context.getBean(EarlyHandle.class).jobs;
+              for (int size = 1; size <= 2; size++) {
+                assertThat(jobs.propose(new JobQueue.Add("a")).block()).isEqualTo("a");
+                assertThat(jobs.read(new JobQueue.Size()).block()).isEqualTo(size);
+                var watch = jobs.watch(new JobQueue.Size()).then().toFuture();
+                context.stop();
+                assertThatThrownBy(watch::get).hasMessageContaining("the application is stopping");
+                context.start();
+              }
+            });
+  }
+
+  @Test
+  void aStateThatJsonCannotRestoreFailsTheStartOfAHost() {
+    application()
+        .withUserConfiguration(Untyped.class)
+        .run(context -> assertThat(analyze(context.getStartupFailure())).contains("state[]"));
   }
 
   @Test
@@ -435,6 +481,25 @@ class RaftwireAutoConfigurationTest {
 
   @AutoConfigureTestMember
   static class OnTestMember {}
+
+  static class EarlyHandle {
+    final RaftGroup<JobQueue.Command, String, JobQueue.Size, Integer> jobs;
+
+    EarlyHandle(RaftHost<JobQueue.Command, String, JobQueue> host) {
+      jobs = host.group(0);
+      assertThatThrownBy(jobs.read(new JobQueue.Size())::block)
+          .isInstanceOfSatisfying(
+              RequestException.class,
+              e -> assertThat(e.reason()).isEqualTo(RequestException.Reason.NOT_RUNNING));
+    }
+  }
+
+  static class Untyped {
+    @Bean
+    StateMachineFactory<JsonStateMachineTest.Machine<List<Object>>> factory() {
+      return group -> new JsonStateMachineTest.Machine<List<Object>>(List.of()) {};
+    }
+  }
 
   static class Points {
     @Bean

@@ -49,7 +49,7 @@ class ReadmeTest {
   @BeforeAll
   static void compile() throws IOException {
     List<String> java = blocks("java");
-    assertThat(java).hasSize(2);
+    assertThat(java).hasSize(4);
     assertThat(java.get(0).lines()).hasSizeLessThanOrEqualTo(50);
     Files.writeString(project.resolve("application.properties"), blocks("properties").get(0));
     String[] arguments = {
@@ -60,7 +60,9 @@ class ReadmeTest {
       "-d",
       project.toString(),
       Files.writeString(project.resolve("CounterApplication.java"), java.get(0)).toString(),
-      Files.writeString(project.resolve("CounterTest.java"), java.get(1)).toString()
+      Files.writeString(project.resolve("Jobs.java"), java.get(1)).toString(),
+      Files.writeString(project.resolve("JobService.java"), java.get(2)).toString(),
+      Files.writeString(project.resolve("CounterTest.java"), java.get(3)).toString()
     };
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
   }

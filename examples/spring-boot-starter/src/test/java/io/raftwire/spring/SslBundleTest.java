@@ -12,8 +12,11 @@ import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
+import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.tls.PeerTls;
+import io.raftwire.raft.client.RaftClient;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.admin.RaftAdmin;
 import java.nio.file.Path;
@@ -120,6 +123,55 @@ class SslBundleTest {
                     .getFailure()
                     .hasMessageContainingAll("raftwire.url", "expected: https"));
   }
+
+  @Test
+  void theClientPortAuthenticatesAndAuthorizesClients() throws Exception {
+    X509Bundle own = certificate();
+    var trusted = PemSslStore.of(List.of(own.getCertificate()), null);
+    DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("peers", bundle(certificate()));
+    bundles.registerBundle("port", bundle(own));
+    bundles.registerBundle("anonymous", SslBundle.of(new PemSslStoreBundle(null, trusted)));
+    RaftHttpClientPort.Authorizer onlyFirstGroup =
+        (principal, header, group, kind) -> group == 0 && principal.getName().equals("CN=peer");
+    String url = "https://127.0.0.1:" + Fixtures.freePorts(1).get(0);
+    ApplicationContextRunner application =
+        new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(RaftwireClientAutoConfiguration.class))
+            .withBean(SslBundles.class, () -> bundles)
+            .withBean(User.class)
+            .withPropertyValues("raftwire.client.urls=" + url);
+    member(List.of("https://127.0.0.1:0"), 0, bundles)
+        .withBean(RaftHttpClientPort.Authorizer.class, () -> onlyFirstGroup)
+        .withPropertyValues(
+            "raftwire.client-port.url=" + url,
+            "raftwire.client-port.ssl-bundle=port",
+            "raftwire.request-timeout=1m")
+        .run(
+            member -> {
+              member.getBean(RaftNode.class).found().block();
+              application
+                  .withPropertyValues(
+                      "raftwire.client.ssl-bundle=anonymous", "raftwire.client.request-timeout=1s")
+                  .run(
+                      context -> {
+                        var group = context.getBean(User.class).client().group(0);
+                        assertThatThrownBy(group.propose(1L)::block)
+                            .isInstanceOf(RequestException.class);
+                        bundles.updateBundle("anonymous", bundle(own));
+                        assertThat(group.propose(5L).retry(60).block()).isEqualTo(5);
+                      });
+              application
+                  .withPropertyValues(
+                      "raftwire.client.ssl-bundle=port", "raftwire.client.request-timeout=1m")
+                  .run(
+                      context ->
+                          assertThatThrownBy(
+                                  context.getBean(User.class).client().group(1).propose(1L)::block)
+                              .hasMessageContaining("denies CN=peer"));
+            });
+  }
+
+  record User(RaftClient<Long, Long, Void, Void> client) {}
 
   private ApplicationContextRunner member(List<String> urls, int index, SslBundles bundles) {
     return new ApplicationContextRunner()

@@ -5,6 +5,8 @@ package io.raftwire.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftwire.raft.client.RaftClient;
+import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -12,11 +14,13 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -31,6 +35,8 @@ import reactor.core.publisher.Mono;
 @Tag("long")
 @Timeout(300)
 class WebTest {
+
+  @TempDir private Path directory;
 
   private final HttpClient http = HttpClient.newHttpClient();
 
@@ -67,6 +73,33 @@ class WebTest {
     }
   }
 
+  @Test
+  void aClientsFailuresAreProblemDetails() throws Exception {
+    String url = "http://127.0.0.1:" + Fixtures.freePorts(1).get(0);
+    try (ConfigurableApplicationContext host =
+            SpringApplication.run(
+                Host.class,
+                "--spring.main.web-application-type=none",
+                "--raftwire.directory=" + directory,
+                "--raftwire.url=http://127.0.0.1:0",
+                "--raftwire.initial-members=http://127.0.0.1:0",
+                "--raftwire.exit-on-termination=false",
+                "--raftwire.request-timeout=1m",
+                "--raftwire.client-port.url=" + url);
+        ConfigurableApplicationContext client =
+            SpringApplication.run(
+                Client.class,
+                "--server.port=0",
+                "--raftwire.client.urls=" + url,
+                "--raftwire.client.request-timeout=1m")) {
+      RaftHost<?, ?, ?> member = host.getBean(RaftHost.class);
+      member.found().then(member.createGroup(0)).block();
+      assertResponse(client, "/take?group=1&id=a", 404, "group: 1");
+      assertResponse(client, "/take?group=0&id=a", 422, "the queue is empty");
+      assertResponse(client, "/take?group=0&id=" + "a".repeat(257), 400, "requestId: 257 bytes");
+    }
+  }
+
   private void assertResponse(
       ConfigurableApplicationContext context, String path, int status, String text)
       throws Exception {
@@ -78,6 +111,25 @@ class WebTest {
   private static HttpRequest get(ConfigurableApplicationContext context, String path) {
     String port = context.getEnvironment().getProperty("local.server.port");
     return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build();
+  }
+
+  @EnableAutoConfiguration
+  @Import(JobQueue.Factory.class)
+  static class Host {}
+
+  @EnableAutoConfiguration
+  @RestController
+  static class Client {
+    private final RaftClient<JobQueue.Command, String, JobQueue.Size, Integer> client;
+
+    Client(RaftClient<JobQueue.Command, String, JobQueue.Size, Integer> client) {
+      this.client = client;
+    }
+
+    @GetMapping("/take")
+    Mono<String> take(@RequestParam("group") long group, @RequestParam("id") String id) {
+      return client.group(group).propose(id, new JobQueue.Take());
+    }
   }
 
   @EnableAutoConfiguration

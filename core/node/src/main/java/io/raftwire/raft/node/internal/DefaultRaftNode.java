@@ -3,9 +3,9 @@
 package io.raftwire.raft.node.internal;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.raft.client.InvalidRequestIdException;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.ClusterStatus;
-import io.raftwire.raft.client.InvalidRequestIdException;
 import io.raftwire.raft.node.Membership;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;

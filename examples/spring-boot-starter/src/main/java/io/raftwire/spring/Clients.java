@@ -1,0 +1,92 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.spring;
+
+import static io.raftwire.spring.RaftwireAutoConfiguration.customizers;
+import static io.raftwire.spring.RaftwireAutoConfiguration.meters;
+import static io.raftwire.spring.RaftwireAutoConfiguration.observations;
+import static io.raftwire.spring.Settings.optional;
+import static io.raftwire.spring.Settings.required;
+
+import io.raftwire.PeerUrls;
+import io.raftwire.http.RaftHttpConnector;
+import io.raftwire.http.tls.PeerTls;
+import io.raftwire.metrics.MicrometerRecorder;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.Codecs;
+import io.raftwire.raft.client.RaftClient;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.DependencyDescriptor;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.core.ResolvableType;
+
+/** Owns the application's clients: one for each combination of type arguments that is injected. */
+final class Clients implements DisposableBean {
+
+  private final ConfigurableListableBeanFactory beans;
+  private final RaftwireProperties.Client properties;
+  private final PeerUrls urls;
+  private final @Nullable PeerTls tls;
+  private final MicrometerRecorder recorder;
+  private final Map<String, RaftClient<?, ?, ?, ?>> clients = new ConcurrentHashMap<>();
+
+  Clients(ConfigurableListableBeanFactory beans, RaftwireProperties all) {
+    this.beans = beans;
+    properties = all.client();
+    urls = required("client.urls", properties.urls(), PeerUrls::of, "http://127.0.0.1:6081");
+    tls =
+        optional(
+            "client.ssl-bundle",
+            properties.sslBundle(),
+            name -> Bundles.client(beans.getBean(SslBundles.class), name));
+    if (tls != null) {
+      Settings.requireTls("client.urls", urls, "client.ssl-bundle");
+    }
+    // A wrong value fails the start, even if the client is injected lazily.
+    var unused = builder(Codecs.withoutQueries(Codec.BYTES, Codec.BYTES));
+    recorder =
+        MicrometerRecorder.builder(meters(beans)).observations(observations(beans, all)).build();
+  }
+
+  RaftClient<?, ?, ?, ?> get(DependencyDescriptor target) {
+    ResolvableType type = target.getResolvableType().as(RaftClient.class);
+    if (!BeanCodecs.isComplete(type)) {
+      throw new InvalidSetupException(
+          "The type arguments of the RaftClient in " + target.getMember() + " are unknown.",
+          "Declare it as RaftClient<Command, Result, Query, QueryResult>, without wildcards. Use"
+              + " Void for the last two if there are no queries.");
+    }
+    Codecs<?, ?, ?, ?> codecs =
+        new Codecs<>(
+            BeanCodecs.of(beans, type, 0),
+            BeanCodecs.of(beans, type, 1),
+            BeanCodecs.of(beans, type, 2),
+            BeanCodecs.of(beans, type, 3));
+    return clients.computeIfAbsent(type.toString(), key -> build(codecs));
+  }
+
+  private RaftClient<?, ?, ?, ?> build(Codecs<?, ?, ?, ?> codecs) {
+    var connector = RaftHttpConnector.builder().recorder(recorder);
+    if (tls != null) {
+      connector.tls(tls);
+    }
+    customizers(beans).forEach(customizer -> customizer.connector(connector));
+    return builder(codecs).connector(connector.build()).build();
+  }
+
+  private RaftClient.Builder<?, ?, ?, ?> builder(Codecs<?, ?, ?, ?> codecs) {
+    RaftClient.Builder<?, ?, ?, ?> builder = RaftClient.builder(codecs).urls(urls.toString());
+    optional("client.request-timeout", properties.requestTimeout(), builder::requestTimeout);
+    return builder;
+  }
+
+  @Override
+  public void destroy() {
+    clients.values().forEach(RaftClient::close);
+    recorder.close();
+  }
+}

@@ -1,0 +1,95 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.spring;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.node.SimpleStateMachine;
+import java.io.IOException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.ResolvableType;
+
+/**
+ * A state machine whose whole state is one mutable object, which its snapshots store as JSON. It
+ * needs neither snapshot code nor a codec, and also works outside an application context.
+ *
+ * <p><b>A state that JSON would not restore as it is never replaces the log.</b> The constructor
+ * checks the state's declared types and its initial value. Each snapshot is decoded and compared
+ * with the state, field by field, and fails if they differ. So that a test shows such a value, the
+ * comparison also runs after the first, second, fourth, eighth and so on batch of commands, and
+ * logs an error. Transient fields are not part of the state.
+ *
+ * @param <C> the command type
+ * @param <R> the result type
+ * @param <T> the state's type, which the subclass must name without type variables
+ */
+public abstract class JsonStateMachine<C, R extends @Nullable Object, T>
+    extends SimpleStateMachine<C, R, T> {
+
+  private static final Logger log = LoggerFactory.getLogger(JsonStateMachine.class);
+
+  // A host has thousands of instances of one class.
+  private static final ClassValue<Codec<?>> CODECS =
+      new ClassValue<>() {
+        @Override
+        protected Codec<?> computeValue(Class<?> machine) {
+          return new StateCodec<>(
+              ResolvableType.forClass(JsonStateMachine.class, machine).getGeneric(2));
+        }
+      };
+
+  private final Codec<T> codec;
+  private long batches;
+
+  /**
+   * Creates a state machine.
+   *
+   * @param initial the state before the first command, which no other state machine may share
+   * @throws io.raftwire.RaftwireException if JSON would not restore the state; it names the field
+   */
+  protected JsonStateMachine(T initial) {
+    this(initial, new LateCodec<>());
+  }
+
+  @SuppressWarnings("unchecked") // The codec is made for this class's own type argument.
+  private JsonStateMachine(T initial, LateCodec<T> late) {
+    super(initial, late);
+    codec = (Codec<T>) CODECS.get(getClass());
+    late.target = codec;
+    try {
+      var unused = codec.encode(initial);
+    } catch (IOException e) {
+      throw StateCodec.invalid("state", e);
+    }
+  }
+
+  @Override
+  public final void flush() {
+    if (Long.bitCount(++batches) == 1) {
+      try {
+        var unused = codec.encode(state());
+      } catch (IOException | RuntimeException e) {
+        // An exception would stop all replicas, although their log is intact.
+        log.error("Snapshots of {} will fail: {}", getClass().getName(), e.getMessage());
+      }
+    }
+  }
+
+  /** Stands in for the codec, because the class is unknown until the superclass is constructed. */
+  private static final class LateCodec<T> implements Codec<T> {
+    @Nullable Codec<T> target;
+
+    @Override
+    public ByteString encode(T value) throws IOException {
+      return Objects.requireNonNull(target).encode(value);
+    }
+
+    @Override
+    public T decode(ByteString bytes) throws IOException {
+      return Objects.requireNonNull(target).decode(bytes);
+    }
+  }
+}

@@ -1,0 +1,208 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.spring;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.raft.client.Codec;
+import java.io.IOException;
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ReflectionUtils;
+
+/** The codec of a {@link JsonStateMachine}, which refuses what it would not decode as it is. */
+final class StateCodec<T> implements Codec<T> {
+
+  private static final List<Class<?>> ORDERED =
+      List.of(
+          SortedMap.class,
+          SortedSet.class,
+          PriorityQueue.class,
+          LinkedHashMap.class,
+          LinkedHashSet.class);
+
+  private static final ClassValue<List<Field>> FIELDS =
+      new ClassValue<>() {
+        @Override
+        protected List<Field> computeValue(Class<?> type) {
+          List<Field> fields = new ArrayList<>();
+          ReflectionUtils.doWithFields(
+              type,
+              fields::add,
+              field ->
+                  (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
+                      && !isJdk(field.getDeclaringClass())
+                      && field.trySetAccessible());
+          return List.copyOf(fields);
+        }
+      };
+
+  private final Codec<T> json;
+
+  StateCodec(ResolvableType type) {
+    checkType("state", type, new HashSet<>());
+    // Sorting would lose the order of a LinkedHashMap.
+    json = JsonCodecs.ofType(BeanCodecs.resolve(type).getType(), /* sorted= */ false);
+  }
+
+  @Override
+  public ByteString encode(T state) {
+    ByteString bytes;
+    T copy;
+    try {
+      bytes = json.encode(state);
+      copy = json.decode(bytes);
+    } catch (IOException | RuntimeException e) {
+      throw invalid("state", e);
+    }
+    compare("state", state, copy, new IdentityHashMap<>());
+    return bytes;
+  }
+
+  @Override
+  public T decode(ByteString bytes) throws IOException {
+    return json.decode(bytes);
+  }
+
+  /** Checks the declared types, since an initial state has no values of most of them. */
+  private static void checkType(String path, ResolvableType type, Set<String> seen) {
+    Class<?> raw = type.toClass();
+    if (raw == Object.class || raw == Number.class) {
+      throw invalid(path, "its type is " + type + " (expected: a specific type)");
+    } else if (raw.isArray()) {
+      checkType(path + "[]", type.getComponentType(), seen);
+    } else if (isJdk(raw)) {
+      Stream.of(type.getGenerics()).forEach(element -> checkType(path + "[]", element, seen));
+    } else if (!raw.isEnum() && seen.add(type.toString())) {
+      try {
+        var unused = JsonCodecs.of(raw).decode(ByteString.copyFromUtf8("{}"));
+      } catch (IOException | RuntimeException e) {
+        // Jackson 2 and 3 both have this class. Other errors only concern the missing values.
+        if (e.getClass().getSimpleName().equals("InvalidDefinitionException")) {
+          throw invalid(path, e);
+        }
+      }
+      for (Field field : FIELDS.get(raw)) {
+        // An annotation can give a field its type information or its own deserializer.
+        if (Stream.of(field.getAnnotations()).noneMatch(a -> a.toString().contains(".jackson."))) {
+          checkType(path + "." + field.getName(), ResolvableType.forField(field, type), seen);
+        }
+      }
+      for (Class<?> subclass : raw.isSealed() ? raw.getPermittedSubclasses() : new Class<?>[0]) {
+        if (subclass.getTypeParameters().length == 0) {
+          checkType(path, ResolvableType.forClass(subclass), seen);
+        }
+      }
+    }
+  }
+
+  /** Compares a value with its decoded copy. Messages omit the values, which may be secret. */
+  @SuppressWarnings("ReferenceEquality") // A shared object must stay one object.
+  private static void compare(
+      String path,
+      @Nullable Object value,
+      @Nullable Object copy,
+      IdentityHashMap<Object, Object> copies) {
+    if (value == null || copy == null) {
+      require(value == copy, path, "it would have another value");
+      return;
+    }
+    Class<?> type = value.getClass();
+    boolean container = isJdk(type) && (value instanceof Collection || value instanceof Map);
+    if (container
+        ? ORDERED.stream().anyMatch(kind -> kind.isInstance(value) && !kind.isInstance(copy))
+        : type != copy.getClass()) {
+      throw invalid(path, "a " + type.getName() + " would become a " + copy.getClass().getName());
+    }
+    require(
+        (comparator(value) == null) == (comparator(copy) == null),
+        path,
+        "it would lose its comparator (expected: Comparable elements)");
+    List<Field> fields = FIELDS.get(type);
+    if (!fields.isEmpty()) {
+      Object earlier = copies.put(value, copy);
+      if (earlier == copy) {
+        return;
+      }
+      require(
+          earlier == null || fields.stream().allMatch(f -> Modifier.isFinal(f.getModifiers())),
+          path,
+          "a mutable object in two places would become two objects (expected: its id in one)");
+    }
+    if (value instanceof Map<?, ?> map && copy instanceof Map<?, ?> other) {
+      require(map.keySet().equals(other.keySet()), path, "it would have other keys");
+      map.forEach((key, element) -> compare(path + "[]", element, other.get(key), copies));
+    } else if (value instanceof Collection<?> all && copy instanceof Collection<?> other) {
+      require(all.size() == other.size(), path, "it would have another size");
+      if (copy.getClass() == HashSet.class) {
+        require(other.containsAll(all), path, "it would have other elements");
+      } else {
+        Iterator<?> others = other.iterator();
+        all.forEach(element -> compare(path + "[]", element, others.next(), copies));
+      }
+    } else if (value instanceof Optional<?> optional && copy instanceof Optional<?> other) {
+      compare(path, optional.orElse(null), other.orElse(null), copies);
+    } else if (type.isArray()) {
+      require(Array.getLength(value) == Array.getLength(copy), path, "it would have another size");
+      String element = path + "[]";
+      for (int i = 0; i < Array.getLength(value); i++) {
+        compare(element, Array.get(value, i), Array.get(copy, i), copies);
+      }
+    } else if (isJdk(type)) {
+      // An AtomicLong, for example, has no equals.
+      boolean same = value.equals(copy) || value.toString().equals(copy.toString());
+      require(same, path, "it would have another value");
+    }
+    for (Field field : fields) {
+      compare(
+          path + "." + field.getName(),
+          ReflectionUtils.getField(field, value),
+          ReflectionUtils.getField(field, copy),
+          copies);
+    }
+  }
+
+  private static @Nullable Comparator<?> comparator(Object value) {
+    if (value instanceof SortedMap<?, ?> map) {
+      return map.comparator();
+    } else if (value instanceof SortedSet<?> set) {
+      return set.comparator();
+    }
+    return value instanceof PriorityQueue<?> queue ? queue.comparator() : null;
+  }
+
+  private static boolean isJdk(Class<?> type) {
+    return type.getPackageName().startsWith("java.");
+  }
+
+  private static void require(boolean condition, String path, String problem) {
+    if (!condition) {
+      throw invalid(path, problem);
+    }
+  }
+
+  static InvalidSetupException invalid(String path, Object problem) {
+    return new InvalidSetupException(
+        "JSON cannot restore " + path + ": " + problem,
+        "Declare each field with the class of its value, such as a record or a TreeMap. Or extend"
+            + " SimpleStateMachine, and supply a codec.");
+  }
+}

@@ -1,0 +1,148 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.raftwire.RaftwireException;
+import io.raftwire.raft.node.StateMachine.SnapshotWriter;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+class JsonStateMachineTest {
+
+  @Test
+  void aSnapshotRestoresTheStateAsItWasCaptured(@TempDir Path directory) throws Exception {
+    Machine<State> original = new Machine<State>(new State()) {};
+    State state = original.get();
+    Point shared = new Point(1, Instant.EPOCH);
+    state.ordered.put("z", shared);
+    state.ordered.put("a", shared);
+    state.sorted.put(5L, Set.of("x", "y"));
+    state.tags.addAll(List.of("b", "a"));
+    state.heap.addAll(List.of(3, 1, 2));
+    state.count = 7;
+    SnapshotWriter writer = original.snapshot();
+    state.count = 8;
+    writer.write(directory.resolve("snapshot"));
+    state.count = 7;
+
+    Machine<State> restored = new Machine<State>(new State()) {};
+    restored.restore(directory.resolve("snapshot"));
+    assertThat(restored.get()).usingRecursiveComparison().isEqualTo(state);
+    assertThat(restored.get().ordered.keySet()).containsExactly("z", "a");
+  }
+
+  @Test
+  void aTypeThatJsonCannotRestoreIsRefusedBeforeItHasAValue() {
+    assertRefused(() -> new Machine<Map<String, Object>>(Map.of()) {}, "state[]", "specific type");
+    assertRefused(() -> new Machine<List<Untyped>>(List.of()) {}, "state[]", "Untyped");
+    assertRefused(() -> new Machine<List<Arguments>>(List.of()) {}, "state[]", "Arguments");
+    assertRefused(() -> new Machine<Map<Point, Long>>(Map.of()) {}, "state", "Key deserializer");
+  }
+
+  @Test
+  void anInitialStateThatWouldLoseItsOrderIsRefused() {
+    assertRefused(() -> new Machine<Map<Long, Long>>(new TreeMap<>()) {}, "state", "TreeMap");
+    assertRefused(
+        () -> new Machine<TreeSet<Long>>(new TreeSet<>(Comparator.<Long>reverseOrder())) {},
+        "state",
+        "comparator");
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void aValueThatWouldChangeIsLoggedAtOnceAndFailsTheSnapshot(CapturedOutput output) {
+    Machine<Deque<Job>> machine = new Machine<Deque<Job>>(new ArrayDeque<>()) {};
+    Job job = new Job();
+    machine.get().add(job);
+    job.ignored = 1;
+    machine.flush();
+    assertThat(output).contains("will fail: JSON cannot restore state[].ignored");
+    assertRefused(machine::snapshot, "state[].ignored", "another value");
+
+    job.ignored = 0;
+    machine.get().add(job);
+    assertRefused(machine::snapshot, "state[]", "two places");
+
+    machine.get().clear();
+    machine.get().add(new UrgentJob());
+    assertRefused(machine::snapshot, "state[]", "UrgentJob would become");
+  }
+
+  private static void assertRefused(ThrowingCallable call, String path, String problem) {
+    assertThatThrownBy(call)
+        .isInstanceOf(RaftwireException.class)
+        .hasMessageContainingAll("JSON cannot restore " + path + ":", problem);
+  }
+
+  abstract static class Machine<T> extends JsonStateMachine<Long, Long, T> {
+    Machine(T initial) {
+      super(initial);
+    }
+
+    T get() {
+      return state();
+    }
+
+    @Override
+    public Long apply(Long command, Context context) {
+      return command;
+    }
+  }
+
+  record Point(int x, Instant time) {}
+
+  static final class State {
+    final Map<String, Point> ordered = new LinkedHashMap<>();
+    final Map<String, Point> unordered = new HashMap<>();
+    final TreeMap<Long, Set<String>> sorted = new TreeMap<>();
+    final Set<String> tags = new HashSet<>();
+    final PriorityQueue<Integer> heap = new PriorityQueue<>();
+    final List<JobQueue.Command> commands = new ArrayList<>(List.of(new JobQueue.Add("a")));
+    final byte[] bytes = {1, 2};
+    long count;
+  }
+
+  interface Untyped {}
+
+  static final class Arguments {
+    final int sum;
+
+    Arguments(int first, int second) {
+      sum = first + second;
+    }
+
+    Arguments(long first, long second) {
+      sum = (int) (first + second);
+    }
+  }
+
+  static class Job {
+    int attempts;
+    @JsonIgnore int ignored;
+  }
+
+  static final class UrgentJob extends Job {}
+}
