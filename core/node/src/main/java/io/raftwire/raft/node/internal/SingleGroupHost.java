@@ -67,7 +67,7 @@ public final class SingleGroupHost<C, R extends @Nullable Object, S extends Stat
     return host.onIoThread(this::openDirectory)
         .filter(opened -> spec.discovers())
         .flatMap(opened -> host.checkDirectory(DataDirectory.DEFAULT_GROUP, transport, peers))
-        .then(host.openClientPort(access::serveClient, spec.node().recorder().transport()));
+        .then();
   }
 
   private Flux<AdminEvent> backup(Set<Long> groups) {
@@ -103,7 +103,9 @@ public final class SingleGroupHost<C, R extends @Nullable Object, S extends Stat
     return replica
         .start()
         // The replica's termination fails the start, once the directory is closed.
-        .onErrorResume(e -> Mono.never());
+        .onErrorResume(e -> Mono.never())
+        // The port needs the id, which is unknown until the replica has read or generated it.
+        .then(host.openClientPort(access::serveClient, spec.node().recorder().transport()));
   }
 
   // The replica has stopped its transport.
