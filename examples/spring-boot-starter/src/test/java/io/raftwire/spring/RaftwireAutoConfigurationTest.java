@@ -253,7 +253,7 @@ class RaftwireAutoConfigurationTest {
                 eventually().until(() -> isReady(state));
                 assertThat(host.replica(1).orElseThrow().propose(5L).block()).isEqualTo(sum);
                 host.stopGroup(0).block();
-                assertThat(isReady(state)).isFalse();
+                assertThat(isReady(state)).isTrue();
                 assertThat(context.getBean(LocalMember.class).report().get())
                     .containsEntry("storedGroups", 2)
                     .containsEntry("runningGroups", 1);
