@@ -268,16 +268,20 @@ final class Host implements Service {
     GroupService traced =
         GroupSpan.around(recorder, PeerChannel.CLIENT, Direction.RECEIVE, service);
     return Mono.defer(
-            () ->
-                port.bind(
-                    new ClientPort.Context(
-                        config.id(), traced, recorder, config.maxCommandBytes())))
-        .doOnNext(
-            listener -> {
-              closeClientPort = listener.close();
-              shared.monitor().setClientUrl(listener.url());
-            })
-        .then();
+        () -> {
+          var context =
+              new ClientPort.Context(config.id(), traced, recorder, config.maxCommandBytes());
+          Mono<ClientPort.Listener> bound =
+              Mono.defer(
+                      () ->
+                          running.isStopping()
+                              ? Mono.<ClientPort.Listener>empty()
+                              : port.bind(context))
+                  .cache();
+          // A shutdown during the bind waits for it, or the port would stay open.
+          closeClientPort = bound.onErrorComplete().flatMap(ClientPort.Listener::close);
+          return bound.doOnNext(listener -> shared.monitor().setClientUrl(listener.url())).then();
+        });
   }
 
   // ---- the directory
