@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import io.raftwire.GroupRequest;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.http.RaftHttpClientPort;
@@ -131,8 +132,9 @@ class SslBundleTest {
     DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("peers", bundle(certificate()));
     bundles.registerBundle("port", bundle(own));
     bundles.registerBundle("anonymous", SslBundle.of(new PemSslStoreBundle(null, trusted)));
-    RaftHttpClientPort.Authorizer onlyFirstGroup =
-        (principal, header, group, kind) -> group == 0 && principal.getName().equals("CN=peer");
+    RaftHttpClientPort.Authorizer onlyCommands =
+        (principal, header, group, kind) ->
+            kind == GroupRequest.Kind.COMMAND && principal.getName().equals("CN=peer");
     String url = "https://127.0.0.1:" + Fixtures.freePorts(1).get(0);
     ApplicationContextRunner application =
         new ApplicationContextRunner()
@@ -141,7 +143,7 @@ class SslBundleTest {
             .withBean(User.class)
             .withPropertyValues("raftwire.client.urls=" + url);
     member(List.of("https://127.0.0.1:0"), 0, bundles)
-        .withBean(RaftHttpClientPort.Authorizer.class, () -> onlyFirstGroup)
+        .withBean(RaftHttpClientPort.Authorizer.class, () -> onlyCommands)
         .withPropertyValues(
             "raftwire.client-port.url=" + url,
             "raftwire.client-port.ssl-bundle=port",
@@ -166,12 +168,12 @@ class SslBundleTest {
                   .run(
                       context ->
                           assertThatThrownBy(
-                                  context.getBean(User.class).client().group(1).propose(1L)::block)
+                                  context.getBean(User.class).client().group(0).read("sum")::block)
                               .hasMessageContaining("denies CN=peer"));
             });
   }
 
-  record User(RaftClient<Long, Long, Void, Void> client) {}
+  record User(RaftClient<Long, Long, String, Long> client) {}
 
   private ApplicationContextRunner member(List<String> urls, int index, SslBundles bundles) {
     return new ApplicationContextRunner()
