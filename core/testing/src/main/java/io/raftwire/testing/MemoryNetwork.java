@@ -2,6 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing;
 
+import io.raftwire.ClientPort;
+import io.raftwire.GroupConnector;
+import java.util.function.Supplier;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.netty.buffer.ByteBuf;
@@ -55,7 +60,8 @@ import reactor.core.scheduler.Schedulers;
  * <pre>{@code
  * MemoryNetwork network = new MemoryNetwork();
  * RaftNode.builder(...).initialMembers("1=http://a:1,2=http://b:1").transport(network)
- * RaftHost.builder(...).transport(network::multiplex)
+ * RaftHost.builder(...).transport(network::multiplex).clientPort(network.clientPort("http://a:2"))
+ * RaftClient.builder(...).urls("http://a:2").connector(network.connector())
  * }</pre>
  */
 public final class MemoryNetwork implements TransportFactory {
@@ -63,6 +69,9 @@ public final class MemoryNetwork implements TransportFactory {
   private final Map<PeerUrl, MemoryTransport> listening = new ConcurrentHashMap<>();
   private final Map<PeerUrl, MemoryHost> hosts = new ConcurrentHashMap<>();
   private final Set<Set<MemberId>> partitions = ConcurrentHashMap.newKeySet();
+  private final Map<PeerUrl, GroupService> clientPorts = new ConcurrentHashMap<>();
+  // Each one fails its pending request if the connection is gone.
+  private final Set<Runnable> connectionChecks = ConcurrentHashMap.newKeySet();
 
   private final AtomicInteger refreshes = new AtomicInteger();
 
@@ -119,6 +128,75 @@ public final class MemoryNetwork implements TransportFactory {
     return new MemoryHost(context);
   }
 
+  /**
+   * Returns a client port for a node or a host, which a {@link #connector} reaches in spite of any
+   * partition. It enforces no limit, and records nothing.
+   *
+   * @throws IllegalArgumentException if the URL is malformed
+   */
+  public ClientPort clientPort(String url) {
+    PeerUrl parsed = PeerUrl.parse(Objects.requireNonNull(url, "url"));
+    return context ->
+        Mono.fromSupplier(
+            () -> {
+              listen(clientPorts, PeerUrls.of(parsed), context.service());
+              Runnable close =
+                  () -> {
+                    clientPorts.remove(parsed, context.service());
+                    refreshAll();
+                  };
+              return new ClientPort.Listener(parsed, Mono.fromRunnable(close));
+            });
+  }
+
+  /** Returns a connector for one client, which reaches the {@linkplain #clientPort ports}. */
+  public GroupConnector connector() {
+    AtomicBoolean closed = new AtomicBoolean();
+    return new GroupConnector() {
+      @Override
+      public Flux<GroupResponse> exchange(PeerUrl url, GroupRequest request) {
+        return send(url, request, () -> closed.get() ? null : clientPorts.get(url));
+      }
+
+      @Override
+      public Mono<Void> close() {
+        return Mono.fromRunnable(
+            () -> {
+              closed.set(true);
+              refreshAll();
+            });
+      }
+    };
+  }
+
+  /** Sends a request on a connection that breaks once its service can no longer be reached. */
+  private Flux<GroupResponse> send(
+      PeerUrl url, GroupRequest request, Supplier<@Nullable GroupService> reach) {
+    return Flux.defer(
+        () -> {
+          GroupService service = reach.get();
+          if (service == null) {
+            return Flux.just(
+                GroupResponse.failure(
+                    GroupResponse.Status.NOT_RUNNING, false, "nothing listens at " + url));
+          }
+          Sinks.Empty<Void> broken = Sinks.empty();
+          Runnable check =
+              () -> {
+                if (!service.equals(reach.get())) {
+                  broken.tryEmitError(new RaftwireException("the connection was closed"));
+                }
+              };
+          connectionChecks.add(check);
+          // The connection may have broken before its check was added.
+          check.run();
+          return service
+              .exchange(request)
+              .takeUntilOther(broken.asMono())
+              .doFinally(signal -> connectionChecks.remove(check));
+        });
+  }
+
   /** Disconnects a {@linkplain #multiplex host} from all others, until {@link #heal}. */
   public void partition(MemberId host) {
     partitions.add(Set.of(host));
@@ -142,6 +220,7 @@ public final class MemoryNetwork implements TransportFactory {
     if (refreshes.getAndIncrement() == 0) {
       do {
         hosts.values().forEach(MemoryHost::refresh);
+        connectionChecks.forEach(Runnable::run);
       } while (refreshes.decrementAndGet() != 0);
     }
   }
@@ -270,15 +349,12 @@ public final class MemoryNetwork implements TransportFactory {
 
     @Override
     public Flux<GroupResponse> forward(PeerUrl url, GroupRequest request) {
-      return Flux.defer(
+      return send(
+          url,
+          request,
           () -> {
-            MemoryHost other = reach(url);
-            GroupService service = other == null ? null : other.service();
-            return service == null
-                ? Flux.just(
-                    GroupResponse.failure(
-                        GroupResponse.Status.NOT_RUNNING, false, "no host listens at " + url))
-                : service.exchange(request);
+            MemoryHost other = running ? reach(url) : null;
+            return other == null ? null : other.service();
           });
     }
 

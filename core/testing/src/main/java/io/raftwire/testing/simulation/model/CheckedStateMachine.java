@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.model;
 
+import io.raftwire.raft.node.Queryable;
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.node.DurableStateMachine;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * A command is its operation's number in eight bytes, followed by the application's command.
  */
 public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateMachine<C, R>>
-    implements StateMachine<ByteString, @Nullable ByteString>, RaftEntryListener {
+    implements StateMachine<ByteString, @Nullable ByteString>, Queryable<ByteString, Long>, RaftEntryListener {
 
   /** What replicas must agree on. The application's view need not show its deadlines. */
   private record State(Object view, Optional<Instant> nextDeadline) {
@@ -202,6 +203,12 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
       group.history.state(node, position, state());
     }
     return position;
+  }
+
+  /** Returns the position, without the rejected commands that a store need not record. */
+  @Override
+  public final Long query(ByteString query) {
+    return group.history.horizon(observe("a query"));
   }
 
   private Object state() {

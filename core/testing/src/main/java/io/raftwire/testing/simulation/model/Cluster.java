@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.model;
 
+import io.raftwire.raft.client.Codecs;
 import com.google.protobuf.ByteString;
 import io.raftwire.GroupMessage;
 import io.raftwire.MemberId;
@@ -57,7 +58,7 @@ public final class Cluster {
   /** The commands that only version 1 of the application and later ones can apply. */
   public final Set<ByteString> newCommands = new HashSet<>();
 
-  final Codec<ByteString> commands =
+  private final Codec<ByteString> commands =
       new Codec<>() {
         @Override
         public ByteString encode(ByteString command) {
@@ -74,6 +75,10 @@ public final class Cluster {
           return newCommands.contains(command) ? 1 : 0;
         }
       };
+
+  /** The codecs of every {@link CheckedStateMachine}. */
+  public final Codecs<ByteString, @Nullable ByteString, ByteString, Long> codecs =
+      new Codecs<>(commands, Codec.BYTES, Codec.BYTES, Codec.LONG);
 
   /** The first hosts are the initial members; this is their number. */
   public int initialCount;

@@ -51,8 +51,8 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
     LongFunction<CheckedStateMachine<?, ?, ?>> replicas = id -> open(id).replica;
     RaftHostBuilder<ByteString, @Nullable ByteString, CheckedStateMachine<?, ?, ?>> builder =
         cluster.settings.generatedIds
-            ? RaftHost.builder(replicas, cluster.commands, Codec.BYTES)
-            : RaftHost.builder(host.id, replicas, cluster.commands, Codec.BYTES);
+            ? RaftHost.builder(replicas, cluster.codecs)
+            : RaftHost.builder(host.id, replicas, cluster.codecs);
     settings.configureHost(builder);
     this.raft =
         configure(builder)

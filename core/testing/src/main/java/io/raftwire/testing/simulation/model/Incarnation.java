@@ -134,6 +134,7 @@ public abstract class Incarnation {
         .directory(fileSystem.getPath("/", DIRECTORY))
         .clusterName(cluster.name)
         .applicationVersion(host.version)
+        .clientPort(cluster.network.clientPort(host.id, process))
         .environment(process);
   }
 

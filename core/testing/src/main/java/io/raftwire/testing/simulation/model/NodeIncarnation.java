@@ -28,11 +28,11 @@ public final class NodeIncarnation extends Incarnation {
     this.node = new NodeInstance(group, this, name);
     RaftNodeBuilder<ByteString, @Nullable ByteString, CheckedStateMachine<?, ?, ?>> builder;
     if (cluster.settings.generatedIds) {
-      builder = RaftNode.builder(node.replica, cluster.commands, Codec.BYTES);
+      builder = RaftNode.builder(node.replica, cluster.codecs);
       builder.urls(host.urls).initialMembers(cluster.initialMembers());
     } else {
       node.id = host.id;
-      builder = RaftNode.builder(host.id, node.replica, cluster.commands, Codec.BYTES);
+      builder = RaftNode.builder(host.id, node.replica, cluster.codecs);
       if (!joinsWithId()) {
         builder.initialMembers(group.initialMembers);
       } else {

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.network;
 
+import io.raftwire.ClientPort;
+import io.raftwire.GroupConnector;
+import java.util.concurrent.atomic.AtomicBoolean;
 import com.google.protobuf.ByteString;
 import io.raftwire.GroupMessage;
 import io.raftwire.MemberId;
@@ -94,6 +97,7 @@ public final class Network {
   private final BiConsumer<SimulatedProcess, GroupMessage> observer;
   private final Map<Long, Link> links = new HashMap<>();
   private final Map<MemberId, SimulatedEndpoint> listeners = new HashMap<>();
+  private final Map<MemberId, Exchange.Server> clientPorts = new HashMap<>();
   final Map<MemberId, Boolean> admitted = new HashMap<>();
   private final Map<Address, Integer> starts = new HashMap<>();
 
@@ -121,6 +125,10 @@ public final class Network {
 
   public static PeerUrls urls(MemberId id, int port) {
     return PeerUrls.of(new PeerUrl(false, "m" + id.value(), port));
+  }
+
+  public static PeerUrl clientUrl(MemberId id) {
+    return urls(id, 2379).urls().get(0);
   }
 
   static MemberId host(PeerUrl url) {
@@ -369,6 +377,29 @@ public final class Network {
         return Network.this.request(id, process, url, request);
       }
     };
+  }
+
+  /** Returns the client port for one process on a machine. */
+  public ClientPort clientPort(MemberId address, SimulatedProcess process) {
+    return context ->
+        Mono.fromSupplier(
+            () -> {
+              AtomicBoolean open = new AtomicBoolean(true);
+              if (process.alive()) {
+                clientPorts.put(
+                    address,
+                    new Exchange.Server(
+                        process, context.service(), () -> open.get() && process.alive()));
+              }
+              return new ClientPort.Listener(
+                  clientUrl(address), Mono.fromRunnable(() -> open.set(false)));
+            });
+  }
+
+  /** Returns the connector for a client's process, which shares the links of a machine. */
+  public GroupConnector connector(MemberId address, SimulatedProcess process) {
+    return (url, request) ->
+        Exchange.send(this, address, process, url, request, () -> clientPorts.get(host(url)));
   }
 
   Flux<ByteString> request(

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.network;
 
+import io.raftwire.GroupService;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.GroupMessage;
@@ -307,7 +308,15 @@ public final class SimulatedMultiplex extends InProcessHost implements Simulated
 
   @Override
   public Flux<GroupResponse> forward(PeerUrl url, GroupRequest request) {
-    return Flux.empty();
+    return Exchange.send(network, address, process, url, request, () -> server(url));
+  }
+
+  private Exchange.@Nullable Server server(PeerUrl url) {
+    if (!(network.listener(url) instanceof SimulatedMultiplex other)) {
+      return null;
+    }
+    GroupService service = other.service();
+    return service == null ? null : new Exchange.Server(other.process, service, other::running);
   }
 
   @Override

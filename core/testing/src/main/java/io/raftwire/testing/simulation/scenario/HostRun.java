@@ -46,6 +46,8 @@ final class HostRun {
     SmallVolumes.limitSometimes(cluster);
     injectFaults();
     serveBesideFaults();
+    cluster.heal();
+    hosts.groups.values().forEach(each -> each.workload().finishHandles());
     recover();
     timeChecks.forEach(Runnable::run);
     if (loop.failed() || hosts.live().isEmpty()) {
@@ -159,6 +161,7 @@ final class HostRun {
     HostDriver.Hosted hosted = hosts.create(id, loop.shuffled(cluster.hosts).subList(0, size));
     int requests = loop.pick(index == 0 ? List.of(20, 40, 80) : List.of(0, 0, 3, 3, 6, 20));
     if (requests > 0) {
+      hosted.workload().useHandles(loop.pick(List.of(0.0, 0.3, 0.5, 0.8)));
       hosted.workload().start(cluster.settings.duration / requests, nemesis::active);
     }
   }

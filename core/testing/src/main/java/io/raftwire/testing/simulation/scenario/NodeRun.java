@@ -67,9 +67,12 @@ final class NodeRun {
       nemesis.finish();
       serveWithMajority();
       converge();
+      boolean usedHandles = workload.finishHandles();
       if (timed) {
         deadlines.finish();
         watchers.finish();
+      }
+      if (usedHandles || timed) {
         converge();
       }
       if (cluster.settings.lowLimits > 0 && loop.chance(0.5)) {
@@ -121,6 +124,7 @@ final class NodeRun {
     int requests =
         cluster.settings.lastingFaults ? 10 : loop.pick(List.of(10, 30, 30, 60, 60, 150));
     long interval = cluster.settings.duration / requests;
+    workload.useHandles(loop.pick(List.of(0.0, 0.0, 0.3, 0.6)));
     workload.start(interval, nemesis::active);
     operator.start(nemesis::active);
     nemesis.start();

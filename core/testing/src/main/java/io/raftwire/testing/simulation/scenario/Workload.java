@@ -48,7 +48,7 @@ import reactor.core.publisher.SignalType;
 /** The clients: proposals, reads, snapshots and subscribers, on any member at any time. */
 final class Workload {
 
-  private record Command(History.Operation operation, ByteString bytes) {}
+  record Command(History.Operation operation, ByteString bytes) {}
 
   private final Cluster cluster;
   private final Group group;
@@ -59,6 +59,8 @@ final class Workload {
   private int backups;
   private final Queries queries;
   private final boolean eager;
+  private @Nullable Handles handles;
+  private double handleShare;
 
   Workload(Group group) {
     this.group = group;
@@ -73,6 +75,22 @@ final class Workload {
     return largestCommand;
   }
 
+  /** Lets a share of the requests use handles, until {@link #finishHandles}. */
+  void useHandles(double share) {
+    handles = share > 0 ? new Handles(group, this) : null;
+    handleShare = share;
+  }
+
+  /** Checks and closes the handles on a healed cluster, and returns whether there were any. */
+  boolean finishHandles() {
+    Handles used = handles;
+    handles = null;
+    if (used != null) {
+      used.finish();
+    }
+    return used != null;
+  }
+
   /** Sends requests around a mean interval, sometimes in bursts, as long as a condition holds. */
   void start(long interval, BooleanSupplier active) {
     loop.repeat(
@@ -83,7 +101,11 @@ final class Workload {
           if (!up.isEmpty()) {
             NodeInstance target = loop.pick(up);
             for (long i = loop.chance(0.02) ? loop.between(5, 25) : 1; i > 0; i--) {
-              request(target);
+              if (handles != null && loop.chance(handleShare)) {
+                handles.request();
+              } else {
+                request(target);
+              }
             }
           }
         });
@@ -117,7 +139,7 @@ final class Workload {
         propose(target, newCommand(false, SimulatedFileSystem.LARGE_WRITE_BYTES), () -> {});
       }
     } else if (kind < 55) {
-      propose(target, sometimesNew(newCommand(loop.chance(0.4), 0)), () -> {});
+      propose(target, newCommand(loop.chance(0.4)), () -> {});
     } else if (kind < 65 && !retriable.isEmpty()) {
       loop.count(Statistic.REQUEST_ID_REPEATED);
       int age = (int) loop.skewed(retriable.size() - 1);
@@ -280,6 +302,11 @@ final class Workload {
     propose(target, newCommand(false, padding), () -> {});
   }
 
+  /** Returns a command that may need a later version of the application. */
+  Command newCommand(boolean hasRequestId) {
+    return sometimesNew(newCommand(hasRequestId, 0));
+  }
+
   /** Returns a command. Only the built-in state machines accept padding. */
   private Command newCommand(boolean hasRequestId, int padding) {
     History.Operation operation = history.newOperation(hasRequestId);
@@ -304,7 +331,7 @@ final class Workload {
   private void proposeAll(NodeInstance target) {
     List<Command> commands = new ArrayList<>();
     for (long i = loop.between(2, 12); i > 0; i--) {
-      Command command = sometimesNew(newCommand(false, 0));
+      Command command = newCommand(false);
       history.proposed(command.operation);
       if (!commands.isEmpty()) {
         history.ordered(commands.get(commands.size() - 1).operation, command.operation);
@@ -523,7 +550,7 @@ final class Workload {
         });
   }
 
-  private static Mono<History.Outcome> outcomeOf(Mono<ByteString> proposal) {
+  static Mono<History.Outcome> outcomeOf(Mono<ByteString> proposal) {
     return proposal
         .map(result -> new History.Outcome(false, result))
         .defaultIfEmpty(new History.Outcome(false, null))
