@@ -17,7 +17,6 @@ import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.client.UnknownGroupException;
-import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -99,7 +98,7 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
     ByteString body;
     try {
       body = Objects.requireNonNull(codec.encode(value), "encode returned null");
-    } catch (IOException | RuntimeException e) {
+    } catch (Throwable e) {
       String problem = "the codec cannot encode a " + value.getClass().getName() + ": " + e;
       return Flux.error(new IllegalArgumentException(problem, e));
     }
@@ -115,7 +114,8 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
     ByteString body = response.body();
     try {
       return body == null ? null : codec.decode(body);
-    } catch (IOException | RuntimeException e) {
+    } catch (Throwable e) {
+      // Reactor would rethrow an error such as a LinkageError, and the caller would wait forever.
       String problem = "the codec cannot decode the result: " + e;
       throw applied
           ? new RequestException(Reason.RESULT_UNAVAILABLE, true, problem, e)
