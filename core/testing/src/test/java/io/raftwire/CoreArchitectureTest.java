@@ -15,6 +15,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.raft.client.RaftClient;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -59,6 +60,7 @@ import reactor.core.scheduler.Schedulers;
 class CoreArchitectureTest {
 
   private static final String STORAGE = "io.raftwire.raft.storage..";
+  private static final String CLIENT = "io.raftwire.raft.client..";
   private static final String NODE = "io.raftwire.raft.node..";
   private static final String INTERNAL = "io.raftwire.raft.node.internal..";
   private static final String ADMIN = "io.raftwire.raft.node.admin";
@@ -143,6 +145,7 @@ class CoreArchitectureTest {
         .ignoreDependency(
             assignableTo(AbstractRaftBuilder.class).or(belongToAnyOf(AbstractRaftBuilder.class)),
             resideInAPackage(INTERNAL))
+        .ignoreDependency(belongToAnyOf(RaftClient.class), resideInAPackage(CLIENT))
         .ignoreDependency(
             belongToAnyOf(Simulation.class, MemoryNetwork.class),
             resideInAPackage("io.raftwire.testing.simulation.."))
@@ -194,6 +197,17 @@ class CoreArchitectureTest {
   }
 
   @Test
+  void theClientKnowsNeitherTheNodeNorTheAlgorithm() {
+    noClasses()
+        .that(resideInAPackage(CLIENT))
+        .should()
+        .dependOnClassesThat(
+            resideInAnyPackage("io.raftwire.raft..", "io.raftwire.raftpb")
+                .and(not(resideInAPackage(CLIENT))))
+        .check(CLASSES);
+  }
+
+  @Test
   void storageDoesNotDependOnTheNode() {
     noClasses()
         .that(resideInAPackage(STORAGE))
@@ -224,7 +238,7 @@ class CoreArchitectureTest {
     noClasses()
         // These only inspect a thread, to log its stack or to clear its interrupt flag.
         .that(
-            resideInAnyPackage(NODE, STORAGE)
+            resideInAnyPackage(NODE, STORAGE, "io.raftwire.raft.client.internal")
                 .and(
                     not(
                         belongToAnyOf(
@@ -329,6 +343,7 @@ class CoreArchitectureTest {
     assertThat(exportsOf(RawNode.class)).containsExactly("io.raftwire.raft");
     assertThat(exportsOf(RaftNodeBuilder.class))
         .containsExactlyInAnyOrder("io.raftwire.raft.node", ADMIN, "io.raftwire.raft.node.spi");
+    assertThat(exportsOf(RaftClient.class)).containsExactly("io.raftwire.raft.client");
     assertThat(exportsOf(TestCluster.class)).containsExactly("io.raftwire.testing");
   }
 

@@ -6,6 +6,9 @@ import static io.raftwire.raft.node.ClusterFixture.get;
 import static io.raftwire.raft.node.ClusterFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.raft.client.Codecs;
+import io.raftwire.raft.client.RaftClient;
+import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.Peer;
@@ -75,6 +78,7 @@ class ArgumentsTest extends HostFixture {
     samples.put(ReadConsistency.class, ReadConsistency.LINEARIZABLE);
     samples.put(StateMachine.class, new Sum());
     samples.put(Codec.class, Codec.LONG);
+    samples.put(Codecs.class, RaftGroupTest.CODECS);
   }
 
   @BeforeEach
@@ -121,6 +125,16 @@ class ArgumentsTest extends HostFixture {
 
     assertThat(problems).isEmpty();
     assertThat(add(1, 0, 1)).isEqualTo(1);
+  }
+
+  @Test
+  void aHandleAndAClient() {
+    start(1);
+    create(1, 1);
+    abuse(RaftGroup.class, () -> host(1).group(0));
+    abuse(RaftClient.Builder.class, () -> RaftClient.builder(RaftGroupTest.CODECS));
+
+    assertThat(problems).isEmpty();
   }
 
   @Test
@@ -177,7 +191,7 @@ class ArgumentsTest extends HostFixture {
   private void check(Method method, Parameter parameter, Object bad, Throwable error) {
     String message = error == null ? "" : String.valueOf(error.getMessage());
     // A builder's setting has the name of its method.
-    boolean setter = AbstractRaftBuilder.class.isAssignableFrom(method.getDeclaringClass());
+    boolean setter = method.getDeclaringClass().getSimpleName().endsWith("Builder");
     boolean named =
         Stream.of(parameter.getName(), setter ? method.getName() : parameter.getName())
             .anyMatch(name -> message.matches("(?s)(\\w+ )?" + name + "($|:.*| contains null)"));

@@ -6,6 +6,8 @@ import static io.raftwire.raft.node.ClusterFixture.await;
 import static io.raftwire.raft.node.ClusterFixture.get;
 import static io.raftwire.raft.node.ClusterFixture.id;
 
+import io.raftwire.raft.client.Codecs;
+import java.util.function.BiFunction;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.GroupMessage;
@@ -54,6 +56,9 @@ abstract class HostFixture {
   static final Consumer<RaftHostBuilder<Long, Long, Sum>> LONG_TIMEOUTS =
       builder -> builder.electionTimeout(Duration.ofMinutes(1));
 
+  /** The command at which the hosts' codec throws an {@link Error}. */
+  static final long TOO_DEEP = -4;
+
   @TempDir Path root;
 
   final MemoryNetwork network = new MemoryNetwork();
@@ -67,10 +72,14 @@ abstract class HostFixture {
   /** Applies to the hosts that are built from now on. */
   Consumer<RaftHostBuilder<Long, Long, Sum>> settings = builder -> {};
 
+  boolean clientPorts;
+
   volatile LongFunction<Sum> machines = group -> new Sum();
   volatile UnaryOperator<MultiplexTransport.SnapshotReceiver> snapshots = receiver -> receiver;
   volatile UnaryOperator<Mono<ByteString>> responses = response -> response;
   volatile UnaryOperator<Flux<MultiplexTransport.Frame>> frames = inbound -> inbound;
+  volatile BiFunction<GroupRequest, Flux<GroupResponse>, Flux<GroupResponse>> forwards =
+      (request, responses) -> responses;
 
   /** The number of bytes that are appended to each command. */
   volatile int padding;
@@ -91,9 +100,10 @@ abstract class HostFixture {
     Codec<Long> commands =
         Codec.of(
             number -> Codec.LONG.encode(number).concat(ByteString.copyFrom(new byte[padding])),
-            bytes -> Codec.LONG.decode(bytes.substring(0, Long.BYTES)));
+            HostFixture::decode);
+    Codecs<Long, Long, Long, Long> codecs = new Codecs<>(commands, Codec.LONG, Codec.LONG, Codec.LONG);
     RaftHostBuilder<Long, Long, Sum> builder =
-        RaftHost.builder(id(id), group -> newSum(id, group), commands, Codec.LONG)
+        RaftHost.builder(id(id), group -> newSum(id, group), codecs)
             .directory(directory(id))
             .urls(PeerUrls.of(url(id)))
             .initialMembers(founders.length == 0 ? members(id) : members(founders))
@@ -104,8 +114,19 @@ abstract class HostFixture {
             .threads(2)
             .balanceLeaders(false)
             .recorder(new Recorder());
+    if (clientPorts) {
+      builder.clientPort(network.clientPort(clientUrl(id)));
+    }
     settings.accept(builder);
     return builder;
+  }
+
+  private static long decode(ByteString command) throws IOException {
+    long number = Codec.LONG.decode(command.substring(0, Long.BYTES));
+    if (number == TOO_DEEP) {
+      throw new StackOverflowError("too deep");
+    }
+    return number;
   }
 
   private Sum newSum(long host, long group) {
@@ -243,6 +264,10 @@ abstract class HostFixture {
     return "http://host-" + host + ":2380";
   }
 
+  static String clientUrl(int host) {
+    return "http://host-" + host + ":2379";
+  }
+
   static String members(int... ids) {
     return Arrays.stream(ids).mapToObj(id -> id + "=" + url(id)).collect(Collectors.joining(","));
   }
@@ -270,7 +295,7 @@ abstract class HostFixture {
 
       @Override
       public Flux<GroupResponse> forward(PeerUrl url, GroupRequest request) {
-        return real.forward(url, request);
+        return forwards.apply(request, real.forward(url, request));
       }
 
       @Override

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
 /** A sum with hooks that make it fail or hang. Its snapshot is a text file. */
-class Sum implements StateMachine<Long, Long> {
+class Sum implements StateMachine<Long, Long>, Queryable<Long, Long> {
 
   /** The command that is rejected. */
   static final long REJECTED = -1;
@@ -54,6 +54,15 @@ class Sum implements StateMachine<Long, Long> {
     value = Math.addExact(value, number);
     index = context.index();
     return value;
+  }
+
+  /** Returns the sum divided by a number. */
+  @Override
+  public Long query(Long divisor) {
+    if (divisor == REJECTED) {
+      throw new CommandRejectedException("divisor: -1 (expected: any other)");
+    }
+    return value / divisor;
   }
 
   @Override

@@ -4,6 +4,8 @@ package io.raftwire.raft.node.internal.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Arrays;
+import io.raftwire.GroupRequest;
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord.Kind;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
@@ -23,6 +25,7 @@ class SessionsTest {
   /**
    * An entry is "session.sequence", with options. Its outcome is "new", the index at which it was
    * applied before, or another kind. Each result takes one byte, and two request ids are retained.
+   * A caller is "id.sequence.floor.issuedAt".
    */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
@@ -46,6 +49,15 @@ class SessionsTest {
           a released result frees its bytes  | 2  | 2.1, 1.1, 1.2 floor=2, 1.3 floor=3, 2.1 | new new new new 1
           an id outlives its result          | 0  | 1.1 id=a, 1.2, 2.1 id=a, 2.2 id=a command=other | new new UNAVAILABLE REJECTED
           an evicted session has expired     | 99 | 1.1, 2.1, 3.1, 4.1, 5.1, 6.1, 7.1, 8.1, 9.1, 1.1, 1.2 issued=9 | new new new new new new new new new EXPIRED new
+          a caller spans members             | 99 | 1.1 caller=7.1.1.0, 2.1 caller=7.1.1.0, 2.2 caller=7.2.1.0 | new 1 new
+          callers are separate               | 99 | 1.1 caller=7.1.1.0, 1.2 caller=8.1.1.0 | new new
+          a caller cannot pose as a member   | 99 | 1.1 caller=2.1.1.0, 2.1, 3.1 caller=1.1.1.0 | new new new
+          a caller's floor filters a copy    | 99 | 1.1 caller=7.1.1.0, 1.2 caller=7.2.2.0, 2.1 caller=7.1.1.0 | new new UNAVAILABLE
+          a caller's floor filters a late one | 99 | 1.1 caller=7.2.2.0, 2.1 caller=7.1.1.0 | new UNAVAILABLE
+          a member's retry outlives the floor | 99 | 1.1 caller=7.1.1.0, 2.1 caller=7.1.1.0, 1.2 caller=7.2.2.0, 2.1 caller=7.1.1.0 | new 1 new 1
+          a caller outlives an id            | 99 | 1.1 id=a, 1.2 id=a caller=7.1.1.0, 1.3 id=b, 1.4 id=c, 2.1 id=a caller=7.1.1.0 | new 1 new new 1
+          an evicted caller has expired      | 99 | 1.1 caller=7.1.1.0, 1.2, 2.1, 3.1, 4.1, 5.1, 6.1, 7.1, 8.1, 8.2 issued=9 caller=7.1.1.0, 8.3 issued=9 caller=7.2.2.9 | new new new new new new new new new CALLER_EXPIRED new
+          a renewed caller stays filtered    | 99 | 1.1 caller=7.1.1.0, 1.2, 2.1, 3.1, 4.1, 5.1, 6.1, 7.1, 8.1, 8.2 issued=9 caller=7.2.1.9, 8.3 issued=9 caller=7.1.1.0 | new new new new new new new new new new CALLER_EXPIRED
           """)
   void outcomes(String name, long budget, String log, String expected) throws IOException {
     for (boolean restore : new boolean[] {false, true}) {
@@ -93,6 +105,11 @@ class SessionsTest {
     }
   }
 
+  private static GroupRequest.Session caller(String text) {
+    long[] parts = Arrays.stream(text.split("[.]", 4)).mapToLong(Long::parseLong).toArray();
+    return new GroupRequest.Session(parts[0], parts[1], parts[2], parts[3]);
+  }
+
   private static String apply(Sessions sessions, String entry, long index, String result) {
     Map<String, String> options = new HashMap<>();
     String[] words = entry.split(" ", -1);
@@ -111,7 +128,7 @@ class SessionsTest {
             Integer.parseInt(options.getOrDefault("retained", "2")),
             ByteString.copyFromUtf8(options.getOrDefault("id", "")),
             null,
-            null,
+            options.containsKey("caller") ? caller(options.get("caller")) : null,
             ByteString.copyFromUtf8(options.getOrDefault("command", "same")));
     Sessions.Outcome earlier = sessions.findDuplicate(command, index, NodeRecorder.NONE);
     if (earlier != null) {

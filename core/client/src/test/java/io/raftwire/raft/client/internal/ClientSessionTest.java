@@ -1,0 +1,131 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.client.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.GroupRequest;
+import io.raftwire.GroupRequest.Kind;
+import io.raftwire.GroupRequest.Session;
+import io.raftwire.GroupResponse;
+import io.raftwire.GroupResponse.Status;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.StringJoiner;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Sinks;
+import reactor.test.scheduler.VirtualTimeScheduler;
+
+class ClientSessionTest {
+
+  private static final GroupResponse OK = parse("OK");
+
+  private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
+  private final ClientSession session = new ClientSession(7, this::route, time);
+  // The responses to the next commands. Later ones succeed.
+  private final Queue<Flux<GroupResponse>> script = new ArrayDeque<>();
+  private final List<Session> sent = new ArrayList<>();
+  private final List<GroupResponse> responses = new ArrayList<>();
+  private long located;
+
+  private Flux<GroupResponse> route(GroupRequest request) {
+    if (request.kind() == Kind.LOCATE) {
+      return Flux.just(new GroupResponse(Status.OK, false, null, ++located, 0, null));
+    }
+    sent.add(request.session());
+    return script.isEmpty() ? Flux.just(OK) : script.remove();
+  }
+
+  /** Parses a status, which a question mark makes indeterminate. */
+  private static GroupResponse parse(String text) {
+    return GroupResponse.failure(Status.valueOf(text.replace("?", "")), text.endsWith("?"), "");
+  }
+
+  private Flux<GroupResponse> command() {
+    return session.exchange(GroupRequest.of(Kind.COMMAND, 0, ByteString.EMPTY));
+  }
+
+  /** One command is subscribed twice. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "OK,                       OK OK,                                  1",
+    "COMMAND_REJECTED,         COMMAND_REJECTED COMMAND_REJECTED,      1",
+    "RESULT_UNAVAILABLE?,      RESULT_UNAVAILABLE? RESULT_UNAVAILABLE?, 1",
+    "OVERLOADED OK,            OVERLOADED OK,                          1 2",
+    "TIMEOUT? OK,              TIMEOUT? OK,                            1 1",
+    "TIMEOUT? OVERLOADED,      TIMEOUT? OVERLOADED?,                   1 1",
+    "TIMEOUT? SESSION_EXPIRED, TIMEOUT? RESULT_UNAVAILABLE?,           1 1",
+    "SESSION_EXPIRED?,         RESULT_UNAVAILABLE? RESULT_UNAVAILABLE?, 1",
+    "SESSION_EXPIRED OK,       OK OK,                                  1 2"
+  })
+  void outcomes(String attempts, String expected, String sequences) {
+    for (String attempt : attempts.split(" ", -1)) {
+      script.add(Flux.just(parse(attempt)));
+    }
+    StringJoiner outcomes = new StringJoiner(" ");
+    command()
+        .repeat(1)
+        .subscribe(each -> outcomes.add(each.status() + (each.indeterminate() ? "?" : "")));
+
+    assertThat(outcomes).hasToString(expected);
+    assertThat(sent)
+        .extracting(each -> String.valueOf(each.sequence()))
+        .containsExactly(sequences.split(" ", -1));
+  }
+
+  @Test
+  void aSubscriptionAfterACancellationJoinsTheAttempt() {
+    Sinks.One<GroupResponse> pending = Sinks.one();
+    script.add(pending.asMono().flux());
+    Flux<GroupResponse> command = command();
+    command.subscribe().dispose();
+    command.subscribe(responses::add);
+    pending.tryEmitValue(OK).orThrow();
+
+    assertThat(sent).hasSize(1);
+    assertThat(responses).containsExactly(OK);
+  }
+
+  @Test
+  void anOldIndexIsRenewedOnlyForANewCommand() {
+    script.add(Flux.just(parse("TIMEOUT?")));
+    Flux<GroupResponse> first = command();
+    first.subscribe();
+    time.advanceTimeBy(Duration.ofMinutes(1));
+    command().subscribe();
+    first.subscribe();
+    command().subscribe();
+
+    assertThat(sent)
+        .containsExactly(
+            new Session(7, 1, 1, 1),
+            new Session(7, 2, 1, 2),
+            new Session(7, 1, 1, 1),
+            new Session(7, 3, 3, 2));
+  }
+
+  @Test
+  void aCommandThatIsNeverRetriedReleasesTheFloor() {
+    script.add(Flux.just(parse("TIMEOUT?")));
+    Flux.defer(this::command).repeat(Session.WINDOW).subscribe();
+
+    assertThat(sent.get(Session.WINDOW).floor()).isEqualTo(Session.WINDOW + 1);
+  }
+
+  @Test
+  void aPendingCommandLimitsItsSuccessors() {
+    script.add(Flux.never());
+    command().subscribe();
+    Flux.defer(this::command).repeat(Session.WINDOW - 1).last().subscribe(responses::add);
+
+    assertThat(sent).hasSize(Session.WINDOW);
+    assertThat(responses).extracting(GroupResponse::status).containsExactly(Status.OVERLOADED);
+  }
+}

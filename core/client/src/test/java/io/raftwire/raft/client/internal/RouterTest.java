@@ -1,0 +1,165 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.client.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.GroupRequest;
+import io.raftwire.GroupRequest.Kind;
+import io.raftwire.GroupResponse;
+import io.raftwire.GroupResponse.Status;
+import io.raftwire.PeerUrl;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import reactor.core.publisher.Flux;
+import reactor.test.scheduler.VirtualTimeScheduler;
+
+/** A router with a timeout of 10 s, and the processes "a" and "b". */
+class RouterTest implements Router.Destinations {
+
+  private static final GroupResponse OK = GroupResponse.ok(ByteString.EMPTY);
+
+  private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
+  private final Router router = new Router(this, time, Duration.ofSeconds(10));
+  private final Map<String, Flux<GroupResponse>> processes = new HashMap<>();
+  private final Set<String> silent = new HashSet<>();
+  private final List<String> attempts = new ArrayList<>();
+  private final List<GroupResponse> responses = new ArrayList<>();
+  private int pings;
+
+  @Override
+  public List<PeerUrl> urls(GroupRequest request, long leader) {
+    return List.of(PeerUrl.parse("http://a:1"), PeerUrl.parse("http://b:1"));
+  }
+
+  @Override
+  public Flux<GroupResponse> send(PeerUrl url, GroupRequest request) {
+    if (request.kind() == Kind.PING) {
+      pings++;
+      return silent.contains(url.host()) ? Flux.never() : Flux.just(OK);
+    }
+    attempts.add(url.host());
+    return processes.getOrDefault(url.host(), Flux.never());
+  }
+
+  private void request(Kind kind) {
+    router.exchange(GroupRequest.of(kind, 0, ByteString.EMPTY)).subscribe(responses::add);
+  }
+
+  private void advance(long seconds) {
+    time.advanceTimeBy(Duration.ofSeconds(seconds));
+  }
+
+  private static Flux<GroupResponse> behavior(String name) {
+    return switch (name) {
+      case "reset" -> Flux.error(new IOException("reset"));
+      case "slow" -> Flux.never();
+      default -> Flux.just(new GroupResponse(Status.valueOf(name), false, null, 0, 0, null));
+    };
+  }
+
+  @ParameterizedTest(name = "{0}: {1}, then {2}")
+  @CsvSource({
+    "COMMAND, NO_LEADER,   OK,               OK,               false, ab",
+    "COMMAND, NOT_RUNNING, OVERLOADED,       OVERLOADED,       false, ab",
+    "COMMAND, OVERLOADED,  OK,               OVERLOADED,       false, a",
+    "COMMAND, TIMEOUT,     OK,               TIMEOUT,          false, a",
+    "COMMAND, reset,       OK,               OK,               false, ab",
+    "COMMAND, reset,       COMMAND_REJECTED, COMMAND_REJECTED, false, ab",
+    "COMMAND, reset,       OVERLOADED,       OVERLOADED,       true,  ab",
+    "QUERY,   reset,       OVERLOADED,       OVERLOADED,       false, ab",
+    "COMMAND, slow,        OK,               TIMEOUT,          true,  a",
+    "QUERY,   slow,        OK,               TIMEOUT,          false, a",
+    "WATCH,   slow,        OK,               TIMEOUT,          false, a"
+  })
+  void outcomes(Kind kind, String a, String b, Status status, boolean indeterminate, String tried) {
+    processes.put("a", behavior(a));
+    processes.put("b", behavior(b));
+    request(kind);
+    advance(10);
+
+    assertThat(responses).extracting(GroupResponse::status).containsExactly(status);
+    assertThat(responses.get(0).indeterminate()).isEqualTo(indeterminate);
+    assertThat(String.join("", attempts)).isEqualTo(tried);
+  }
+
+  @Test
+  void aSilentProcessIsGivenUpAndAvoidedUntilItResponds() {
+    silent.add("a");
+    processes.put("b", Flux.just(OK));
+    request(Kind.COMMAND);
+    advance(3);
+    request(Kind.COMMAND);
+    assertThat(attempts).containsExactly("a", "b", "b");
+
+    silent.clear();
+    advance(5);
+    request(Kind.COMMAND);
+    request(Kind.COMMAND);
+    assertThat(attempts).endsWith("a");
+  }
+
+  @Test
+  void waitingRequestsShareTheirPings() {
+    for (int i = 0; i < 100; i++) {
+      request(Kind.COMMAND);
+    }
+    advance(10);
+
+    assertThat(attempts).hasSize(100);
+    assertThat(pings).isBetween(1, 10);
+  }
+
+  @Test
+  void withoutALeaderTheAttemptsSlowDownAndFailDefinitely() {
+    processes.put("a", behavior("NO_LEADER"));
+    processes.put("b", behavior("NOT_RUNNING"));
+    request(Kind.COMMAND);
+    advance(10);
+
+    assertThat(attempts).hasSizeBetween(10, 50);
+    assertThat(responses).extracting(GroupResponse::status).containsExactly(Status.NO_LEADER);
+    assertThat(responses.get(0).indeterminate()).isFalse();
+  }
+
+  @Test
+  void aReceiverTriesEachProcessOnce() {
+    processes.put("a", behavior("NO_LEADER"));
+    processes.put("b", behavior("NO_LEADER"));
+    router
+        .exchange(GroupRequest.of(Kind.COMMAND, 0, ByteString.EMPTY).asAttempt(0))
+        .subscribe(responses::add);
+
+    assertThat(attempts).containsExactly("a", "b");
+    assertThat(responses).extracting(GroupResponse::status).containsExactly(Status.NO_LEADER);
+  }
+
+  @Test
+  void aWatchOutlivesTheTimeoutAndContinuesElsewhereUntilTheRouterCloses() {
+    processes.put("a", Flux.just(OK).concatWith(Flux.never()));
+    processes.put("b", Flux.just(OK).concatWith(Flux.never()));
+    request(Kind.WATCH);
+    advance(60);
+    assertThat(attempts).containsExactly("a");
+
+    silent.add("a");
+    advance(60);
+    router.close();
+    advance(1);
+
+    assertThat(attempts).containsExactly("a", "b");
+    assertThat(responses)
+        .extracting(GroupResponse::status)
+        .containsExactly(Status.OK, Status.OK, Status.NOT_RUNNING);
+  }
+}
