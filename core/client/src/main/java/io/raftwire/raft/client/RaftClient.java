@@ -154,7 +154,11 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
      * @throws IllegalArgumentException if a URL is malformed
      */
     public Builder<C, R, Q, V> urls(String urls) {
-      this.urls = PeerUrls.parse(Objects.requireNonNull(urls, "urls"));
+      try {
+        this.urls = PeerUrls.parse(Objects.requireNonNull(urls, "urls"));
+      } catch (IllegalArgumentException e) {
+        throw new IllegalArgumentException("urls: " + e.getMessage(), e);
+      }
       return this;
     }
 
