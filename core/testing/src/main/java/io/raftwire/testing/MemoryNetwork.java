@@ -2,14 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing;
 
-import io.raftwire.ClientPort;
-import io.raftwire.GroupConnector;
-import java.util.function.Supplier;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.netty.buffer.ByteBuf;
+import io.raftwire.ClientPort;
+import io.raftwire.GroupConnector;
 import io.raftwire.GroupMessage;
 import io.raftwire.GroupRequest;
 import io.raftwire.GroupResponse;
@@ -39,11 +36,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;

@@ -6,8 +6,6 @@ import static io.raftwire.raft.node.ClusterFixture.await;
 import static io.raftwire.raft.node.ClusterFixture.get;
 import static io.raftwire.raft.node.ClusterFixture.id;
 
-import io.raftwire.raft.client.Codecs;
-import java.util.function.BiFunction;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.GroupMessage;
@@ -22,6 +20,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.TransportEvent;
 import io.raftwire.internal.DurableFiles;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.testing.MemoryNetwork;
@@ -36,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
@@ -101,7 +101,8 @@ abstract class HostFixture {
         Codec.of(
             number -> Codec.LONG.encode(number).concat(ByteString.copyFrom(new byte[padding])),
             HostFixture::decode);
-    Codecs<Long, Long, Long, Long> codecs = new Codecs<>(commands, Codec.LONG, Codec.LONG, Codec.LONG);
+    Codecs<Long, Long, Long, Long> codecs =
+        new Codecs<>(commands, Codec.LONG, Codec.LONG, Codec.LONG);
     RaftHostBuilder<Long, Long, Sum> builder =
         RaftHost.builder(id(id), group -> newSum(id, group), codecs)
             .directory(directory(id))

@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.model;
 
-import io.raftwire.raft.node.Queryable;
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.node.DurableStateMachine;
 import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.spi.RaftEntryListener;
 import io.raftwire.raftpb.Entry;
@@ -32,7 +32,9 @@ import org.jspecify.annotations.Nullable;
  * A command is its operation's number in eight bytes, followed by the application's command.
  */
 public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateMachine<C, R>>
-    implements StateMachine<ByteString, @Nullable ByteString>, Queryable<ByteString, Long>, RaftEntryListener {
+    implements StateMachine<ByteString, @Nullable ByteString>,
+        Queryable<ByteString, Long>,
+        RaftEntryListener {
 
   /** What replicas must agree on. The application's view need not show its deadlines. */
   private record State(Object view, Optional<Instant> nextDeadline) {

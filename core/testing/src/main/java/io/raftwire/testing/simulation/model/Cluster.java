@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.model;
 
-import io.raftwire.raft.client.Codecs;
 import com.google.protobuf.ByteString;
 import io.raftwire.GroupMessage;
 import io.raftwire.MemberId;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raftpb.Message;

@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
-import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.GroupHealth;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.Placement;

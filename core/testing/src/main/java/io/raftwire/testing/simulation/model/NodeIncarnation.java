@@ -5,7 +5,6 @@ package io.raftwire.testing.simulation.model;
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
-import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;

@@ -2,10 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.network;
 
+import com.google.protobuf.ByteString;
 import io.raftwire.ClientPort;
 import io.raftwire.GroupConnector;
-import java.util.concurrent.atomic.AtomicBoolean;
-import com.google.protobuf.ByteString;
 import io.raftwire.GroupMessage;
 import io.raftwire.MemberId;
 import io.raftwire.MessageClass;
@@ -29,6 +28,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;

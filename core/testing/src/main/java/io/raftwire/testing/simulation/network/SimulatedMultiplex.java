@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.network;
 
-import io.raftwire.GroupService;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.GroupMessage;
 import io.raftwire.GroupRequest;
 import io.raftwire.GroupResponse;
+import io.raftwire.GroupService;
 import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
 import io.raftwire.MemberId;

@@ -4,14 +4,14 @@ package io.raftwire.raft.node.internal.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Arrays;
-import io.raftwire.GroupRequest;
 import com.google.protobuf.ByteString;
+import io.raftwire.GroupRequest;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord.Kind;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
