@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.GroupMessage;
 import io.raftwire.MemberId;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raftpb.Message;
@@ -57,7 +58,7 @@ public final class Cluster {
   /** The commands that only version 1 of the application and later ones can apply. */
   public final Set<ByteString> newCommands = new HashSet<>();
 
-  final Codec<ByteString> commands =
+  private final Codec<ByteString> commands =
       new Codec<>() {
         @Override
         public ByteString encode(ByteString command) {
@@ -74,6 +75,10 @@ public final class Cluster {
           return newCommands.contains(command) ? 1 : 0;
         }
       };
+
+  /** The codecs of every {@link CheckedStateMachine}. */
+  public final Codecs<ByteString, @Nullable ByteString, ByteString, Long> codecs =
+      new Codecs<>(commands, Codec.BYTES, Codec.BYTES, Codec.LONG);
 
   /** The first hosts are the initial members; this is their number. */
   public int initialCount;

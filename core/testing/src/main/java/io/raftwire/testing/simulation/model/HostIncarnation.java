@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
-import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.GroupHealth;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.Placement;
@@ -51,8 +50,8 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
     LongFunction<CheckedStateMachine<?, ?, ?>> replicas = id -> open(id).replica;
     RaftHostBuilder<ByteString, @Nullable ByteString, CheckedStateMachine<?, ?, ?>> builder =
         cluster.settings.generatedIds
-            ? RaftHost.builder(replicas, cluster.commands, Codec.BYTES)
-            : RaftHost.builder(host.id, replicas, cluster.commands, Codec.BYTES);
+            ? RaftHost.builder(replicas, cluster.codecs)
+            : RaftHost.builder(host.id, replicas, cluster.codecs);
     settings.configureHost(builder);
     this.raft =
         configure(builder)

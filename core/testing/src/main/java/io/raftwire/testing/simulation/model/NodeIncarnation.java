@@ -5,7 +5,6 @@ package io.raftwire.testing.simulation.model;
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
-import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
@@ -28,11 +27,11 @@ public final class NodeIncarnation extends Incarnation {
     this.node = new NodeInstance(group, this, name);
     RaftNodeBuilder<ByteString, @Nullable ByteString, CheckedStateMachine<?, ?, ?>> builder;
     if (cluster.settings.generatedIds) {
-      builder = RaftNode.builder(node.replica, cluster.commands, Codec.BYTES);
+      builder = RaftNode.builder(node.replica, cluster.codecs);
       builder.urls(host.urls).initialMembers(cluster.initialMembers());
     } else {
       node.id = host.id;
-      builder = RaftNode.builder(host.id, node.replica, cluster.commands, Codec.BYTES);
+      builder = RaftNode.builder(host.id, node.replica, cluster.codecs);
       if (!joinsWithId()) {
         builder.initialMembers(group.initialMembers);
       } else {

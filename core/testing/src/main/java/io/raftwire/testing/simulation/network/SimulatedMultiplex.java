@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.raftwire.GroupMessage;
 import io.raftwire.GroupRequest;
 import io.raftwire.GroupResponse;
+import io.raftwire.GroupService;
 import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
 import io.raftwire.MemberId;
@@ -307,7 +308,15 @@ public final class SimulatedMultiplex extends InProcessHost implements Simulated
 
   @Override
   public Flux<GroupResponse> forward(PeerUrl url, GroupRequest request) {
-    return Flux.empty();
+    return Exchange.send(network, address, process, url, request, () -> server(url));
+  }
+
+  private Exchange.@Nullable Server server(PeerUrl url) {
+    if (!(network.listener(url) instanceof SimulatedMultiplex other)) {
+      return null;
+    }
+    GroupService service = other.service();
+    return service == null ? null : new Exchange.Server(other.process, service, other::running);
   }
 
   @Override
