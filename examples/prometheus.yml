@@ -23,8 +23,3 @@ scrape_configs:
     metrics_path: /actuator/prometheus
     static_configs:
       - targets: ['127.0.0.1:8081', '127.0.0.1:8082', '127.0.0.1:8083']
-
-  # java -jar raftwire-shards.jar 1, and 2 to 4
-  - job_name: shards
-    static_configs:
-      - targets: ['127.0.0.1:8091', '127.0.0.1:8092', '127.0.0.1:8093', '127.0.0.1:8094']

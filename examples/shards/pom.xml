@@ -9,7 +9,7 @@
   </parent>
   <artifactId>raftwire-shards</artifactId>
   <name>Raftwire Example: shards</name>
-  <description>A sharded key-value service with one Raft group per shard</description>
+  <description>Sharded counters on five hosts, and their client</description>
 
   <properties>
     <main.class>io.raftwire.examples.shards.Shards</main.class>
@@ -30,8 +30,8 @@
       <artifactId>raftwire-metrics</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-registry-prometheus</artifactId>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

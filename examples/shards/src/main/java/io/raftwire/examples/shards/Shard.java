@@ -2,41 +2,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.shards;
 
-import io.raftwire.raft.node.StateMachine;
-import java.io.IOException;
-import java.io.Reader;
-import java.io.Writer;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Properties;
+import io.raftwire.examples.shards.Api.Add;
+import io.raftwire.examples.shards.Api.Get;
+import io.raftwire.raft.node.Queryable;
+import io.raftwire.raft.node.SimpleStateMachine;
+import java.util.HashMap;
+import java.util.Map;
 
-/** The keys of one shard. A command is {@code key=value}, and its result is its log index. */
-final class Shard implements StateMachine<String, Long> {
+/** The state machine: the counters of one shard. */
+final class Shard extends SimpleStateMachine<Add, Long, Shard.State>
+    implements Queryable<Get, Long> {
 
-  final Properties values = new Properties();
+  record State(Map<String, Long> counters) {}
 
-  @Override
-  public Long apply(String command, Context context) {
-    String[] pair = command.split("=", 2);
-    values.setProperty(pair[0], pair[1]);
-    return context.index();
+  Shard() {
+    super(new State(new HashMap<>()), Api.json(State.class));
   }
 
   @Override
-  public SnapshotWriter snapshot() {
-    Properties captured = (Properties) values.clone();
-    return file -> {
-      try (Writer out = Files.newBufferedWriter(file)) {
-        captured.store(out, null);
-      }
-    };
+  public Long apply(Add add, Context context) {
+    return state().counters().merge(add.key(), add.amount(), Long::sum);
   }
 
   @Override
-  public void restore(Path file) throws IOException {
-    values.clear();
-    try (Reader in = Files.newBufferedReader(file)) {
-      values.load(in);
-    }
+  public Long query(Get get) {
+    return state().counters().getOrDefault(get.key(), 0L);
   }
 }

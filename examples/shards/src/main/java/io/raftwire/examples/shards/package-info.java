@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-/** A sharded key-value service: one Raft group per shard, all on one host per process. */
+/** Sharded counters: five hosts with one Raft group per shard, and their client. */
 @NullMarked
 package io.raftwire.examples.shards;
 

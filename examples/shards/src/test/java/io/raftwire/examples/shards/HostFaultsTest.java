@@ -6,9 +6,12 @@ import static io.raftwire.examples.shards.LedgerHost.GROUPS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftwire.examples.shards.LedgerHost.Report;
+import io.raftwire.GroupRequest.Kind;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,9 +38,10 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three {@link LedgerHost} processes write to all groups over HTTP, while they are killed, paused
- * and partitioned. This covers what the simulation replaces: sockets, files and processes. A fault
- * lasts until the other hosts have made progress. {@code -Dseed} repeats the choice of faults.
+ * {@link LedgerHost} processes or their {@link LedgerClient} write over HTTP, while the hosts are
+ * killed, paused and partitioned. This covers what the simulation replaces: sockets, files and
+ * processes. A fault lasts until the other hosts have made progress. {@code -Dseed} repeats the
+ * choice of faults.
  */
 @Tag("long")
 @Timeout(600)
@@ -45,6 +49,10 @@ import org.junit.jupiter.api.io.TempDir;
 class HostFaultsTest {
 
   private static final List<Integer> HOSTS = List.of(1, 2, 3);
+  private static final List<Integer> FIVE_HOSTS = List.of(1, 2, 3, 4, 5);
+
+  /** Stands for the client among the processes. */
+  private static final int CLIENT = 0;
 
   private enum Fault {
     KILL,
@@ -66,6 +74,7 @@ class HostFaultsTest {
 
   private final Queue<Line> lines = new ConcurrentLinkedQueue<>();
   private int starts;
+  private boolean withClient;
 
   /** Has the hosts' logs and data after a failure. */
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -81,13 +90,7 @@ class HostFaultsTest {
 
   @Test
   void everyResultIsTrueUnderKillsPausesAndPartitions() throws Exception {
-    System.out.println("-Dseed=" + seed + ", logs in " + directory);
-    for (int host : HOSTS) {
-      urls.put(host, "http://127.0.0.1:" + proxy.forward(host, basePort + host));
-    }
-    for (int host : HOSTS) {
-      start(host);
-    }
+    startAll(HOSTS);
     awaitWrites(HOSTS);
 
     List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
@@ -107,6 +110,107 @@ class HostFaultsTest {
     for (int group = 0; group < GROUPS; group++) {
       verify(group);
     }
+  }
+
+  @Test
+  void aClientSeesNoFailureWhileItsHostFailsAndItsGroupMoves() throws Exception {
+    withClient = true;
+    startAll(FIVE_HOSTS);
+    awaitThat("the group", () -> lines(1, Report.CREATED).findAny().isPresent());
+    // That host has no replica.
+    start(CLIENT, classPathWithoutNode(), LedgerClient.class, clientUrl(5));
+    awaitClient();
+
+    for (Fault fault : List.of(Fault.PAUSE, Fault.ISOLATE, Fault.KILL)) {
+      boolean sameHost = hostInUse(Kind.COMMAND) == hostInUse(Kind.WATCH);
+      injectUnderClient(fault, hostInUse(Kind.WATCH));
+      if (!sameHost) {
+        injectUnderClient(fault, hostInUse(Kind.COMMAND));
+      }
+    }
+    // Each of the three replicas moves, and so do the leader and the source of the watch.
+    for (String move : List.of("1 4", "2 5", "3 1")) {
+      long before = lines(4, Report.MOVED).count();
+      send(4, Report.MOVED + " " + move);
+      awaitThat("the move " + move, () -> lines(4, Report.MOVED).count() > before);
+      awaitClient();
+    }
+
+    send(CLIENT, Report.STOPPED.name());
+    awaitThat("the ledger", () -> lines(CLIENT, Report.LEDGER).findAny().isPresent());
+    List<String> ledger = lines(CLIENT, Report.LEDGER).findAny().orElseThrow().words();
+    assertThat(lines(CLIENT, Report.ACKNOWLEDGED).map(Line::words))
+        .containsExactlyInAnyOrderElementsOf(
+            IntStream.range(0, ledger.size())
+                .mapToObj(i -> List.of(ledger.get(i), "" + i))
+                .toList());
+    assertThat(ledger).doesNotHaveDuplicates();
+    awaitThat("the last value of the watch", () -> watched().contains(ledger.size()));
+    assertThat(watched()).isSorted().doesNotHaveDuplicates().endsWith(ledger.size());
+  }
+
+  private void injectUnderClient(Fault fault, int victim) throws Exception {
+    System.out.println(fault + " " + victim);
+    switch (fault) {
+      case PAUSE -> {
+        signal("STOP", victim);
+        awaitClient();
+        signal("CONT", victim);
+      }
+      case ISOLATE -> {
+        // The client still reaches this host, and must notice that it is of no use.
+        FIVE_HOSTS.forEach(other -> proxy.partition(victim, other));
+        awaitClient();
+        proxy.heal();
+      }
+      default -> {
+        kill(List.of(victim));
+        awaitClient();
+        start(victim);
+      }
+    }
+  }
+
+  /** Waits until the watch has seen writes that the client had not started yet. */
+  private void awaitClient() {
+    // The margin covers the commands in flight, and the reports that are still in the pipe.
+    long target = lines(CLIENT, Report.ACKNOWLEDGED).count() + 10 * LedgerClient.WRITERS;
+    awaitThat(
+        "the client's writes and watch",
+        () ->
+            lines(CLIENT, Report.ACKNOWLEDGED).count() >= target
+                && watched().stream().anyMatch(size -> size >= target));
+  }
+
+  private List<Integer> watched() {
+    return lines(CLIENT, Report.WATCHED).map(line -> Integer.valueOf(line.words().get(0))).toList();
+  }
+
+  private int hostInUse(Kind kind) {
+    String url =
+        lines(CLIENT, Report.SERVED)
+            .filter(line -> line.words().get(0).equals(kind.name()))
+            .reduce((earlier, later) -> later)
+            .orElseThrow()
+            .words()
+            .get(1);
+    return FIVE_HOSTS.stream().filter(host -> clientUrl(host).equals(url)).findAny().orElseThrow();
+  }
+
+  private String clientUrl(int host) {
+    return "http://127.0.0.1:" + (basePort + 10 + host);
+  }
+
+  private static String classPathWithoutNode() throws IOException {
+    List<String> entries = new ArrayList<>();
+    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+      try (var loader = new URLClassLoader(new URL[] {Path.of(entry).toUri().toURL()}, null)) {
+        if (LedgerClient.ABSENT.stream().allMatch(name -> loader.findResource(name) == null)) {
+          entries.add(entry);
+        }
+      }
+    }
+    return String.join(File.pathSeparator, entries);
   }
 
   private void inject(Fault fault, int victim, List<Integer> others) throws Exception {
@@ -196,13 +300,17 @@ class HostFaultsTest {
 
   /** Moves all hosts to their next phase, and waits for its report on every group. */
   private void request(Report report) throws IOException {
-    for (Process process : running.values()) {
-      process.getOutputStream().write('\n');
-      process.getOutputStream().flush();
+    for (int host : HOSTS) {
+      send(host, report.name());
     }
     for (int host : HOSTS) {
       awaitThat(report + " of host " + host, () -> lines(host, report).count() == GROUPS);
     }
+  }
+
+  private void send(int host, String line) throws IOException {
+    running.get(host).getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
+    running.get(host).getOutputStream().flush();
   }
 
   private Stream<Line> lines(int host, Report report) {
@@ -238,25 +346,48 @@ class HostFaultsTest {
     assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor()).as(command).isZero();
   }
 
+  private void startAll(List<Integer> hosts) throws IOException {
+    System.out.println("-Dseed=" + seed + ", logs in " + directory);
+    for (int host : hosts) {
+      urls.put(host, "http://127.0.0.1:" + proxy.forward(host, basePort + host));
+    }
+    for (int host : hosts) {
+      start(host);
+    }
+  }
+
   private void start(int host) throws IOException {
-    Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+    start(
+        host,
+        System.getProperty("java.class.path"),
+        LedgerHost.class,
+        "" + host,
+        "http://127.0.0.1:" + (basePort + host),
+        urls.get(host),
+        urls.keySet().stream().map(id -> id + "=" + urls.get(id)).collect(Collectors.joining(",")),
+        host + "." + starts++,
+        "" + random.nextLong(),
+        "" + (starts == 1),
+        withClient ? clientUrl(host) : "none");
+  }
+
+  private void start(int host, String classPath, Class<?> main, String... arguments)
+      throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                ShardsTest.JAVA,
                 "-Xmx256m",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-XX:+DisplayVMOutputToStderr",
                 "-Xlog:disable",
                 "-cp",
-                System.getProperty("java.class.path"),
-                LedgerHost.class.getName(),
-                "" + host,
-                "http://127.0.0.1:" + (basePort + host),
-                urls.get(host),
-                HOSTS.stream().map(id -> id + "=" + urls.get(id)).collect(Collectors.joining(",")),
-                host + "." + starts++,
-                "" + random.nextLong(),
-                "" + (starts == 1))
+                classPath,
+                main.getName()));
+    command.addAll(List.of(arguments));
+    Process process =
+        new ProcessBuilder(command)
             .directory(directory.toFile())
             .redirectError(ProcessBuilder.Redirect.appendTo(log(host).toFile()))
             .start();

@@ -2,13 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.shards;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
+import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpTransport;
-import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.node.RaftHostBuilder;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
 import java.io.IOException;
@@ -18,6 +22,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Scanner;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import reactor.core.publisher.Flux;
@@ -25,27 +31,13 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * A process of {@link HostFaultsTest}: a host that appends unique values to all of its groups. It
- * prints one {@link Report} per line. The first byte on its standard input stops the writes, and
- * the second one makes it print its ledgers. It exits at the end of that input.
+ * A process of {@link HostFaultsTest}: a host that appends unique values to all of its groups, or
+ * else serves a {@link LedgerClient}. It prints one {@link Report} per line. Each line of its
+ * standard input requests a report, and it exits at the end of that input.
  */
 final class LedgerHost {
 
   static final int GROUPS = 36;
-
-  /** The first word of a line. The group and the listed words follow. */
-  enum Report {
-    /** The value, and its position in the ledger. */
-    ACKNOWLEDGED,
-    /** The value, which must never be applied. */
-    FAILED,
-    /** The value, which may be applied once. */
-    INDETERMINATE,
-    /** The group's last write has finished. */
-    STOPPED,
-    /** All values, from a linearizable read. */
-    LEDGER
-  }
 
   private static final Retry PATIENTLY =
       Retry.fixedDelay(Long.MAX_VALUE, Duration.ofMillis(100))
@@ -62,49 +54,57 @@ final class LedgerHost {
   }
 
   /**
-   * The arguments: host id, listen URL, advertised URL, initial hosts, a unique name, a seed, and
-   * whether this start founds the cluster and creates the groups.
+   * The arguments: host id, listen URL, advertised URL, initial hosts, a unique name, a seed,
+   * whether this start founds the cluster and creates the groups, and a client URL or "none".
    */
   public static void main(String[] args) throws IOException {
-    RaftHost<String, Long, Ledger> host =
+    boolean writer = args[7].equals("none");
+    RaftHostBuilder<String, Long, Ledger> builder =
         RaftHost.builder(
-                MemberId.of(Long.parseLong(args[0])),
-                group -> new Ledger(),
-                Codec.STRING,
-                Codec.LONG)
+                MemberId.of(Long.parseLong(args[0])), group -> new Ledger(), LedgerClient.CODECS)
             .directory(Path.of("host-" + args[0]))
             .urls(PeerUrls.of(args[2]))
             .initialMembers(args[3])
             .transport(
                 RaftHttpTransport.multiplexFactory(
                     ClusterId.of(1), http -> http.listenUrls(PeerUrls.of(args[1]))))
-            // Requests time out during a fault, and a host that returns needs snapshots.
-            .requestTimeout(Duration.ofSeconds(2))
+            // Its own requests time out during a fault, and a client's must not.
+            .requestTimeout(Duration.ofSeconds(writer ? 2 : 60))
+            // A host that returns needs snapshots.
             .snapshotCount(30)
-            .snapshotCatchUpEntries(5)
-            .build();
+            .snapshotCatchUpEntries(5);
+    if (!writer) {
+      builder.clientPort(RaftHttpClientPort.at(args[7]));
+    }
+    RaftHost<String, Long, Ledger> host = builder.build();
     LedgerHost process = new LedgerHost(args[4], Long.parseLong(args[5]));
-    host.onTermination().subscribe(null, LedgerHost::exit);
+    host.onTermination().subscribe(null, Report::exit);
     host.start().block();
     if (Boolean.parseBoolean(args[6])) {
+      Set<MemberId> first = Set.of(MemberId.of(1), MemberId.of(2), MemberId.of(3));
       host.found()
-          .thenMany(Flux.range(0, GROUPS).flatMap(host::createGroup))
+          .thenMany(Flux.range(0, writer ? GROUPS : 1).flatMap(id -> host.createGroup(id, first)))
           .retryWhen(PATIENTLY)
           .blockLast();
+      Report.CREATED.print(0, "");
     }
-    Flux.range(0, GROUPS)
+    Flux.range(0, writer ? GROUPS : 0)
         .flatMap(
             group ->
                 Mono.defer(() -> Mono.justOrEmpty(host.replica(group)))
                     .repeatWhenEmpty(attempts -> attempts.delayElements(Duration.ofMillis(100)))
                     .flatMap(node -> process.write(group, node)))
-        .subscribe(null, LedgerHost::exit);
+        .subscribe(null, Report::exit);
 
-    if (System.in.read() >= 0) {
-      process.writing.set(false);
-    }
-    while (System.in.read() >= 0) {
-      host.replicas().forEach(LedgerHost::printLedger);
+    for (Scanner in = new Scanner(System.in, UTF_8); in.hasNext(); ) {
+      switch (Report.valueOf(in.next())) {
+        case STOPPED -> process.writing.set(false);
+        case MOVED ->
+            host.moveReplica(0, MemberId.of(in.nextLong()), MemberId.of(in.nextLong()))
+                .retryWhen(PATIENTLY)
+                .subscribe(null, Report::exit, () -> Report.MOVED.print(0, ""));
+        default -> host.replicas().forEach(LedgerHost::printLedger);
+      }
     }
     System.exit(0);
   }
@@ -113,17 +113,17 @@ final class LedgerHost {
     return Mono.defer(() -> Mono.delay(Duration.ofMillis(random.nextInt(500))))
         .then(Mono.defer(() -> writeOnce(group, node)))
         .repeat(writing::get)
-        .then(Mono.fromRunnable(() -> print(Report.STOPPED, group, "")));
+        .then(Mono.fromRunnable(() -> Report.STOPPED.print(group, "")));
   }
 
   private Mono<Void> writeOnce(long group, RaftNode<String, Long, Ledger> node) {
     String value = name + "-" + writes.incrementAndGet();
     return node.propose(value)
         .retry(random.nextInt(2))
-        .doOnNext(position -> print(Report.ACKNOWLEDGED, group, value + " " + position))
+        .doOnNext(position -> Report.ACKNOWLEDGED.print(group, value + " " + position))
         .doOnError(
             RequestException.class,
-            e -> print(e.isIndeterminate() ? Report.INDETERMINATE : Report.FAILED, group, value))
+            e -> (e.isIndeterminate() ? Report.INDETERMINATE : Report.FAILED).print(group, value))
         .onErrorComplete(RequestException.class)
         .then();
   }
@@ -131,21 +131,12 @@ final class LedgerHost {
   private static void printLedger(long group, RaftNode<String, Long, Ledger> node) {
     node.read(ledger -> String.join(" ", ledger.values))
         .retryWhen(PATIENTLY)
-        .subscribe(values -> print(Report.LEDGER, group, values), LedgerHost::exit);
-  }
-
-  // A short line is one write to the pipe, so a kill does not truncate it.
-  private static void print(Report report, long group, String words) {
-    System.out.print(report + " " + group + " " + words + "\n");
-  }
-
-  private static void exit(Throwable cause) {
-    cause.printStackTrace();
-    Runtime.getRuntime().halt(1);
+        .subscribe(values -> Report.LEDGER.print(group, values), Report::exit);
   }
 
   /** A list of values. The result of a command is the position of its value. */
-  private static final class Ledger implements StateMachine<String, Long> {
+  private static final class Ledger
+      implements StateMachine<String, Long>, Queryable<String, String> {
 
     private final List<String> values = new ArrayList<>();
 
@@ -153,6 +144,11 @@ final class LedgerHost {
     public Long apply(String value, Context context) {
       values.add(value);
       return values.size() - 1L;
+    }
+
+    @Override
+    public String query(String query) {
+      return query.equals("size") ? "" + values.size() : String.join(" ", values);
     }
 
     @Override
