@@ -15,9 +15,12 @@ import io.raftwire.TransportFactory;
 import io.raftwire.examples.etcd.EtcdCluster;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.RaftGroup;
+import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.RaftHostBuilder;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
+import io.raftwire.raft.node.SimpleStateMachine;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raftpb.Message;
 import java.nio.file.Path;
@@ -57,6 +60,7 @@ abstract class Fixture {
   RaftNodeBuilder<Long, Long, Sum> nodeBuilder;
   RaftHostBuilder<Long, Long, Sum> hostBuilder;
   RaftNode<Long, Long, Sum> node;
+  RaftGroup<String, Long, String, Long> jobs;
 
   EtcdCluster cluster;
   ByteString key;
@@ -87,6 +91,24 @@ abstract class Fixture {
 
     @Override
     public void restore(Path snapshot) {}
+  }
+
+  /** A user's state machine with queries. */
+  static final class Jobs extends SimpleStateMachine<String, Long, Long>
+      implements Queryable<String, Long> {
+    Jobs() {
+      super(0L, Codec.LONG);
+    }
+
+    @Override
+    public Long apply(String command, Context context) {
+      return state();
+    }
+
+    @Override
+    public Long query(String query) {
+      return state();
+    }
   }
 
   /** A user's state machine. */

@@ -53,6 +53,7 @@ class ReadmeSnippetsTest {
               "io.raftwire.http.tls.*",
               "io.raftwire.metrics.*",
               "io.raftwire.metrics.dashboard.*",
+              "io.raftwire.raft.client.*",
               "io.raftwire.raft.node.*",
               "io.raftwire.raft.node.admin.RaftFiles",
               "io.raftwire.raftpb.*",
@@ -64,7 +65,8 @@ class ReadmeSnippetsTest {
               "java.util.*",
               "org.junit.jupiter.api.Test",
               "org.junit.jupiter.api.extension.RegisterExtension",
-              "reactor.core.publisher.*")
+              "reactor.core.publisher.*",
+              "reactor.util.retry.Retry")
           .map(name -> "import " + name + ";")
           .collect(joining());
 
