@@ -371,7 +371,7 @@ class DashboardInteropTest {
     first.createGroup(2, ids(1, 4, 5)).retry(5).block(SOON);
     first.createGroup(3, ids(1, 2, 4)).retry(5).block(SOON);
     first.createGroup(4, ids(1, 2, 3)).retry(5).block(SOON);
-    RaftNode<String, String, Discard> group = first.group(3).orElseThrow();
+    RaftNode<String, String, Discard> group = first.replica(3).orElseThrow();
     group.propose("").block(SOON);
     // The page is that of a host without a replica of the affected groups.
     Page page = open(dashboard(registry).serve(0), 1280, ColorScheme.LIGHT);
