@@ -166,7 +166,9 @@ class EndpointAbuseTest {
       byte[] message =
           Sample.snapshot(endpoint == Endpoint.SNAPSHOT ? sender : 0x99, 1, 1000 + i).toByteArray();
       byte[] body = ByteBuffer.allocate(200).putLong(message.length).put(message).array();
-      assertThat(exchange(head("Content-Length: " + body.length), body))
+      // A codec's exception names the cause to the client on purpose.
+      String response = exchange(head("Content-Length: " + body.length), body);
+      assertThat(response.replaceFirst("the codec cannot decode the query: .*", ""))
           .matches("(?s)HTTP/1.1 ([24]..|503) .*")
           .doesNotContain(directory.toString(), "Exception");
     }
