@@ -13,6 +13,8 @@ import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.Codecs;
+import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.node.AbstractRaftBuilder;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
@@ -122,20 +124,37 @@ final class BuilderDefaults {
     String settings = Files.readString(sources.resolve("Settings.java"));
     Map<String, String> node = node();
     Map<String, String> defaults = new TreeMap<>();
-    Matcher component =
-        Pattern.compile("(?:@DefaultValue\\(\"(.*?)\"\\) )?[\\w<>]+ (\\w+)[,)]")
-            .matcher(record.substring(record.indexOf("public record")));
-    while (component.find()) {
-      String name = component.group(2);
-      String property = name.replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT);
-      String inherited = node.getOrDefault(name.replace("Size", "Bytes"), NONE);
-      defaults.put(
-          property,
-          settings.contains("required(\"" + property + "\"")
-              ? REQUIRED
-              : Objects.requireNonNullElse(component.group(1), inherited));
+    // Each nested record is a component of the first one, and the prefix of its own components.
+    Matcher declaration =
+        Pattern.compile("(?s)public record (\\w+)(\\(.*?\\)) \\{").matcher(record);
+    for (boolean nested = false; declaration.find(); nested = true) {
+      String parent = kebabCase(declaration.group(1));
+      defaults.remove(parent);
+      Matcher component =
+          Pattern.compile("(?:@DefaultValue\\(\"(.*?)\"\\) )?[\\w<>]+ (\\w+)[,)]")
+              .matcher(declaration.group(2));
+      while (component.find()) {
+        String name = component.group(2);
+        String property = kebabCase(name);
+        if (nested) {
+          defaults.put(parent + "." + property, NONE);
+        } else if (settings.contains("required(\"" + property + "\"")) {
+          defaults.put(property, REQUIRED);
+        } else {
+          String inherited = node.getOrDefault(name.replace("Size", "Bytes"), NONE);
+          defaults.put(property, Objects.requireNonNullElse(component.group(1), inherited));
+        }
+      }
     }
+    Object client = RaftClient.builder(Codecs.withoutQueries(Codec.LONG, Codec.LONG));
+    Field timeout = client.getClass().getDeclaredField("requestTimeout");
+    timeout.setAccessible(true);
+    defaults.put("client.request-timeout", text(timeout.get(client)));
     return defaults;
+  }
+
+  private static String kebabCase(String name) {
+    return name.replaceAll("\\B[A-Z]", "-$0").toLowerCase(Locale.ROOT);
   }
 
   private static <B extends AbstractRaftBuilder<B>> B locate(B builder, String omitted) {

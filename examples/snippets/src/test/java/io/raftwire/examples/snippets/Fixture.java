@@ -15,6 +15,7 @@ import io.raftwire.TransportFactory;
 import io.raftwire.examples.etcd.EtcdCluster;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.RaftHostBuilder;
@@ -24,6 +25,7 @@ import io.raftwire.raft.node.SimpleStateMachine;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raftpb.Message;
 import java.nio.file.Path;
+import java.util.Set;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -53,10 +55,12 @@ abstract class Fixture {
   Path certificate;
   Path privateKey;
   Path ca;
+  Set<String> writers;
 
   Sum stateMachine;
   Codec<Long> commandCodec;
   Codec<Long> resultCodec;
+  Codecs<String, Long, String, Long> codecs;
   RaftNodeBuilder<Long, Long, Sum> nodeBuilder;
   RaftHostBuilder<Long, Long, Sum> hostBuilder;
   RaftNode<Long, Long, Sum> node;
