@@ -22,7 +22,14 @@ import org.jspecify.annotations.Nullable;
 public record Codecs<C, R extends @Nullable Object, Q, V extends @Nullable Object>(
     Codec<C> commands, Codec<R> results, Codec<Q> queries, Codec<V> values) {
 
-  private static final Codec<Void> NONE = Codec.of(value -> refuse(), bytes -> refuse());
+  private static final Codec<Void> NONE =
+      Codec.of(
+          value -> {
+            throw noQueries();
+          },
+          bytes -> {
+            throw noQueries();
+          });
 
   /** Checks that no codec is null. */
   public Codecs {
@@ -38,7 +45,7 @@ public record Codecs<C, R extends @Nullable Object, Q, V extends @Nullable Objec
     return new Codecs<>(commands, results, NONE, NONE);
   }
 
-  private static <T> T refuse() throws IOException {
-    throw new IOException("this group has no queries (expected: Codecs, and a Queryable)");
+  private static IOException noQueries() {
+    return new IOException("this group has no queries (expected: Codecs, and a Queryable)");
   }
 }
