@@ -50,9 +50,23 @@ public final class ClientSession implements GroupService {
   /** {@inheritDoc} All subscriptions to one result are the same command. */
   @Override
   public Flux<GroupResponse> exchange(GroupRequest request) {
-    return request.kind() == Kind.COMMAND && request.session() == null
+    return needsNumber(request)
         ? Flux.deferContextual(new Command(request)::join)
         : router.exchange(request);
+  }
+
+  /**
+   * Like {@link #exchange}, but each subscription is a new command, and a cancellation ends its
+   * attempts. Callers that disconnect could otherwise fill the memory with their commands.
+   */
+  public Flux<GroupResponse> exchangeOnce(GroupRequest request) {
+    return needsNumber(request)
+        ? Flux.defer(() -> new Command(request).start())
+        : router.exchange(request);
+  }
+
+  private static boolean needsNumber(GroupRequest request) {
+    return request.kind() == Kind.COMMAND && request.session() == null;
   }
 
   /** The sequence numbers of one group. */
@@ -155,6 +169,7 @@ public final class ClientSession implements GroupService {
       return router
           .exchange(request.withSession(session))
           .single()
+          .doOnCancel(() -> sequences.close(session))
           .flatMap(
               response -> {
                 sequences.learn(response);

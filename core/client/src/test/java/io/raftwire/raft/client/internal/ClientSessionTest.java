@@ -94,6 +94,17 @@ class ClientSessionTest {
   }
 
   @Test
+  void aCallerThatCannotReturnReleasesItsCommandWhenItCancels() {
+    Sinks.One<GroupResponse> pending = Sinks.one();
+    script.add(pending.asMono().flux());
+    session.exchangeOnce(GroupRequest.of(Kind.COMMAND, 0, ByteString.EMPTY)).subscribe().dispose();
+    command().subscribe();
+
+    assertThat(pending.currentSubscriberCount()).isZero();
+    assertThat(sent.get(1).floor()).isEqualTo(2);
+  }
+
+  @Test
   void anOldIndexIsRenewedOnlyForANewCommand() {
     script.add(Flux.just(parse("TIMEOUT?")));
     Flux<GroupResponse> first = command();

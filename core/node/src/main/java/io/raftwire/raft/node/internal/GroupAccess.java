@@ -62,7 +62,7 @@ final class GroupAccess {
   private final Directory directory;
   private final PeerUrl own;
   private final Router router;
-  private final GroupService session;
+  private final ClientSession session;
 
   GroupAccess(Host host, Directory directory) {
     this.host = host;
@@ -96,7 +96,7 @@ final class GroupAccess {
               ? refuse(Status.NO_LEADER, config + " is stopping, or has no contact with a leader")
               : Flux.just(describe(GroupResponse.ok(null)));
       case LOCATE -> route(request).map(one -> one.isOk() ? describe(one) : one);
-      case COMMAND, QUERY -> session.exchange(request);
+      case COMMAND, QUERY -> session.exchangeOnce(request);
       // The connection to another host is always read, or a slow client would get old values.
       case WATCH -> route(request).onBackpressureLatest();
     };
@@ -114,7 +114,7 @@ final class GroupAccess {
   private Flux<GroupResponse> misdirected(GroupRequest request) {
     return refuse(
         Status.NOT_RUNNING,
-        "cluster id: %x (expected: %x, that of %s)"
+        "cluster id: %x (expected: %x, that of %s; a restored cluster needs a new client)"
             .formatted(request.cluster(), directory.cluster(), config));
   }
 

@@ -23,6 +23,8 @@ import io.raftwire.raft.node.internal.apply.SessionExpiredException;
 import io.raftwire.raft.node.internal.proposal.EncodedCommand;
 import io.raftwire.raft.node.internal.support.Arguments;
 import io.raftwire.raft.node.internal.support.Blocking;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
@@ -186,7 +188,49 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
     // The replica's own watch would stay silent for the request timeout before it fails.
     Mono<GroupResponse> unready =
         replica.statuses().filter(status -> !isServing(status)).next().map(this::notReady);
-    return Flux.merge(1, replica.watch(query), unready).takeUntil(response -> !response.isOk());
+    Flux<GroupResponse> values = replica.watch(query.andThen(Watched::new)).map(Watched::take);
+    return Flux.merge(1, values, unready).takeUntil(response -> !response.isOk());
+  }
+
+  /**
+   * A value of a watch. The watch keeps its last value for comparison, so the value keeps only a
+   * digest once it is emitted. Many watches of a large value could otherwise fill the memory.
+   */
+  private static final class Watched {
+    private final @Nullable ByteString digest;
+    private volatile @Nullable GroupResponse response;
+
+    Watched(GroupResponse response) {
+      this.response = response;
+      ByteString body = response.body();
+      this.digest = response.isOk() && body != null ? sha256(body) : null;
+    }
+
+    private static ByteString sha256(ByteString bytes) {
+      try {
+        MessageDigest sha = MessageDigest.getInstance("SHA-256");
+        bytes.asReadOnlyByteBufferList().forEach(sha::update);
+        return ByteString.copyFrom(sha.digest());
+      } catch (NoSuchAlgorithmException e) {
+        throw new IllegalStateException(e);
+      }
+    }
+
+    GroupResponse take() {
+      GroupResponse taken = Objects.requireNonNull(response);
+      response = null;
+      return taken;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Watched watched && Objects.equals(digest, watched.digest);
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hashCode(digest);
+    }
   }
 
   // ---- codecs and errors

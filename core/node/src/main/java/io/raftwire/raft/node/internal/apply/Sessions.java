@@ -37,6 +37,8 @@ public final class Sessions {
 
   private static final int MIN_SESSIONS = 8;
   private static final int MAX_SESSIONS = 8192;
+  // Clients that never advance their floors could otherwise fill the memory of all replicas.
+  private static final int MAX_OUTCOMES = 1 << 18;
 
   /** What a duplicate receives instead of being applied. */
   public record Outcome(OutcomeRecord.Kind kind, ByteString data, int commandCrc) {
@@ -129,6 +131,7 @@ public final class Sessions {
   private final Stored withData = new Stored(Outcome.UNAVAILABLE);
   private long evictedThrough;
   private long resultBytes;
+  private int storedOutcomes;
 
   Sessions(LongSupplier maxResultBytes, SnapshotHeader header) {
     this.maxResultBytes = maxResultBytes;
@@ -141,6 +144,7 @@ public final class Sessions {
           .getOutcomesList()
           .forEach(one -> session.outcomes.put(one.getSequence(), retain(Outcome.of(one))));
       sessions.put(stored.getId(), session);
+      storedOutcomes += session.outcomes.size();
     }
     header
         .getRequestsList()
@@ -283,15 +287,19 @@ public final class Sessions {
     Session session = sessions.computeIfAbsent(key, id -> new Session());
     session.lastUsed = index;
     session.floor = Math.max(session.floor, floor);
+    int before = session.outcomes.size();
     while (!session.outcomes.isEmpty() && session.outcomes.firstKey() < session.floor) {
       release(Objects.requireNonNull(session.outcomes.remove(session.outcomes.firstKey())));
     }
     session.outcomes.put(sequence, retain(outcome));
+    storedOutcomes += session.outcomes.size() - before;
   }
 
   private void evict(int retained) {
-    while (sessions.size() > Math.max(MIN_SESSIONS, Math.min(MAX_SESSIONS, retained))) {
+    while (sessions.size() > MIN_SESSIONS
+        && (sessions.size() > Math.min(MAX_SESSIONS, retained) || storedOutcomes > MAX_OUTCOMES)) {
       Session evicted = removeFirst(sessions);
+      storedOutcomes -= evicted.outcomes.size();
       evicted.outcomes.values().forEach(this::release);
       evictedThrough = Math.max(evictedThrough, evicted.lastUsed);
     }

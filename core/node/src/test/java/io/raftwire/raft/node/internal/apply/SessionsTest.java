@@ -80,6 +80,21 @@ class SessionsTest {
     }
   }
 
+  @Test
+  void callersThatNeverAdvanceTheirFloorsAreForgotten() {
+    Sessions sessions = new Sessions(() -> 0, SnapshotHeader.getDefaultInstance());
+    long index = 0;
+    for (int caller = 1; caller <= 20; caller++) {
+      for (int sequence = 1; sequence <= 15_000; sequence++) {
+        String entry = "1." + ++index + " floor=" + index + " issued=" + index + " retained=99";
+        apply(sessions, entry + " caller=" + caller + "." + sequence + ".1." + index, index, "");
+      }
+    }
+
+    assertThat(apply(sessions, "2.1 retained=99 issued=" + index + " caller=1.1.1.1", ++index, ""))
+        .isEqualTo("CALLER_EXPIRED");
+  }
+
   /** Each step of making space reads the budget, so the reads count the steps. */
   @Test
   void aWriteWithARequestIdTakesTheSameStepsWithAnyShareOfTheBudget() {
