@@ -40,6 +40,9 @@ import reactor.core.scheduler.Schedulers;
  * URLs twice per request timeout. So it survives the replacement of all hosts, one at a time. One
  * client serves any number of groups and threads, and starts no thread of its own.
  *
+ * <p>A client stays with the first cluster that it has reached. A restored cluster has a new id and
+ * an older state, so it needs a new client.
+ *
  * @param <C> the command type
  * @param <R> the type of a command's result
  * @param <Q> the query type
@@ -114,17 +117,22 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
 
     @Override
     public Flux<GroupResponse> send(PeerUrl url, GroupRequest request) {
-      // A learned address may have been given to another cluster. The configured ones win, so that
-      // the client follows a cluster that was restored, and so has a new id.
-      long expected = seeds.contains(url) ? 0 : cluster.id();
-      return connector.exchange(url, request.asAttempt(expected)).doOnNext(this::learn);
+      // Any address, also a configured one, may have been given to another cluster.
+      return connector.exchange(url, request.asAttempt(cluster.id())).doOnNext(this::learn);
     }
 
     private void learn(GroupResponse response) {
       GroupResponse.Cluster described = response.cluster();
-      if (described != null) {
+      if (described != null && isNews(cluster, described)) {
         cluster = described;
       }
+    }
+
+    // A host that is losing its links names fewer hosts, and may be the next one to fail.
+    private static boolean isNews(GroupResponse.Cluster known, GroupResponse.Cluster described) {
+      return known.id() == 0
+          || (described.id() == known.id()
+              && !known.urls().entrySet().containsAll(described.urls().entrySet()));
     }
   }
 
@@ -170,7 +178,8 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
 
     /**
      * Sets the timeout of a command or a query, including all attempts: 10 ms to 1 day. Default 10
-     * s. If it exceeds that of the members, their more precise errors arrive first.
+     * s. If it exceeds that of the members, their more precise errors arrive first. A command may
+     * take twice as long if the client has to locate its group first.
      */
     public Builder<C, R, Q, V> requestTimeout(Duration timeout) {
       if (Objects.requireNonNull(timeout, "timeout").compareTo(Duration.ofMillis(10)) < 0

@@ -73,7 +73,8 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
   /**
    * Emits the result of a query now, and again when it changes. The first value on each replica is
    * linearizable, so the values never go back. A slow subscriber gets the latest value. The flux
-   * fails if no replica serves it for the request timeout, or if the result is null.
+   * fails if no replica serves it for the request timeout, or if the result is null. Only an
+   * operator who forces or restores the group sets its state back, and with it the values.
    */
   Flux<V> watch(Q query);
 }

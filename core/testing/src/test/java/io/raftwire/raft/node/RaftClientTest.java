@@ -197,6 +197,25 @@ class RaftClientTest extends HostFixture {
   }
 
   @Test
+  void aForeignClusterAtTheConfiguredUrlGetsNoCommand() {
+    startFive();
+    startNodes(9);
+    AtomicBoolean reassigned = new AtomicBoolean();
+    Set<MemberId> learned = ConcurrentHashMap.newKeySet();
+    GroupConnector learning = learning(learned);
+    GroupConnector moving =
+        (url, request) ->
+            learning.exchange(reassigned.get() && url.equals(port(5)) ? port(9) : url, request);
+    RaftGroup<Long, Long, Long, Long> group = client(5, moving, Duration.ofSeconds(1)).group(0);
+    await(() -> learned.size() == 5);
+    reassigned.set(true);
+
+    assertThat(get(group.propose(5L).retry())).isEqualTo(5);
+    assertThat(get(nodes.get(0).read(Sum::value))).isZero();
+    assertThat(read(1, 0)).isEqualTo(5);
+  }
+
+  @Test
   void aCommandOfAForgottenSessionIsNotAppliedAgain() {
     settings = builder -> builder.retainedRequestIds(1);
     startFive();
