@@ -105,7 +105,7 @@ final class Exchange {
       respond(this::refuse);
       return;
     }
-    loop.hash(request.kind().ordinal() + 8 * request.group());
+    loop.hash(request.kind().name().hashCode() + 8 * request.group());
     if (loop.tracing()) {
       loop.print(
           "  %s>%s g%d %s %s"
