@@ -123,7 +123,8 @@ public final class GroupClient implements GroupConnector {
         .request(GroupProtocol.method(request.kind()))
         .uri(prefix + GroupProtocol.target(request))
         .send((head, out) -> write(url, request, head, out, decided))
-        .response((response, body) -> read(request.kind(), response, body))
+        // Reactor Netty releases neither the body nor the connection if this function throws.
+        .response((response, body) -> Flux.defer(() -> read(request.kind(), response, body)))
         .onErrorResume(
             cause ->
                 decided.compareAndSet(false, true)
