@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * margin for appends that wait on the same link although a quorum already has them.
  *
  * <p>While a window is full, the groups take turns by self-clocked fair queueing (Golestani). So
- * they send equal bytes, and a small command overtakes the large batches that wait. A group takes
- * no lock to send while the window is open. Thread-safe; concurrent groups may exceed a window by
- * one batch each.
+ * they send equal bytes, and a small command overtakes the large batches that wait. Each sample
+ * also has a small reserve for the commands of quiet groups. A group takes no lock to send while
+ * the window is open. Thread-safe; concurrent groups may exceed a window by one batch each.
  */
 public final class LinkWindows {
 
@@ -104,7 +104,10 @@ public final class LinkWindows {
 
     /** Returns whether a batch may be sent. If not, the group is woken when it is its turn. */
     boolean tryAcquire(long bytes) {
-      if (window != null && turn == null && (window.hasWaiting || !window.isOpen())) {
+      if (window != null
+          && turn == null
+          && (window.hasWaiting || !window.isOpen())
+          && !(held == 0 && window.tryReserve(bytes))) {
         turn = window.enqueue(bytes, wake);
       }
       return turn == null || turn.granted;
@@ -158,6 +161,7 @@ public final class LinkWindows {
                 .thenComparingLong(turn -> turn.number));
     private long virtualTime;
     private long turns;
+    private long reserve;
 
     long size() {
       long recent = committed.get() - committedBeforePeriod;
@@ -178,6 +182,7 @@ public final class LinkWindows {
           samples.remove();
         }
         committedBeforePeriod = samples.element().committed();
+        reserve = minBytes / (2 * SAMPLES_PER_PERIOD);
         this.minBytes = minBytes;
         this.queueBytes = queueBytes;
       }
@@ -191,6 +196,13 @@ public final class LinkWindows {
           grant();
         }
       }
+    }
+
+    // A window that shrinks stays closed for long, and a quiet group would count as overloaded.
+    synchronized boolean tryReserve(long bytes) {
+      boolean fits = bytes <= reserve;
+      reserve -= fits ? bytes : 0;
+      return fits;
     }
 
     synchronized Turn enqueue(long bytes, Runnable wake) {
