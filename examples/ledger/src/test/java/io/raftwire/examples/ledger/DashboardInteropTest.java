@@ -38,6 +38,9 @@ class DashboardInteropTest {
   /** Has data only after a follower has fallen behind the leader's compacted log. */
   private static final String SNAPSHOT_DURATION = "Snapshot duration";
 
+  /** Has data only with a replicated time, which etcd does not have. */
+  private static final String CLOCK_OFFSET = "Clock offset";
+
   /** Panels that must rise above zero under traffic. */
   private static final List<String> TRAFFIC_PANELS =
       List.of(
@@ -99,7 +102,8 @@ class DashboardInteropTest {
         eventually(
             put,
             () -> {
-              assertThat(dashboard.panelsWithoutData()).containsExactly(CERTIFICATE_EXPIRY);
+              assertThat(dashboard.panelsWithoutData())
+                  .containsExactly(CLOCK_OFFSET, CERTIFICATE_EXPIRY);
               assertThat(dashboard.nonZeroPanels()).contains("Reconnects", "Snapshot throughput");
             });
         assertVariablesSelectOneLink(dashboard, ports);
@@ -151,7 +155,7 @@ class DashboardInteropTest {
           assertThat(dashboard.options("instance")).hasSize(3);
           assertThat(dashboard.nonZeroPanels()).containsAll(TRAFFIC_PANELS);
           assertThat(dashboard.panelsWithoutData())
-              .isSubsetOf(SNAPSHOT_DURATION, CERTIFICATE_EXPIRY);
+              .isSubsetOf(SNAPSHOT_DURATION, CLOCK_OFFSET, CERTIFICATE_EXPIRY);
         });
   }
 
