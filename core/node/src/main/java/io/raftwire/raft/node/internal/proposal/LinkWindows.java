@@ -66,7 +66,8 @@ public final class LinkWindows {
         leave();
         window = next;
       }
-      next.sample(now, period, minBytes, queueBytes / windows.size());
+      // The size is still 0 while another thread inserts the first window.
+      next.sample(now, period, minBytes, queueBytes / Math.max(1, windows.size()));
     }
 
     /** Gives up the bytes and the turn, until the next {@link #use}. */
