@@ -31,4 +31,14 @@ public interface ClientPort {
    * @param close closes the port and its connections, and completes when that is done
    */
   record Listener(PeerUrl url, Mono<Void> close) {}
+
+  /** What a port has a limit for. At a limit, it sends clients to another host. */
+  enum Resource {
+    /** The connections that have carried an authorized request. */
+    CONNECTIONS,
+    /** The running watches. */
+    WATCHES,
+    /** The bytes of the pending requests, and of the responses that are not written yet. */
+    BYTES
+  }
 }

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -92,6 +93,16 @@ final class SafeRecorder implements TransportRecorder {
         ? span
         : new GroupSpan(
             span.headers(), span.context(), outcome -> runSafely(() -> span.end().accept(outcome)));
+  }
+
+  @Override
+  public void clientRequest(GroupRequest.Kind kind, GroupResponse.Status status) {
+    runSafely(() -> recorder.clientRequest(kind, status));
+  }
+
+  @Override
+  public void clientLimit(ClientPort.Resource resource, LongSupplier used, long limit) {
+    runSafely(() -> recorder.clientLimit(resource, used, limit));
   }
 
   @Override

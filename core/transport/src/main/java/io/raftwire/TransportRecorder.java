@@ -5,6 +5,7 @@ package io.raftwire;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.BiPredicate;
+import java.util.function.LongSupplier;
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
@@ -97,6 +98,21 @@ public interface TransportRecorder {
       ContextView context) {
     return GroupSpan.NONE;
   }
+
+  /**
+   * Records the response of a client port to a command or a query, or its first response to a
+   * watch. A request that its client cancels before that is not recorded.
+   */
+  default void clientRequest(GroupRequest.Kind kind, GroupResponse.Status status) {}
+
+  /**
+   * Provides the use of one resource of a client port, when the port is bound. A later call for the
+   * same resource replaces an earlier one.
+   *
+   * @param used a count or a number of bytes; it may be called on any thread
+   * @param limit in the same unit
+   */
+  default void clientLimit(ClientPort.Resource resource, LongSupplier used, long limit) {}
 
   /**
    * Returns this member's current figures for the dashboards of its peers, as a JSON text of at
