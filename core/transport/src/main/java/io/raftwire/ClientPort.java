@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire;
 
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -14,15 +15,52 @@ public interface ClientPort {
   /** Binds the port. If that fails, nothing stays open. Does not block. */
   Mono<Listener> bind(Context context);
 
+  /** The services of a port's owner. */
+  @FunctionalInterface
+  interface Services {
+
+    /**
+     * Returns the service for a principal, which has request ids and sessions of its own.
+     *
+     * @param principal the name that the port has authenticated; empty for an anonymous client
+     * @param authorizer null to allow all requests
+     */
+    GroupService of(String principal, @Nullable Authorizer authorizer);
+  }
+
+  /**
+   * Decides which commands, queries and watches of clients are served. It sees a command before the
+   * log does, so it can also validate it, and keep internal commands from clients:
+   *
+   * <pre>{@code
+   * (principal, group, kind, request) -> !(request instanceof Credit)
+   * }</pre>
+   */
+  @FunctionalInterface
+  interface Authorizer {
+
+    /**
+     * Returns whether a request is allowed. A watch is checked when it starts. The method is called
+     * concurrently on the apply threads, and must not block. An exception is logged, and denies the
+     * request.
+     *
+     * @param principal the name that the port has authenticated; empty for an anonymous client
+     * @param group the group's id, which may not exist; 0 in a single node's cluster
+     * @param kind {@code COMMAND}, {@code QUERY} or {@code WATCH}
+     * @param request the command or the query, as the group's codec has decoded it
+     */
+    boolean allows(String principal, long group, GroupRequest.Kind kind, Object request);
+  }
+
   /**
    * What a port gets from its owner.
    *
    * @param id that of the node or the host
-   * @param service serves the requests
+   * @param services serve the requests
    * @param recorder receives the measurements, like that of the owner's transport
    * @param maxBodyBytes the size of the largest command or query
    */
-  record Context(MemberId id, GroupService service, TransportRecorder recorder, int maxBodyBytes) {}
+  record Context(MemberId id, Services services, TransportRecorder recorder, int maxBodyBytes) {}
 
   /**
    * A port that is bound.

@@ -10,12 +10,14 @@ import reactor.core.publisher.Mono;
 public interface GroupConnector {
 
   /**
-   * Sends a request at most once per subscription. It has no timeout. A {@code PING} never waits
-   * for other requests, because the sender gives those up if it gets no response.
+   * Sends a request at most once per subscription. A request has no timeout, but its connection
+   * has: the connector fails all requests of a connection that stays silent. So an error always
+   * concerns the connection, and a failure of one request is a response.
    *
    * @return emits the service's responses on demand, and then completes. If the request was
-   *     certainly not sent, it emits a definite failure instead: {@code NOT_RUNNING}, or {@code
-   *     OVERLOADED} for a limit of its own. After an error, the request may have arrived.
+   *     certainly not sent, it emits a definite failure instead: {@code NOT_RUNNING}, the reason
+   *     for which the process has refused the connection, or {@code OVERLOADED} for a limit of its
+   *     own. After an error, the request may have arrived.
    */
   Flux<GroupResponse> exchange(PeerUrl url, GroupRequest request);
 

@@ -3,6 +3,7 @@
 package io.raftwire;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,9 @@ public record GroupRequest(
     /** The result of a query. */
     QUERY,
     /** The result of a query now, and again whenever it changes. */
-    WATCH
+    WATCH,
+    /** To release what a group stores for a session. Its commands are not applied afterwards. */
+    CLOSE
   }
 
   /**
@@ -59,6 +62,9 @@ public record GroupRequest(
 
     /** The bound on {@code sequence - floor}, and so on the outcomes that a group stores. */
     public static final int WINDOW = 1 << 16;
+
+    /** How long a group keeps a session after its last command, by the replicated time. */
+    public static final Duration TIMEOUT = Duration.ofMinutes(10);
   }
 
   /** Returns a request without options. */
@@ -76,6 +82,11 @@ public record GroupRequest(
   public GroupRequest withSession(Session next) {
     return new GroupRequest(
         kind, group, body, consistency, requestId, next, cluster, retried, trace);
+  }
+
+  /** Returns a copy with another request id. */
+  public GroupRequest withRequestId(String next) {
+    return new GroupRequest(kind, group, body, consistency, next, session, cluster, retried, trace);
   }
 
   /** Returns a copy for one attempt of a sender that tries again by itself. */

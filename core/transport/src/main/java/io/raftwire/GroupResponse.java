@@ -36,7 +36,7 @@ public record GroupResponse(
     INVALID,
     /** The body exceeds the responder's limit. */
     TOO_LARGE,
-    /** The client is not authorized. */
+    /** The client is not authenticated, or not authorized. */
     FORBIDDEN,
     /** The group was never created, or was deleted. */
     UNKNOWN_GROUP,
@@ -46,14 +46,18 @@ public record GroupResponse(
     REJECTED,
     /** The command may have been applied earlier, and that outcome is lost. */
     RESULT_UNAVAILABLE,
-    /** The responder lacks the capacity at present. Another attempt would add to the load. */
+    /** The group lacks the capacity at present. Another attempt would add to the load. */
     OVERLOADED,
     /** The request has not completed in time. */
     TIMEOUT,
     /** The responder's replica is not ready. Another one may be. */
     NO_LEADER,
     /** The responder has no running replica of the group, or cannot be reached. */
-    NOT_RUNNING
+    NOT_RUNNING,
+    /** The responder is at one of its limits. Another process may have the capacity. */
+    HOST_OVERLOADED,
+    /** The request id belongs to another command. This command has no effect. */
+    REQUEST_ID_REUSED
   }
 
   /**

@@ -12,8 +12,9 @@ public interface GroupService {
    * Serves a request once per subscription.
    *
    * @return emits one response and completes. For a {@code WATCH}, it emits the latest value on
-   *     demand, until it is cancelled or emits a failure. It signals on any thread, and never an
-   *     error. A command may take effect although the subscriber has cancelled.
+   *     demand, until it is cancelled or emits a failure. Without demand, it holds no value. It
+   *     signals on any thread, and never an error. A command may take effect although the
+   *     subscriber has cancelled.
    */
   Flux<GroupResponse> exchange(GroupRequest request);
 }

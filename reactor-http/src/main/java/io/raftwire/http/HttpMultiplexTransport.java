@@ -80,9 +80,10 @@ final class HttpMultiplexTransport implements MultiplexTransport {
         new GroupClient(
             Endpoint.FORWARD,
             resources.connector(),
-            hosts.unknownPeers(),
-            hosts::recorder,
-            resources.headers()::identify);
+            new GroupClient.Sender(
+                hosts.unknownPeers(), hosts::recorder, resources.headers()::identify, () -> null),
+            /* duplex= */ true,
+            config.linkTimeout());
     RequestGuard guard =
         new RequestGuard(config, hosts, resources.connector(), PeerChannel.CONTROL);
     this.lifecycle = new TransportLifecycle(resources, guard, new HostService());

@@ -243,7 +243,9 @@ final class Listeners {
 
   private void onHandshakeComplete(AcceptedConnection connection, @Nullable Throwable failure) {
     if (failure == null) {
-      if (AcceptedConnection.clientCertificate(connection.channel()) != null) {
+      // A client with a certificate may be denied everything, and must not occupy the port.
+      if (guard.servesPeers()
+          && AcceptedConnection.clientCertificate(connection.channel()) != null) {
         guard
             .checkAddress(connection.channel())
             .filter(accepted -> accepted)

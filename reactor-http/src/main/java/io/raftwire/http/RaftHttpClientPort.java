@@ -2,12 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http;
 
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import io.raftwire.ClientPort;
 import io.raftwire.ClusterId;
-import io.raftwire.GroupRequest;
-import io.raftwire.GroupRequest.Kind;
 import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
@@ -15,64 +11,73 @@ import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportRecorder;
 import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.http.exchange.Quota;
+import io.raftwire.http.exchange.ReceiveBudget;
+import io.raftwire.http.group.Gate;
 import io.raftwire.http.group.GroupHandler;
-import io.raftwire.http.server.AcceptedConnection;
 import io.raftwire.http.server.Endpoint;
-import io.raftwire.http.server.Refusal;
 import io.raftwire.http.server.RequestGuard;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.TransportThreads;
 import io.raftwire.internal.linkage.Linkage;
-import java.security.Principal;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.netty.http.server.HttpServerRequest;
 
 /**
  * Serves commands, queries and watches over HTTP, to a {@link RaftHttpConnector} or to {@code
  * curl}, and nothing else. Its event loops and its limits are separate from those of the peer port.
- * Without {@linkplain Builder#tls client certificates} or an {@link Authorizer}, every client that
- * reaches the port may read and write all groups. Immutable.
+ * Without {@linkplain Builder#tls client certificates}, an {@link Authenticator} or an {@link
+ * ClientPort.Authorizer}, every client that reaches the port may read and write all groups.
+ *
+ * <p>One principal gets at most three quarters of each limit, and several leave a part to the next
+ * one. An anonymous connection counts as a principal of its own. At a limit, a request gets {@code
+ * HOST_OVERLOADED}, and a {@code RaftClient} tries another host. Immutable.
  */
 public final class RaftHttpClientPort implements ClientPort {
 
   private static final Logger log = LoggerFactory.getLogger(RaftHttpClientPort.class);
 
-  /** Decides which commands, queries and watches are served. A watch is checked when it starts. */
+  /**
+   * Names the principal of a request. Request ids, sessions and the shares of the limits belong to
+   * that name, so it must stay the same when the client renews its token or its certificate.
+   */
   @FunctionalInterface
-  public interface Authorizer {
+  public interface Authenticator {
 
     /**
-     * Returns whether a request is allowed. It is called on an event loop before the body is read,
-     * and must not block. An exception is logged, and denies the request.
+     * Returns the principal's name, an empty one for an anonymous client, or null to deny the
+     * request. It is called on an event loop for each request, and must not block. An exception is
+     * logged, and denies the request.
      *
-     * @param principal the subject of the client's verified certificate, such as {@code CN=alice};
-     *     null without one
+     * @param certificate the client's certificate, which TLS has verified; null without one
      * @param authorization the {@code Authorization} header, which has not been verified, or null
-     * @param group the group's id; 0 in a single node's cluster
-     * @param kind {@code COMMAND}, {@code QUERY} or {@code WATCH}
      */
-    boolean allows(
-        @Nullable Principal principal, @Nullable String authorization, long group, Kind kind);
+    @Nullable String authenticate(
+        @Nullable X509Certificate certificate, @Nullable String authorization);
   }
 
   private final PeerUrl url;
   private final PeerUrls listenUrls;
   private final @Nullable PeerTls tls;
+  private final Authenticator authenticator;
   private final @Nullable Authorizer authorizer;
   private final int maxConnections;
+  private final int maxWatches;
+  private final long memoryBytes;
   private final Duration timeout;
-  private final LogLimiter authorizerWarning = new LogLimiter();
+  private final LogLimiter authenticatorWarning = new LogLimiter();
 
   private RaftHttpClientPort(Builder builder) {
     this.url = builder.url;
@@ -83,6 +88,9 @@ public final class RaftHttpClientPort implements ClientPort {
     this.tls = builder.tls;
     this.authorizer = builder.authorizer;
     this.maxConnections = builder.maxConnections;
+    this.authenticator = builder.authenticator;
+    this.maxWatches = builder.maxWatches;
+    this.memoryBytes = builder.memoryBytes;
     this.timeout = builder.timeout;
     // The port would otherwise serve in plain text, although its owner has asked for TLS.
     if (tls != null && !listenUrls.urls().get(0).secure()) {
@@ -130,15 +138,36 @@ public final class RaftHttpClientPort implements ClientPort {
     MemberId id = context.id();
     RaftHttpConfig config =
         config(id).recorder(context.recorder()).maxMessageBytes(context.maxBodyBytes()).build();
-    TransportResources resources = TransportResources.create(config, "");
+    Gate gate =
+        new Gate(
+            principal -> context.services().of(principal, authorizer),
+            this::authenticate,
+            new Quota(maxConnections),
+            new Quota(maxWatches),
+            new Quota(memoryBytes > 0 ? memoryBytes : Gate.defaultBytes(context.maxBodyBytes())),
+            context.maxBodyBytes(),
+            config.recorder(),
+            timeout);
+    Map.of(
+            Resource.CONNECTIONS,
+            gate.connections(),
+            Resource.WATCHES,
+            gate.watches(),
+            Resource.BYTES,
+            gate.bytes())
+        .forEach(
+            (resource, quota) ->
+                config.recorder().clientLimit(resource, quota::used, quota.limit()));
+    TransportResources resources =
+        TransportResources.create(config, "", new ReceiveBudget(gate.bytes()));
     PeerRecorder recorder = config.recorder().unknownPeers(id);
     RequestGuard guard =
         new RequestGuard(config, () -> recorder, resources.connector(), PeerChannel.CLIENT);
-    GroupHandler handler =
-        new GroupHandler(
-            Endpoint.CLIENT, context.service(), this::authorize, timeout, maxConnections);
+    Map<Endpoint, Endpoint.Handler> handlers =
+        Stream.of(Endpoint.CLIENT, Endpoint.CLIENT_EXCHANGE)
+            .collect(Collectors.toMap(at -> at, at -> new GroupHandler(at, gate, request -> {})));
     AtomicBoolean closing = new AtomicBoolean();
-    Router router = new Router(resources, closing::get, guard, Map.of(Endpoint.CLIENT, handler));
+    Router router = new Router(resources, closing::get, guard, handlers);
     Listeners listeners = new Listeners(resources, guard);
     // The owner's recorder has one figure for the expiry, which is that of the peer certificate.
     Disposable certificates = tls == null ? () -> {} : tls.watch(id, TransportRecorder.noop());
@@ -167,29 +196,17 @@ public final class RaftHttpClientPort implements ClientPort {
         .onErrorResume(cause -> close.onErrorComplete().then(Mono.error(cause)));
   }
 
-  private void authorize(HttpServerRequest http, GroupRequest request) {
-    if (authorizer == null || request.kind() == Kind.PING || request.kind() == Kind.LOCATE) {
-      return;
-    }
-    X509Certificate certificate =
-        AcceptedConnection.clientCertificate(AcceptedConnection.channel(http));
-    Principal principal = certificate == null ? null : certificate.getSubjectX500Principal();
-    String authorization = http.requestHeaders().get(HttpHeaderNames.AUTHORIZATION);
+  private @Nullable String authenticate(
+      @Nullable X509Certificate certificate, @Nullable String authorization) {
     try {
-      if (authorizer.allows(principal, authorization, request.group(), request.kind())) {
-        return;
-      }
+      return authenticator.authenticate(certificate, authorization);
     } catch (Throwable e) {
       // The message may quote the client's credentials.
-      authorizerWarning.warn(
-          log, "{}: denied a request: the authorizer threw {}", url, e.getClass().getName());
-      log.debug("{}: the authorizer failed", url, e);
+      authenticatorWarning.warn(
+          log, "{}: denied a request: the authenticator threw {}", url, e.getClass().getName());
+      log.debug("{}: the authenticator failed", url, e);
+      return null;
     }
-    throw new Refusal(
-        HttpResponseStatus.FORBIDDEN,
-        "the authorizer denies %s a %s in group %d"
-            .formatted(
-                principal == null ? "this client" : principal, request.kind(), request.group()));
   }
 
   /** The settings of a client port. Not thread-safe. */
@@ -198,7 +215,12 @@ public final class RaftHttpClientPort implements ClientPort {
     private @Nullable PeerUrl listenUrl;
     private @Nullable PeerTls tls;
     private @Nullable Authorizer authorizer;
-    private int maxConnections = GroupHandler.defaultMaxConnections();
+    private Authenticator authenticator =
+        (certificate, authorization) ->
+            certificate == null ? "" : certificate.getSubjectX500Principal().getName();
+    private int maxConnections = Gate.defaultMaxConnections();
+    private int maxWatches = Gate.defaultMaxWatches();
+    private long memoryBytes;
     private Duration timeout = Duration.ofSeconds(5);
 
     private Builder(PeerUrl url) {
@@ -226,6 +248,15 @@ public final class RaftHttpClientPort implements ClientPort {
       return this;
     }
 
+    /**
+     * Sets who sends a request. By default the principal is the subject of the client's
+     * certificate, such as {@code CN=alice}, and a client without one is anonymous.
+     */
+    public Builder authenticator(Authenticator authenticator) {
+      this.authenticator = Objects.requireNonNull(authenticator, "authenticator");
+      return this;
+    }
+
     /** Sets which requests are served; by default, all. */
     public Builder authorizer(Authorizer authorizer) {
       this.authorizer = Objects.requireNonNull(authorizer, "authorizer");
@@ -233,13 +264,39 @@ public final class RaftHttpClientPort implements ClientPort {
     }
 
     /**
-     * Sets the limit of connections that carry authorized requests, above 0. Further ones are
-     * refused as {@code OVERLOADED}, and watches already at three quarters. As many other
-     * connections may be open. The default is one per 128 KiB of heap, from 1,024 to 16,384.
+     * Sets the limit of connections that have carried an authorized request, above 0. As many other
+     * connections may be open, of which the longest idle one is closed for a new one. The default
+     * is one per 128 KiB of heap, from 1,024 to 16,384.
      */
     public Builder maxConnections(int connections) {
       this.maxConnections = connections;
       return this;
+    }
+
+    /**
+     * Sets the limit of watches, above 0. The default is one per 32 KiB of heap, from 1,024 to
+     * 65,536.
+     */
+    public Builder maxWatches(int watches) {
+      this.maxWatches = (int) positive("maxWatches", watches);
+      return this;
+    }
+
+    /**
+     * Sets the bytes for pending requests, and for results and values that are not written yet. A
+     * larger command or result is refused. The default is an eighth of the heap, and at least twice
+     * the largest command.
+     */
+    public Builder memoryBytes(long bytes) {
+      this.memoryBytes = positive("memoryBytes", bytes);
+      return this;
+    }
+
+    private static long positive(String name, long value) {
+      if (value <= 0) {
+        throw new IllegalArgumentException(name + ": " + value + " (expected: > 0)");
+      }
+      return value;
     }
 
     // For tests. The connectors retire their idle connections after the default.

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http;
 
-import io.netty.handler.codec.http.HttpHeaderNames;
 import io.raftwire.ClusterId;
 import io.raftwire.GroupConnector;
 import io.raftwire.GroupRequest;
@@ -30,10 +29,11 @@ import reactor.core.publisher.Mono;
 import reactor.netty.resources.LoopResources;
 
 /**
- * Connects a client to {@linkplain RaftHttpClientPort client ports}. It sends up to 768 commands
- * and queries to a URL at a time, 512 of them for one group, lets 7,680 wait, and refuses further
- * ones as {@code OVERLOADED}. Each watch has a connection of its own. Thread-safe; signals on event
- * loops.
+ * Connects a client to {@linkplain RaftHttpClientPort client ports}. It has one long-lived exchange
+ * with each URL, which carries all commands, queries and watches. An exchange fails after 2.5 s
+ * without a keepalive, and is closed after a minute without a request. Beyond 8,192 pending
+ * commands and queries for one group, it refuses them as {@code OVERLOADED}. Thread-safe; signals
+ * on event loops.
  */
 public final class RaftHttpConnector implements GroupConnector {
 
@@ -59,19 +59,14 @@ public final class RaftHttpConnector implements GroupConnector {
     PeerTls tls = builder.tls;
     RaftHttpConfig config = (tls == null ? settings : settings.tls(tls)).build();
     PeerRecorder recorder = builder.recorder.unknownPeers(NO_ID);
-    Supplier<String> authorization = builder.authorization;
     this.connector = new Connector(config, new PeerHeaders(config, ""), loops);
     this.client =
         new GroupClient(
-            Endpoint.CLIENT,
+            Endpoint.CLIENT_EXCHANGE,
             connector,
-            recorder,
-            url -> recorder,
-            headers -> {
-              if (authorization != null) {
-                headers.set(HttpHeaderNames.AUTHORIZATION, authorization.get());
-              }
-            });
+            new GroupClient.Sender(recorder, url -> recorder, headers -> {}, builder.authorization),
+            builder.duplex,
+            config.linkTimeout());
     this.tracer = builder.recorder;
     this.certificates = tls == null ? () -> {} : tls.watch(NO_ID, builder.recorder);
   }
@@ -104,7 +99,8 @@ public final class RaftHttpConnector implements GroupConnector {
   public static final class Builder {
     private @Nullable PeerTls tls;
     private @Nullable LoopResources loops;
-    private @Nullable Supplier<String> authorization;
+    private Supplier<@Nullable String> authorization = () -> null;
+    private boolean duplex = true;
     private TransportRecorder recorder = TransportRecorder.noop();
 
     private Builder() {}
@@ -120,7 +116,17 @@ public final class RaftHttpConnector implements GroupConnector {
      * loop, and must not block. If it throws, the request is not sent.
      */
     public Builder authorization(Supplier<String> authorization) {
-      this.authorization = Objects.requireNonNull(authorization, "authorization");
+      this.authorization = Objects.requireNonNull(authorization, "authorization")::get;
+      return this;
+    }
+
+    /**
+     * Sets whether all requests to a URL share one exchange; by default they do. Turn it off behind
+     * a proxy that buffers the body of a request. Each request is then a POST of its own, which is
+     * several times slower, and each watch occupies a connection.
+     */
+    public Builder duplex(boolean enabled) {
+      this.duplex = enabled;
       return this;
     }
 

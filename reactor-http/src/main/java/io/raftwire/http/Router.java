@@ -117,7 +117,7 @@ final class Router {
             refusal -> {
               Endpoint at = path(request).map(Endpoint::at).orElse(null);
               if (at != null && handlers.get(at) instanceof GroupHandler groups) {
-                groups.label(refusal, refusing.getAsBoolean(), response);
+                groups.label(refusal, refusing.getAsBoolean(), request, response);
               }
               return refusal.respond(request, response);
             })

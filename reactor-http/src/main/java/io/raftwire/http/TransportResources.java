@@ -20,14 +20,15 @@ record TransportResources(
     ReceiveBudget budget) {
 
   static TransportResources create(RaftHttpConfig config, String clusterName) {
+    return create(config, clusterName, new ReceiveBudget(config));
+  }
+
+  static TransportResources create(
+      RaftHttpConfig config, String clusterName, ReceiveBudget budget) {
     EventLoops loops = new EventLoops(config);
     PeerHeaders headers = new PeerHeaders(config, clusterName);
     return new TransportResources(
-        config,
-        loops,
-        headers,
-        new Connector(config, headers, loops.requests()),
-        new ReceiveBudget(config));
+        config, loops, headers, new Connector(config, headers, loops.requests()), budget);
   }
 
   StreamLoops streamLoops() {

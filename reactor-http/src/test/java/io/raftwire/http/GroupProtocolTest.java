@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,6 +15,7 @@ import com.google.protobuf.ByteString;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.raftwire.ClientPort;
+import io.raftwire.GroupConnector;
 import io.raftwire.GroupRequest;
 import io.raftwire.GroupRequest.Kind;
 import io.raftwire.GroupResponse;
@@ -31,12 +31,17 @@ import io.raftwire.http.server.testkit.Ports;
 import io.raftwire.http.server.testkit.RawClient;
 import io.raftwire.http.server.testkit.RawServer;
 import io.raftwire.http.tls.PeerTls;
+import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -44,6 +49,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -52,7 +59,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -67,9 +73,11 @@ class GroupProtocolTest {
   private static final Duration WAIT = Duration.ofSeconds(60);
   private static final String ANY_PORT = "http://127.0.0.1:0";
   private static final String JSON = "Content-Type: application/json\r\n";
+  private static final String FRAMES = "Content-Type: application/vnd.raftwire.frames.v1\r\n";
   private static final int MAX_BODY = 1 << 20;
 
   private final Queue<GroupRequest> seen = new ConcurrentLinkedQueue<>();
+  private final Queue<String> principals = new ConcurrentLinkedQueue<>();
   private final List<Mono<Void>> closing = new ArrayList<>();
   private final Bytes served = new Bytes();
   private final Bytes dialled = new Bytes();
@@ -81,6 +89,12 @@ class GroupProtocolTest {
 
   private static final class Bytes implements TransportRecorder, PeerRecorder {
     final Map<String, Long> sums = new ConcurrentHashMap<>();
+    final Map<ClientPort.Resource, LongSupplier> used = new ConcurrentHashMap<>();
+
+    @Override
+    public void clientLimit(ClientPort.Resource resource, LongSupplier use, long limit) {
+      used.put(resource, use);
+    }
 
     @Override
     public PeerRecorder peer(MemberId local, MemberId peer) {
@@ -109,17 +123,22 @@ class GroupProtocolTest {
   void stop() {
     connector.close().block(WAIT);
     Mono.when(closing).block(WAIT);
+    await()
+        .atMost(WAIT)
+        .until(() -> served.used.values().stream().allMatch(use -> use.getAsLong() == 0));
     reactor.detachAppender(logged);
     assertThat(logged.list).noneMatch(event -> event.getLevel().isGreaterOrEqual(Level.WARN));
   }
 
   private void bind(RaftHttpClientPort.Builder port) {
-    GroupService noting =
-        request -> {
-          seen.add(request);
-          return service.exchange(request);
-        };
-    ClientPort.Context context = new ClientPort.Context(MemberId.of(1), noting, served, MAX_BODY);
+    ClientPort.Services services =
+        (principal, authorizer) ->
+            request -> {
+              seen.add(request);
+              principals.add(principal);
+              return service.exchange(request);
+            };
+    ClientPort.Context context = new ClientPort.Context(MemberId.of(1), services, served, MAX_BODY);
     ClientPort.Listener listener = port.build().bind(context).block(WAIT);
     closing.add(listener.close());
     url = listener.url();
@@ -198,7 +217,9 @@ class GroupProtocolTest {
     "OVERLOADED,429",
     "TIMEOUT,504",
     "NO_LEADER,503",
-    "NOT_RUNNING,503"
+    "NOT_RUNNING,503",
+    "HOST_OVERLOADED,503",
+    "REQUEST_ID_REUSED,422"
   })
   void aFailureKeepsItsStatus(Status status, int code) throws IOException {
     for (boolean indeterminate : new boolean[] {false, true}) {
@@ -245,10 +266,14 @@ class GroupProtocolTest {
     assertThat(call(request(Kind.LOCATE, ""))).isEqualTo(located);
     assertThat(call(request(Kind.PING, ""))).isEqualTo(located);
     assertThat(curl("GET /", "", "").body()).isEqualTo("a https://a:2379\n");
+    try (RawClient client = RawClient.connect(url.port())) {
+      client.write(http("HEAD /", "", ""));
+      assertThat(readUntil(client, "\r\n")).startsWith("HTTP/1.1 200");
+    }
   }
 
   @Test
-  void aWatchIsLinesOrFrames() throws IOException {
+  void aSingleWatchIsLines() throws IOException {
     List<GroupResponse> all =
         List.of(ok("{\n}"), ok(""), GroupResponse.failure(Status.NO_LEADER, false, "a b"));
     service = any -> Flux.fromIterable(all);
@@ -256,10 +281,6 @@ class GroupProtocolTest {
 
     assertThat(curl("POST /groups/7/watch", JSON, "q").body())
         .isEqualTo("{ }\n\nerror: NO_LEADER: a b\n");
-    String accept = "Accept: application/vnd.raftwire.watch\r\n";
-    String high = "\0".repeat(7);
-    assertThat(curl("POST /groups/7/watch", JSON + accept, "q").body())
-        .isEqualTo(high + "\4\0{\n}" + high + "\1\0" + high + "\16\1NO_LEADER a b");
     assertThat(connector.exchange(url, request(Kind.WATCH, "q")).collectList().block(WAIT))
         .isEqualTo(all);
   }
@@ -302,7 +323,8 @@ class GroupProtocolTest {
     "GET /raft/probing, a: b, 404",
     "GET /raftwire/report, a: b, 404",
     "POST /raftwire/control, a: b, 404",
-    "POST /raftwire/groups/v1/forward/groups/7/commands, a: b, 404",
+    "POST /raftwire/groups/v1/exchange, a: b, 404",
+    "POST /exchange, a: b, 415",
   })
   void anInvalidRequestDoesNotReachTheService(String line, String header, int code)
       throws IOException {
@@ -367,46 +389,98 @@ class GroupProtocolTest {
     }
   }
 
+  private RaftHttpConnector connector(RaftHttpConnector.Builder builder) {
+    RaftHttpConnector built = builder.build();
+    closing.add(0, built.close());
+    return built;
+  }
+
+  private RaftHttpConnector connectorOf(String principal) {
+    return connector(RaftHttpConnector.builder().authorization(() -> principal));
+  }
+
+  private static RaftHttpClientPort.Builder named() {
+    return RaftHttpClientPort.builder(ANY_PORT).authenticator((certificate, token) -> token);
+  }
+
+  /** Starts a watch that stays open, and returns the status of its first response. */
+  private Status watch(GroupConnector through) {
+    CompletableFuture<Status> first = new CompletableFuture<>();
+    through
+        .exchange(url, request(Kind.WATCH, "q"))
+        .onErrorComplete()
+        .subscribe(one -> first.complete(one.status()));
+    return first.join();
+  }
+
   @Test
-  void watchesLeaveConnectionsForCommandsAndPings() throws IOException {
-    bind(RaftHttpClientPort.builder(ANY_PORT).maxConnections(4).timeout(Duration.ofHours(1)));
+  void onePrincipalLeavesWatchesToTheOthers() {
+    bind(named().maxWatches(8));
     service = any -> Flux.just(ok("v")).concatWith(Mono.never());
     List<Status> outcomes = new ArrayList<>();
-    AtomicInteger failed = new AtomicInteger();
-    for (int i = 0; i < 4; i++) {
-      CompletableFuture<Status> first = new CompletableFuture<>();
-      connector
-          .exchange(url, request(Kind.WATCH, "q"))
-          .subscribe(one -> first.complete(one.status()), cause -> failed.incrementAndGet());
-      outcomes.add(first.join());
+    for (int i = 0; i < 7; i++) {
+      outcomes.add(watch(connectorOf("eve")));
     }
-    assertThat(outcomes).containsExactly(Status.OK, Status.OK, Status.OK, Status.OVERLOADED);
 
-    List<RawClient> idle = new ArrayList<>();
-    for (int i = 0; i < 8; i++) {
-      idle.add(RawClient.connect(url.port()));
-    }
-    // They all use the one connection that is left.
-    for (int i = 0; i < 20; i++) {
-      assertThat(curlOn(idle.get(7))).isEqualTo(200);
-    }
-    assertThat(call(request(Kind.COMMAND, "c")).status()).isEqualTo(Status.OVERLOADED);
-    assertThat(call(request(Kind.PING, "")).isOk()).isTrue();
-    assertThat(failed).hasValue(0);
-    for (RawClient client : idle) {
-      client.close();
-    }
+    assertThat(outcomes.subList(0, 6)).containsOnly(Status.OK);
+    assertThat(outcomes.get(6)).isEqualTo(Status.HOST_OVERLOADED);
+    assertThat(watch(connectorOf("alice"))).isEqualTo(Status.OK);
+    assertThat(served.used.get(ClientPort.Resource.WATCHES).getAsLong()).isEqualTo(7);
   }
-
-  private static int curlOn(RawClient client) throws IOException {
-    return client.write(http("POST /groups/7/commands", JSON, "c")).response().status();
-  }
-
-  // ---- the connector
 
   @Test
-  @Tag("long")
-  void pendingRequestsAreBoundedAndDelayNoPingNoWatchAndNoOtherGroup() {
+  void aFullPortRefusesNewConnectionsAndKeepsTheAuthorizedOnes() throws IOException {
+    bind(RaftHttpClientPort.builder(ANY_PORT).maxConnections(2).timeout(Duration.ofHours(1)));
+    GroupConnector second = connector(RaftHttpConnector.builder());
+    GroupRequest command = request(Kind.COMMAND, "c");
+    assertThat(call(command).isOk()).isTrue();
+    assertThat(second.exchange(url, command).blockLast(WAIT).isOk()).isTrue();
+    await()
+        .atMost(WAIT)
+        .until(() -> served.used.get(ClientPort.Resource.CONNECTIONS).getAsLong() == 2);
+
+    GroupResponse refused =
+        connector(RaftHttpConnector.builder()).exchange(url, command).blockLast(WAIT);
+    assertThat(refused.status()).isEqualTo(Status.HOST_OVERLOADED);
+    assertThat(refused.indeterminate()).isFalse();
+    assertThat(curl("POST /groups/7/commands", JSON, "c").status()).isEqualTo(503);
+    assertThat(curl("GET /", "", "").status()).isEqualTo(200);
+    assertThat(call(command).isOk()).isTrue();
+  }
+
+  @Test
+  void onePrincipalLeavesMemoryToTheOthersAndACancellationReturnsIt() {
+    bind(named().memoryBytes(MAX_BODY));
+    service = r -> r.group() == 7 ? Flux.never() : Flux.just(ok("v"));
+    GroupConnector eve = connectorOf("eve");
+    String large = "x".repeat(MAX_BODY / 10);
+    CompletableFuture<GroupResponse> refused = new CompletableFuture<>();
+    Disposable pending =
+        Flux.range(0, 20)
+            .flatMap(i -> eve.exchange(url, request(Kind.QUERY, large)))
+            .subscribe(refused::complete);
+    GroupRequest other = GroupRequest.of(Kind.QUERY, 8, ByteString.copyFromUtf8(large));
+
+    assertThat(refused.join().status()).isEqualTo(Status.HOST_OVERLOADED);
+    assertThat(connectorOf("alice").exchange(url, other).blockLast(WAIT)).isEqualTo(ok("v"));
+    pending.dispose();
+    await().atMost(WAIT).until(() -> served.used.get(ClientPort.Resource.BYTES).getAsLong() == 0);
+  }
+
+  @Test
+  void aResultBeyondTheBudgetIsAFinalRefusal() {
+    bind(RaftHttpClientPort.builder(ANY_PORT).memoryBytes(100_000));
+    service = any -> Flux.just(ok("x".repeat(200_000)));
+
+    assertThat(call(request(Kind.COMMAND, "c")))
+        .extracting(GroupResponse::status, GroupResponse::indeterminate)
+        .containsExactly(Status.OVERLOADED, true);
+  }
+
+  // ---- the exchange
+
+  @Test
+  void responsesComeInAnyOrderOnOneConnectionAndPendingRequestsAreBounded() {
     Sinks.One<GroupResponse> release = Sinks.one();
     service = r -> r.kind() == Kind.COMMAND ? release.asMono().flux() : Flux.just(ok("v"));
     CompletableFuture<Long> succeeded =
@@ -415,7 +489,7 @@ class GroupProtocolTest {
             .filter(GroupResponse::isOk)
             .count()
             .toFuture();
-    await().atMost(WAIT).until(() -> seen.size() == 512);
+    await().atMost(WAIT).until(() -> seen.size() == 8192);
 
     GroupResponse refused = call(request(Kind.COMMAND, "c"));
     assertThat(refused.status()).isEqualTo(Status.OVERLOADED);
@@ -426,6 +500,82 @@ class GroupProtocolTest {
     assertThat(call(GroupRequest.of(Kind.QUERY, 8, ByteString.EMPTY))).isEqualTo(ok("v"));
     release.tryEmitValue(ok("done"));
     assertThat(succeeded.join()).isEqualTo(8192);
+    assertThat(served.used.get(ClientPort.Resource.CONNECTIONS).getAsLong()).isEqualTo(1);
+  }
+
+  @Test
+  void theDemandOfAWatchReachesTheServiceAndAStalledOneDelaysNothing() {
+    AtomicInteger values = new AtomicInteger();
+    service =
+        r ->
+            r.kind() == Kind.WATCH
+                ? Flux.generate(sink -> sink.next(ok("v" + values.incrementAndGet())))
+                : Flux.just(ok("r"));
+
+    StepVerifier.create(connector.exchange(url, request(Kind.WATCH, "q")), 2)
+        .expectNext(ok("v1"), ok("v2"))
+        .then(() -> connector.exchange(url, request(Kind.QUERY, "q")).repeat(20).blockLast(WAIT))
+        .then(() -> assertThat(values).hasValue(2))
+        .thenRequest(1)
+        .expectNext(ok("v3"))
+        .thenCancel()
+        .verify(WAIT);
+  }
+
+  @Test
+  void aMalformedRequestFailsAloneAndAMalformedFrameClosesTheExchange() throws IOException {
+    String head = "POST /exchange HTTP/1.1\r\nHost: a\r\n" + FRAMES + "Content-Length: 999\r\n\r\n";
+    try (RawClient client = RawClient.connect(url.port())) {
+      client.write(head.getBytes(UTF_8));
+      client.write(HexFormat.of().parseHex("00000001" + "13" + "0000000000000001" + "00"));
+      readUntil(client, "request: truncated");
+      client.write(HexFormat.of().parseHex("00000000" + "63" + "0000000000000002"));
+      assertThatThrownBy(() -> readUntil(client, "0\r\n\r\n")).isInstanceOf(IOException.class);
+    }
+    assertThat(seen).isEmpty();
+  }
+
+  @Test
+  @Tag("long")
+  void anExchangeWithoutKeepalivesIsClosed() throws IOException {
+    bind(RaftHttpClientPort.builder(ANY_PORT).timeout(Duration.ofMillis(200)));
+    String head = "POST /exchange HTTP/1.1\r\nHost: a\r\n" + FRAMES + "Content-Length: 999\r\n\r\n";
+    try (RawClient client = RawClient.connect(url.port())) {
+      client.write(head.getBytes(UTF_8));
+      assertThat(readUntil(client, "\r\nd\r\n" + "\0".repeat(13))).startsWith("HTTP/1.1 200");
+      assertThatThrownBy(() -> readUntil(client, "0\r\n\r\n")).isInstanceOf(EOFException.class);
+    }
+  }
+
+  private static String readUntil(RawClient client, String end) throws IOException {
+    StringBuilder received = new StringBuilder();
+    while (!received.toString().endsWith(end)) {
+      int next = client.read();
+      if (next < 0) {
+        throw new EOFException(received.toString());
+      }
+      received.append((char) next);
+    }
+    return received.toString();
+  }
+
+  @Test
+  void withoutDuplexEachRequestIsAPostOfItsOwn() {
+    GroupConnector single = connector(RaftHttpConnector.builder().duplex(false));
+    GroupRequest large = request(Kind.COMMAND, "x".repeat(MAX_BODY));
+    assertThat(single.exchange(url, large).repeat(2).collectList().block(WAIT))
+        .hasSize(3)
+        .containsOnly(GroupResponse.ok(large.body()));
+
+    CompletableFuture<Boolean> cancelled = new CompletableFuture<>();
+    service =
+        any ->
+            Flux.just(ok("1"), ok("2"))
+                .concatWith(Mono.never())
+                .doOnCancel(() -> cancelled.complete(true));
+    assertThat(single.exchange(url, request(Kind.WATCH, "q")).take(2).collectList().block(WAIT))
+        .containsExactly(ok("1"), ok("2"));
+    assertThat(cancelled.join()).isTrue();
   }
 
   @Test
@@ -464,67 +614,62 @@ class GroupProtocolTest {
     assertThat(response.indeterminate()).isFalse();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "502 Bad Gateway|Content-Length: 0||, NOT_RUNNING",
+    "200 OK|Content-Length: 1||r, NOT_RUNNING",
+    "200 OK|Raftwire-Status: OK|Content-Length: 1||r, NOT_RUNNING",
+    "400 Bad Request|Raftwire-Status: INVALID|Content-Length: 0||, NOT_RUNNING",
+    "403 Forbidden|Content-Length: 0||, FORBIDDEN",
+  })
+  void aForeignResponseIsDefiniteBecauseNoFrameWasSent(String response, Status status)
+      throws IOException {
+    respondWith(
+        "HTTP/1.1 " + response.replace("|", "\r\n"),
+        () ->
+            assertThat(call(request(Kind.COMMAND, "c")))
+                .extracting(GroupResponse::status, GroupResponse::indeterminate)
+                .containsExactly(status, false));
+  }
+
   @Test
-  void aCommandOnAReusedConnectionThatBreaksIsNotSentAgain() throws IOException {
-    AtomicInteger requests = new AtomicInteger();
-    try (RawServer server =
-        RawServer.start(
-            (request, reply) -> {
-              if (requests.incrementAndGet() <= 50) {
-                reply.send(200, "Raftwire-Status: OK\r\n", "r");
-              } else {
-                reply.reset();
-              }
-            })) {
-      url = PeerUrl.parse(server.url());
-      Flux<GroupResponse> command = connector.exchange(url, request(Kind.COMMAND, "c"));
-      StepVerifier.create(command.next().repeat())
-          .expectNextCount(50)
+  void withoutDuplexTheErrorOfAProxyLeavesTheOutcomeUnknown() throws IOException {
+    try (RawServer server = RawServer.start((request, reply) -> reply.send(502, "", ""))) {
+      GroupConnector single = connector(RaftHttpConnector.builder().duplex(false));
+      StepVerifier.create(single.exchange(PeerUrl.parse(server.url()), request(Kind.COMMAND, "c")))
           .expectError(RaftwireException.class)
           .verify(WAIT);
-      List<RawServer.Request> all = server.requests("/groups/7/commands");
-      assertThat(all).hasSize(51);
-      assertThat(all.stream().map(RawServer.Request::port).distinct()).hasSizeLessThan(10);
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "502 Bad Gateway|Content-Length: 0||",
-        "200 OK|Content-Length: 1||r",
-        "502 Bad Gateway|Raftwire-Status: OK|Content-Length: 0||",
-        "400 Bad Request|Raftwire-Status: NEW|Content-Length: 0||",
-        "200 OK|Raftwire-Status: OK|Content-Length: 2||r",
-        "200 OK|Raftwire-Status: OK||r",
-        "200 OK|Raftwire-Status: OK|Raftwire-Index: x|Content-Length: 0||",
-      })
-  void aForeignResponseIsAnError(String response) throws IOException {
-    try (RawServer server =
-        RawServer.start(
-            (request, reply) -> {
-              reply.raw("HTTP/1.1 " + response.replace("|", "\r\n"));
-              reply.close();
-            })) {
-      for (Kind kind : List.of(Kind.COMMAND, Kind.WATCH)) {
-        StepVerifier.create(connector.exchange(PeerUrl.parse(server.url()), request(kind, "c")))
-            .expectError(RaftwireException.class)
-            .verify(WAIT);
+  @Test
+  @Tag("long")
+  void aSilentExchangeFailsItsRequests() throws IOException {
+    respondWith(
+        "HTTP/1.1 200 OK\r\n" + FRAMES + "Transfer-Encoding: chunked\r\n\r\n",
+        () ->
+            assertThatThrownBy(() -> call(request(Kind.WATCH, "q")))
+                .hasMessageContaining("no response or keepalive"));
+  }
+
+  @Test
+  @Tag("long")
+  void behindAProxyThatBuffersTheFailureNamesTheSetting() throws IOException {
+    respondWith(
+        "", () -> assertThat(call(request(Kind.COMMAND, "c")).message()).contains("duplex(false)"));
+  }
+
+  /** Runs a check against a server that responds to the first byte, and then stays silent. */
+  private void respondWith(String response, Runnable check) throws IOException {
+    try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      url = PeerUrl.parse("http://127.0.0.1:" + server.getLocalPort());
+      CompletableFuture<Void> checked =
+          CompletableFuture.runAsync(check, task -> new Thread(task).start());
+      try (Socket socket = server.accept()) {
+        assertThat(socket.getInputStream().read()).isEqualTo('P');
+        socket.getOutputStream().write(response.getBytes(UTF_8));
+        checked.join();
       }
-    }
-  }
-
-  @ParameterizedTest
-  @CsvSource({"20, 0, no keepalive", "60000, 127, frame length"})
-  void aSilentOrOversizedWatchFails(int keepalive, int first, String problem) throws IOException {
-    String response =
-        "HTTP/1.1 200 OK\r\nRaftwire-Status: OK\r\nTransfer-Encoding: chunked\r\n"
-            + "Content-Type: application/vnd.raftwire.watch\r\n"
-            + ("Raftwire-Keepalive: " + keepalive + "\r\n\r\n8\r\n")
-            + new String(new byte[] {(byte) first, 0, 0, 0, 0, 0, 0, 0}, ISO_8859_1);
-    try (RawServer server = RawServer.start((request, reply) -> reply.raw(response))) {
-      url = PeerUrl.parse(server.url());
-      assertThatThrownBy(() -> call(request(Kind.WATCH, "q"))).hasMessageContaining(problem);
     }
   }
 
@@ -543,23 +688,53 @@ class GroupProtocolTest {
     }
   }
 
-  // ---- TLS and the authorizer
+  // ---- TLS and the authenticator
 
   @Test
-  void theAuthorizerSeesTheHeaderAndDeniesByAnException() throws IOException {
+  void eachFrameIsAuthenticatedAndAnExceptionDeniesIt() throws IOException {
     bind(
         RaftHttpClientPort.builder(ANY_PORT)
-            .authorizer((principal, token, group, kind) -> token.equals("Bearer t")));
-    RaftHttpConnector known = RaftHttpConnector.builder().authorization(() -> "Bearer t").build();
-    closing.add(known.close());
+            .authenticator(
+                (certificate, token) -> token.startsWith("Bearer ") ? token.substring(7) : null));
+    AtomicReference<String> token = new AtomicReference<>("Bearer alice");
+    GroupConnector known = connector(RaftHttpConnector.builder().authorization(token::get));
 
     for (Kind kind : List.of(Kind.COMMAND, Kind.QUERY, Kind.WATCH)) {
       assertThat(call(request(kind, "c")).status()).isEqualTo(Status.FORBIDDEN);
     }
     assertThat(curl("POST /groups/7/queries", JSON + "Authorization: x\r\n", "q").status())
-        .isEqualTo(403);
+        .isEqualTo(401);
     assertThat(seen).isEmpty();
-    assertThat(known.exchange(url, request(Kind.COMMAND, "c")).blockLast(WAIT)).isEqualTo(ok("c"));
+    List<Status> statuses = new ArrayList<>();
+    for (String next : List.of("Bearer alice", "expired", "Bearer bob")) {
+      token.set(next);
+      statuses.add(known.exchange(url, request(Kind.COMMAND, "c")).blockLast(WAIT).status());
+    }
+    assertThat(statuses).containsExactly(Status.OK, Status.FORBIDDEN, Status.OK);
+    assertThat(principals).containsExactly("alice", "bob");
+  }
+
+  @Test
+  @Tag("long")
+  void connectionsWithoutAnAuthorizedRequestLockNoOtherClientOut(@TempDir Path directory)
+      throws Exception {
+    X509Bundle ca = authority();
+    bind(
+        RaftHttpClientPort.builder("https://127.0.0.1:0")
+            .tls(tls(directory, "server", "127.0.0.1", ca, ca))
+            .maxConnections(4));
+    PeerTls eve = tls(directory, "eve", "127.0.0.1", ca, ca);
+    service = any -> Flux.just(GroupResponse.failure(Status.FORBIDDEN, false, "denied"));
+    for (int i = 0; i < 6; i++) {
+      connector(RaftHttpConnector.builder().tls(eve))
+          .exchange(url, request(Kind.QUERY, "q"))
+          .blockLast(WAIT);
+    }
+    service = any -> Flux.just(ok("v"));
+    GroupConnector alice =
+        connector(RaftHttpConnector.builder().tls(tls(directory, "alice", "127.0.0.1", ca, ca)));
+
+    assertThat(alice.exchange(url, request(Kind.QUERY, "q")).blockLast(WAIT)).isEqualTo(ok("v"));
   }
 
   @Test
@@ -569,12 +744,7 @@ class GroupProtocolTest {
     PeerTls server = tls(directory, "server", "127.0.0.1", ca, ca);
     assertThatThrownBy(RaftHttpClientPort.builder(ANY_PORT).tls(server)::build)
         .hasMessageContaining("expected: https");
-    bind(
-        RaftHttpClientPort.builder("https://127.0.0.1:0")
-            .tls(server)
-            .authorizer(
-                (principal, token, group, kind) ->
-                    principal.getName().equals("CN=alice") && group == 7 && kind == Kind.QUERY));
+    bind(RaftHttpClientPort.builder("https://127.0.0.1:0").tls(server));
     RaftHttpConnector alice =
         RaftHttpConnector.builder().tls(tls(directory, "alice", "10.1.2.3", ca, ca)).build();
     RaftHttpConnector forged =
@@ -584,13 +754,14 @@ class GroupProtocolTest {
     closing.addAll(List.of(alice.close(), forged.close()));
 
     GroupRequest query = request(Kind.QUERY, "q");
-    assertThat(alice.exchange(url, request(Kind.COMMAND, "c")).blockLast(WAIT).status())
-        .isEqualTo(Status.FORBIDDEN);
-    assertThat(forged.exchange(url, query).onErrorComplete().any(GroupResponse::isOk).block(WAIT))
-        .isFalse();
+    // The connection may be reset before the server's alert has been read.
+    await()
+        .atMost(WAIT)
+        .until(() -> forged.exchange(url, query).blockLast(WAIT).status() == Status.FORBIDDEN);
     assertThat(call(query).status()).isEqualTo(Status.NOT_RUNNING);
     assertThat(seen).isEmpty();
     assertThat(alice.exchange(url, query).blockLast(WAIT)).isEqualTo(ok("q"));
+    assertThat(principals).containsExactly("CN=alice");
   }
 
   private static X509Bundle authority() throws Exception {

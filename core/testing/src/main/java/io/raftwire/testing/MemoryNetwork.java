@@ -139,10 +139,11 @@ public final class MemoryNetwork implements TransportFactory {
     return context ->
         Mono.fromSupplier(
             () -> {
-              listen(clientPorts, PeerUrls.of(parsed), context.service());
+              GroupService anonymous = context.services().of("", null);
+              listen(clientPorts, PeerUrls.of(parsed), anonymous);
               Runnable close =
                   () -> {
-                    clientPorts.remove(parsed, context.service());
+                    clientPorts.remove(parsed, anonymous);
                     refreshAll();
                   };
               return new ClientPort.Listener(parsed, Mono.fromRunnable(close));

@@ -15,6 +15,7 @@ import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftClient;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +24,12 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.ResolvableType;
+import reactor.core.publisher.Flux;
 
 /** Owns the application's clients: one for each combination of type arguments that is injected. */
 final class Clients implements DisposableBean {
+
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final ConfigurableListableBeanFactory beans;
   private final RaftwireProperties.Client properties;
@@ -70,7 +74,7 @@ final class Clients implements DisposableBean {
   }
 
   private RaftClient<?, ?, ?, ?> build(Codecs<?, ?, ?, ?> codecs) {
-    var connector = RaftHttpConnector.builder().recorder(recorder);
+    var connector = RaftHttpConnector.builder().recorder(recorder).duplex(properties.duplex());
     if (tls != null) {
       connector.tls(tls);
     }
@@ -79,14 +83,19 @@ final class Clients implements DisposableBean {
   }
 
   private RaftClient.Builder<?, ?, ?, ?> builder(Codecs<?, ?, ?, ?> codecs) {
-    RaftClient.Builder<?, ?, ?, ?> builder = RaftClient.builder(codecs).urls(urls.toString());
+    RaftClient.Builder<?, ?, ?, ?> builder =
+        RaftClient.builder(codecs).urls(urls.toString()).discovery(properties.discovery());
     optional("client.request-timeout", properties.requestTimeout(), builder::requestTimeout);
     return builder;
   }
 
   @Override
   public void destroy() {
-    clients.values().forEach(RaftClient::close);
+    // The JVM may exit next, and the groups would keep the sessions until they expire.
+    Flux.fromIterable(clients.values())
+        .flatMap(RaftClient::closeGracefully)
+        .take(CLOSE_TIMEOUT)
+        .blockLast();
     recorder.close();
   }
 }

@@ -5,6 +5,7 @@ package io.raftwire.spring;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Metrics;
 import io.micrometer.observation.ObservationRegistry;
+import io.raftwire.ClientPort;
 import io.raftwire.ClusterId;
 import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpTransport;
@@ -191,8 +192,12 @@ public final class RaftwireAutoConfiguration {
       AbstractRaftBuilder<?> builder, Settings settings, ConfigurableListableBeanFactory beans) {
     settings.apply(builder);
     testClock(beans).ifPresent(builder::clock);
-    var authorizer = beans.getBeanProvider(RaftHttpClientPort.Authorizer.class).getIfAvailable();
-    settings.clientPort(authorizer, customizers(beans)).ifPresent(builder::clientPort);
+    var authenticator =
+        beans.getBeanProvider(RaftHttpClientPort.Authenticator.class).getIfAvailable();
+    var authorizer = beans.getBeanProvider(ClientPort.Authorizer.class).getIfAvailable();
+    settings
+        .clientPort(authenticator, authorizer, customizers(beans))
+        .ifPresent(builder::clientPort);
   }
 
   private static boolean isTemporary(ConfigurableListableBeanFactory beans) {

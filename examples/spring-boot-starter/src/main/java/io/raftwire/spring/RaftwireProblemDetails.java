@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.spring;
 
+import io.raftwire.raft.client.AccessDeniedException;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.CommandTooLargeException;
 import io.raftwire.raft.client.InvalidRequestIdException;
@@ -27,6 +28,11 @@ final class RaftwireProblemDetails {
   @ExceptionHandler
   ProblemDetail rejected(CommandRejectedException e) {
     return problem(422, e);
+  }
+
+  @ExceptionHandler
+  ProblemDetail denied(AccessDeniedException e) {
+    return problem(403, e);
   }
 
   @ExceptionHandler

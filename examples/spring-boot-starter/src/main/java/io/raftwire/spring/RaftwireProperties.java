@@ -102,9 +102,15 @@ public record RaftwireProperties(
    *     key for mutual TLS.
    * @param requestTimeout Time limit of a command or a query, including retries. By default it is
    *     10 s.
+   * @param discovery Whether the client also uses the URLs that the members advertise. Turn it off
+   *     behind a load balancer or NAT.
+   * @param duplex Whether all requests to a URL share one exchange. Turn it off behind a proxy that
+   *     buffers requests.
    */
   public record Client(
       @DefaultValue List<String> urls,
       @Nullable String sslBundle,
-      @Nullable Duration requestTimeout) {}
+      @Nullable Duration requestTimeout,
+      @DefaultValue("true") boolean discovery,
+      @DefaultValue("true") boolean duplex) {}
 }

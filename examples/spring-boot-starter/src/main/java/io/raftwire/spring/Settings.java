@@ -105,7 +105,9 @@ final class Settings {
 
   /** Returns the client port, if it has a URL. */
   Optional<ClientPort> clientPort(
-      RaftHttpClientPort.@Nullable Authorizer authorizer, List<RaftwireCustomizer> customizers) {
+      RaftHttpClientPort.@Nullable Authenticator authenticator,
+      ClientPort.@Nullable Authorizer authorizer,
+      List<RaftwireCustomizer> customizers) {
     RaftwireProperties.ClientPort given = properties.clientPort();
     PeerUrl url = optional("client-port.url", given.url(), PeerUrl::parse);
     if (url == null) {
@@ -124,6 +126,9 @@ final class Settings {
       builder.tls(clientPortTls);
     } else if (listening.secure() && customizers.isEmpty()) {
       throw missingBundle("client-port.ssl-bundle", listening);
+    }
+    if (authenticator != null) {
+      builder.authenticator(authenticator);
     }
     if (authorizer != null) {
       builder.authorizer(authorizer);

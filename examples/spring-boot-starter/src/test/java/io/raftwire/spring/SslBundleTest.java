@@ -134,8 +134,8 @@ class SslBundleTest {
     bundles.registerBundle("port", bundle(own));
     bundles.registerBundle("anonymous", SslBundle.of(new PemSslStoreBundle(null, trusted)));
     RaftHttpClientPort.Authorizer onlyCommands =
-        (principal, header, group, kind) ->
-            kind == GroupRequest.Kind.COMMAND && principal.getName().equals("CN=peer");
+        (principal, group, kind, request) ->
+            kind == GroupRequest.Kind.COMMAND && principal.equals("CN=peer");
     String url = "https://127.0.0.1:" + Fixtures.freePorts(1).get(0);
     ApplicationContextRunner application =
         new ApplicationContextRunner()

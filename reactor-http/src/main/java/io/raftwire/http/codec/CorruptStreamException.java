@@ -12,7 +12,8 @@ public final class CorruptStreamException extends RaftwireException {
   /**
    * @param message the invalid value and the expected one
    */
-  CorruptStreamException(String message) {
+  /** Creates an exception whose message names the offending value. */
+  public CorruptStreamException(String message) {
     super(message);
   }
 

@@ -3,6 +3,7 @@
 package io.raftwire.http.exchange;
 
 import io.raftwire.http.config.RaftHttpConfig;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The memory that one transport spends on messages that are still arriving, and on responses that
@@ -33,6 +34,8 @@ public final class ReceiveBudget {
   private static final int SHARES = Share.values().length;
 
   private final long shareBytes;
+  // At a client port, it takes the place of the shares.
+  private final @Nullable Quota quota;
   // Guarded by this. Element i is the sum of the charges to the shares 0 to i.
   private final long[] used = new long[SHARES];
 
@@ -47,6 +50,13 @@ public final class ReceiveBudget {
 
   ReceiveBudget(long shareBytes) {
     this.shareBytes = shareBytes;
+    this.quota = null;
+  }
+
+  /** Creates a budget that charges the {@linkplain Account#chargeTo owners} of its accounts. */
+  public ReceiveBudget(Quota quota) {
+    this.shareBytes = 0;
+    this.quota = quota;
   }
 
   /** Opens the account of one body or stream, which the caller closes. */
@@ -55,7 +65,13 @@ public final class ReceiveBudget {
   }
 
   @SuppressWarnings("EnumOrdinal") // The order of the shares is their meaning.
-  private boolean add(Share share, long bytes) {
+  private boolean add(Object owner, Share share, long bytes) {
+    if (quota != null && bytes > 0) {
+      return quota.tryAdd(owner, bytes);
+    } else if (quota != null) {
+      quota.add(owner, bytes);
+      return true;
+    }
     for (int i = share.ordinal(); i < SHARES; i++) {
       if (bytes > 0 && used[i] + bytes > (i + 1) * shareBytes) {
         return false;
@@ -73,9 +89,17 @@ public final class ReceiveBudget {
     // Changed under the budget's lock.
     private volatile long charged;
     private Share chargedTo = Share.UNKNOWN;
+    private Object owner = this;
     private boolean closed;
 
     private Account() {}
+
+    /** Sets whose part of a {@link Quota} the account uses, unless it holds a charge already. */
+    public void chargeTo(Object next) {
+      synchronized (ReceiveBudget.this) {
+        owner = charged == 0 ? next : owner;
+      }
+    }
 
     /**
      * Sets the number of bytes that are held. Takes no lock if the charge stays the same.
@@ -88,8 +112,8 @@ public final class ReceiveBudget {
         return true;
       }
       synchronized (ReceiveBudget.this) {
-        add(chargedTo, -charged);
-        boolean fits = !closed && add(share, charge);
+        add(owner, chargedTo, -charged);
+        boolean fits = !closed && add(owner, share, charge);
         chargedTo = share;
         charged = fits ? charge : 0;
         return fits;
@@ -99,7 +123,7 @@ public final class ReceiveBudget {
     /** Returns the bytes to the budget for good. Idempotent. */
     public void close() {
       synchronized (ReceiveBudget.this) {
-        add(chargedTo, -charged);
+        add(owner, chargedTo, -charged);
         charged = 0;
         closed = true;
       }

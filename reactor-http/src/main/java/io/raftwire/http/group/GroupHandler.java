@@ -4,7 +4,6 @@ package io.raftwire.http.group;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -14,7 +13,6 @@ import io.raftwire.GroupRequest;
 import io.raftwire.GroupRequest.Kind;
 import io.raftwire.GroupResponse;
 import io.raftwire.GroupResponse.Status;
-import io.raftwire.GroupService;
 import io.raftwire.http.exchange.Failures;
 import io.raftwire.http.server.AcceptedConnection;
 import io.raftwire.http.server.Endpoint;
@@ -22,91 +20,102 @@ import io.raftwire.http.server.LingeringClose;
 import io.raftwire.http.server.Refusal;
 import io.raftwire.http.server.RequestBody;
 import io.raftwire.internal.TransportThreads;
-import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.netty.http.server.HttpServerRequest;
 import reactor.netty.http.server.HttpServerResponse;
 
 /**
- * Passes the requests of clients, or of other hosts, to a {@link GroupService}. A request is
- * rejected with a {@link Refusal} only before the service has seen it.
+ * Passes the requests of clients, or of other hosts, through a {@link Gate}. An HTTP request is
+ * either a single one, or an exchange of frames. It is rejected with a {@link Refusal} only before
+ * the service has seen it.
  */
 public final class GroupHandler implements Endpoint.Handler {
 
   private static final String JSON = "application/json";
   private static final String BINARY = "application/octet-stream";
 
-  // Stands for a keepalive among the values of a watch, none of which is null.
+  // A keepalive is an empty line among the values of a watch.
   private static final GroupResponse KEEPALIVE = GroupResponse.ok(null);
 
   private final Endpoint endpoint;
-  private final GroupService service;
-  private final BiConsumer<HttpServerRequest, GroupRequest> access;
-  private final Duration keepalive;
-  private final int maxConnections;
-  private final Semaphore connections;
+  private final Gate gate;
+  private final Consumer<HttpServerRequest> check;
 
   /**
-   * Creates the handler of {@link Endpoint#CLIENT} or {@link Endpoint#FORWARD}.
+   * Creates the handler of {@link Endpoint#CLIENT}, {@link Endpoint#CLIENT_EXCHANGE} or {@link
+   * Endpoint#FORWARD}.
    *
-   * @param access sees a request before its body is read, and throws a {@link Refusal} to deny it
-   * @param keepalive the interval of a watch's keepalives
-   * @param maxConnections the limit of the connections that have carried an admitted request
+   * @param check sees each HTTP request first, and throws a {@link Refusal} to deny it
    */
-  public GroupHandler(
-      Endpoint endpoint,
-      GroupService service,
-      BiConsumer<HttpServerRequest, GroupRequest> access,
-      Duration keepalive,
-      int maxConnections) {
+  public GroupHandler(Endpoint endpoint, Gate gate, Consumer<HttpServerRequest> check) {
     this.endpoint = endpoint;
-    this.service = service;
-    this.access = access;
-    this.keepalive = keepalive;
-    this.maxConnections = maxConnections;
-    this.connections = new Semaphore(maxConnections);
+    this.gate = gate;
+    this.check = check;
   }
 
-  /** Returns a limit of connections whose uncharged memory is a fraction of the heap. */
-  public static int defaultMaxConnections() {
-    return (int) Math.max(1024, Math.min(16384, Runtime.getRuntime().maxMemory() / (128 << 10)));
-  }
-
-  /** Marks the response to a refused request as a definite failure. */
-  public void label(Refusal refusal, boolean stopping, HttpServerResponse response) {
+  /** Marks the response to a refused request as a definite failure, and records it. */
+  public void label(
+      Refusal refusal, boolean stopping, HttpServerRequest request, HttpServerResponse response) {
     Status status =
         switch (refusal.status().code()) {
-          case 401, 403 -> endpoint == Endpoint.CLIENT ? Status.FORBIDDEN : Status.NOT_RUNNING;
+          case 401, 403 -> endpoint == Endpoint.FORWARD ? Status.NOT_RUNNING : Status.FORBIDDEN;
           case 408, 412 -> Status.NOT_RUNNING;
           case 413 -> Status.TOO_LARGE;
-          case 429, 503 -> stopping ? Status.NOT_RUNNING : Status.OVERLOADED;
+          case 503 -> stopping ? Status.NOT_RUNNING : Status.HOST_OVERLOADED;
           default -> Status.INVALID;
         };
     response.header(GroupProtocol.STATUS, status.name());
     response.header(GroupProtocol.INDETERMINATE, "false");
+    Kind kind = GroupProtocol.kind(request.uri());
+    if (kind != null) {
+      gate.record(kind, status);
+    }
   }
 
   @Override
   public Mono<Void> handle(
       HttpServerRequest request, HttpServerResponse response, RequestBody body) {
-    String prefix = endpoint == Endpoint.FORWARD ? Endpoint.FORWARD_PREFIX : "";
-    String target = request.uri();
-    GroupRequest head =
-        GroupProtocol.readHead(
-            target.startsWith(prefix) ? target.substring(prefix.length()) : target,
-            request.requestHeaders());
-    HttpMethod method = GroupProtocol.method(head.kind());
-    if (!request.method().equals(method)) {
+    check.accept(request);
+    String authorization = request.requestHeaders().get(HttpHeaderNames.AUTHORIZATION);
+    if (endpoint == Endpoint.CLIENT) {
+      return single(request, response, body, authorization);
+    }
+    contentType(request, List.of(Frames.MEDIA_TYPE));
+    Gate.Caller caller = gate.admit(body.channel(), authorization);
+    if (endpoint == Endpoint.FORWARD) {
+      // It must neither displace a connection of Raft, nor be displaced by idle ones.
+      caller.protect();
+    }
+    return new ServerExchange(gate, caller, authorization).run(request, response);
+  }
+
+  private Mono<Void> single(
+      HttpServerRequest request,
+      HttpServerResponse response,
+      RequestBody body,
+      @Nullable String authorization) {
+    GroupRequest head = GroupProtocol.readHead(request.uri(), request.requestHeaders());
+    Kind kind = head.kind();
+    HttpMethod method = GroupProtocol.method(kind);
+    if (!request.method().equals(method)
+        && !(kind == Kind.PING && request.method().equals(HttpMethod.HEAD))) {
       throw Refusal.methodNotAllowed(method.name());
     }
-    String type = method.equals(HttpMethod.POST) ? contentType(request) : "text/plain";
-    access.accept(request, head);
-    admit(head.kind(), body, response);
+    // The health check of a load balancer has no credentials, and is never refused.
+    if (kind == Kind.PING) {
+      return Gate.serve(gate.services().apply(""), head)
+          .next()
+          .flatMap(one -> send(one, "text/plain", response));
+    }
+    String type = kind == Kind.LOCATE ? "text/plain" : contentType(request, List.of(JSON, BINARY));
+    Gate.Caller caller = gate.admit(body.channel(), authorization);
+    body.chargeTo(caller.owner);
     return body.readAll()
         // A stall is the network's fault. After a 400, the sender would not try again.
         .onErrorMap(
@@ -117,68 +126,42 @@ public final class GroupHandler implements Endpoint.Handler {
             cause -> new Refusal(HttpResponseStatus.BAD_REQUEST, "error reading body"))
         .flatMap(
             bytes -> {
-              GroupRequest whole = head.withBody(UnsafeByteOperations.unsafeWrap(bytes));
-              Flux<GroupResponse> responses = exchange(whole);
-              return head.kind() == Kind.WATCH
-                  ? watch(responses, body.channel(), request, response)
-                  : responses
-                      .next()
-                      .flatMap(one -> send(fit(one, head.kind(), body.channel()), type, response));
+              Flux<GroupResponse> responses =
+                  caller
+                      .exchange(head.withBody(UnsafeByteOperations.unsafeWrap(bytes)))
+                      .map(one -> fit(one, kind, body.channel()))
+                      .index(
+                          (position, one) -> {
+                            if (position == 0) {
+                              caller.responded(kind, one);
+                            }
+                            return one;
+                          });
+              return kind == Kind.WATCH
+                  ? watch(responses, body.channel(), response)
+                  : responses.next().flatMap(one -> send(one, type, response));
             });
   }
 
-  // A browser sends neither type to another site without a preflight request, which fails.
-  private static String contentType(HttpServerRequest request) {
+  // A browser sends none of these types to another site without a preflight request, which fails.
+  private static String contentType(HttpServerRequest request, List<String> allowed) {
     String given = request.requestHeaders().get(HttpHeaderNames.CONTENT_TYPE, "none");
     String type = given.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
-    if (!type.equals(JSON) && !type.equals(BINARY)) {
+    if (!allowed.contains(type)) {
       throw new Refusal(
           HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE,
-          "Content-Type: %s (expected: %s or %s)"
-              .formatted(Failures.printable(given), JSON, BINARY));
+          "Content-Type: %s (expected: %s)"
+              .formatted(Failures.printable(given), String.join(" or ", allowed)));
     }
     return type;
   }
 
-  /**
-   * Moves the connection from the listener's limit to this handler's, so that it neither displaces
-   * a connection of Raft, nor is displaced by idle ones.
-   */
-  private void admit(Kind kind, RequestBody body, HttpServerResponse response) {
-    // A ping is never refused, and a client that is not authorized must not use up the limit.
-    if (kind == Kind.PING || (kind == Kind.LOCATE && endpoint == Endpoint.CLIENT)) {
-      return;
-    }
-    // Watches do not terminate, so they would starve the commands without a reserve.
-    if ((kind == Kind.WATCH && connections.availablePermits() <= maxConnections / 4)
-        || !AcceptedConnection.transfer(body.channel(), connections, body.share())) {
-      response.keepAlive(false);
-      throw new Refusal(
-          HttpResponseStatus.TOO_MANY_REQUESTS,
-          "too many connections (expected: at most %d, and a quarter of them without a watch)"
-              .formatted(maxConnections));
-    }
-  }
-
-  // A service that breaks its contract must not cause a 200, or a stack trace for each request.
-  private Flux<GroupResponse> exchange(GroupRequest request) {
-    return Flux.defer(() -> service.exchange(request))
-        .concatWith(Mono.error(() -> new IllegalStateException("no response")))
-        .onErrorResume(
-            cause ->
-                Mono.just(
-                    GroupResponse.failure(Status.NOT_RUNNING, true, Failures.publicText(cause))));
-  }
-
   /** Replaces a response that exceeds the budget, after which the sender would try again. */
-  private static GroupResponse fit(GroupResponse response, Kind kind, Channel channel) {
+  private GroupResponse fit(GroupResponse response, Kind kind, Channel channel) {
     ByteString body = response.body();
     return body == null || AcceptedConnection.tryReserve(channel, body.size())
         ? response
-        : GroupResponse.failure(
-            Status.OVERLOADED,
-            kind == Kind.COMMAND,
-            "no memory for a response of " + body.size() + " bytes");
+        : gate.noMemory(body.size(), kind == Kind.COMMAND);
   }
 
   private static Mono<Void> send(GroupResponse one, String type, HttpServerResponse response) {
@@ -196,49 +179,35 @@ public final class GroupHandler implements Endpoint.Handler {
   }
 
   private Mono<Void> watch(
-      Flux<GroupResponse> values,
-      Channel channel,
-      HttpServerRequest request,
-      HttpServerResponse response) {
-    boolean framed =
-        request.requestHeaders().containsValue(HttpHeaderNames.ACCEPT, GroupProtocol.FRAMES, true);
-    Flux<GroupResponse> keepalives =
-        Flux.interval(keepalive, TransportThreads.TIMER)
+      Flux<GroupResponse> values, Channel channel, HttpServerResponse response) {
+    // One write at a time, and no prefetch: a value that waits for the client would not be charged.
+    Mono<Void> written =
+        values.takeUntil(one -> !one.isOk()).concatMap(one -> sendLine(one, response), 0).then();
+    Mono<Void> keepalives =
+        Flux.interval(gate.timeout(), TransportThreads.TIMER)
             .onBackpressureDrop()
             .filter(tick -> response.hasSentHeaders())
-            .map(tick -> KEEPALIVE);
-    return Flux.merge(1, values, keepalives)
-        .map(one -> fit(one, Kind.WATCH, channel))
-        .takeUntil(one -> !one.isOk())
-        // One write at a time, because Reactor Netty would request 128 values ahead of the client.
-        .concatMap(one -> sendElement(one, framed, response), 0)
-        .then()
+            .concatMap(tick -> sendLine(KEEPALIVE, response), 0)
+            .then();
+    return Mono.firstWithSignal(keepalives, written)
         // The status is sent already, so only the missing last chunk can report the failure.
         .onErrorResume(
             cause ->
                 Mono.fromRunnable(() -> LingeringClose.closeAtOnce(channel)).then(Mono.never()));
   }
 
-  private Mono<Void> sendElement(GroupResponse one, boolean framed, HttpServerResponse response) {
+  private Mono<Void> sendLine(GroupResponse one, HttpServerResponse response) {
     if (!response.hasSentHeaders()) {
       if (!one.isOk()) {
         return send(one, "", response);
       }
       response
           .header(GroupProtocol.STATUS, Status.OK.name())
-          .header(GroupProtocol.KEEPALIVE, Long.toString(keepalive.toMillis()))
-          .header(
-              HttpHeaderNames.CONTENT_TYPE, framed ? GroupProtocol.FRAMES : "application/x-ndjson");
-    }
-    ByteBuf element;
-    if (!framed) {
-      element = GroupProtocol.line(one);
-    } else if (one.equals(KEEPALIVE)) {
-      element = Unpooled.wrappedBuffer(new byte[Long.BYTES]);
-    } else {
-      element = GroupProtocol.frame(one);
+          .header(GroupProtocol.KEEPALIVE, Long.toString(gate.timeout().toMillis()))
+          .header(GroupProtocol.NO_BUFFERING, "no")
+          .header(HttpHeaderNames.CONTENT_TYPE, "application/x-ndjson");
     }
     // Not a Mono, which Reactor Netty would send as the whole body.
-    return response.send(Flux.just(element)).then();
+    return response.send(Flux.just(GroupProtocol.line(one))).then();
   }
 }

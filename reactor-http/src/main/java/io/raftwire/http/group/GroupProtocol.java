@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -17,25 +16,20 @@ import io.raftwire.GroupRequest.Kind;
 import io.raftwire.GroupRequest.Session;
 import io.raftwire.GroupResponse;
 import io.raftwire.GroupResponse.Cluster;
-import io.raftwire.GroupResponse.Status;
-import io.raftwire.MemberId;
-import io.raftwire.PeerUrl;
 import io.raftwire.http.exchange.Failures;
 import io.raftwire.http.server.Refusal;
 import java.net.URLDecoder;
-import java.net.URLEncoder;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Converts requests and responses to HTTP and back. */
+/** Converts a single HTTP request to a {@link GroupRequest}, and its responses to HTTP. */
 final class GroupProtocol {
 
   static final String STATUS = "Raftwire-Status";
@@ -44,8 +38,8 @@ final class GroupProtocol {
   /** The interval of a watch's keepalives, in milliseconds. */
   static final String KEEPALIVE = "Raftwire-Keepalive";
 
-  /** The media type of a watch in frames. */
-  static final String FRAMES = "application/vnd.raftwire.watch";
+  /** With the value "no", nginx passes each part of a response on at once. */
+  static final String NO_BUFFERING = "X-Accel-Buffering";
 
   private static final String REQUEST_ID = "Idempotency-Key";
   private static final String SESSION = "Raftwire-Session";
@@ -70,12 +64,8 @@ final class GroupProtocol {
           "X-B3-Flags",
           "tracestate",
           "baggage");
-  // With more, the head of a forwarded request could exceed the receiver's limit of 8 KiB.
+  // With more, the head of a forwarded request could exceed Frames.MAX_HEAD_BYTES.
   private static final int MAX_TRACE_CHARS = 2048;
-
-  // The first byte of a frame that is not a keepalive.
-  private static final byte VALUE = 0;
-  private static final byte FAILURE = 1;
 
   private GroupProtocol() {}
 
@@ -85,41 +75,19 @@ final class GroupProtocol {
     return kind == Kind.PING || kind == Kind.LOCATE ? HttpMethod.GET : HttpMethod.POST;
   }
 
-  static String target(GroupRequest request) {
-    String group = "/groups/" + request.group();
-    return switch (request.kind()) {
-      case PING -> "/";
-      case LOCATE -> group;
-      case COMMAND -> group + "/commands";
-      case WATCH -> group + "/watch";
-      case QUERY ->
-          request.consistency().isEmpty()
-              ? group + "/queries"
-              : group + "/queries?consistency=" + URLEncoder.encode(request.consistency(), UTF_8);
-    };
+  /** Returns the kind of request at a target, or null if the target is unknown. */
+  static @Nullable Kind kind(String target) {
+    Matcher path = TARGET.matcher(target);
+    return path.matches() ? kind(path) : null;
   }
 
-  static void writeHead(GroupRequest request, HttpHeaders headers) {
-    if (!request.requestId().isEmpty()) {
-      headers.set(REQUEST_ID, URLEncoder.encode(request.requestId(), UTF_8).replace("+", "%20"));
-    }
-    Session s = request.session();
-    if (s != null) {
-      headers.set(
-          SESSION,
-          Long.toHexString(s.id()) + " " + s.sequence() + " " + s.floor() + " " + s.issuedAt());
-    }
-    if (request.cluster() != 0) {
-      headers.set(CLUSTER, Long.toHexString(request.cluster()));
-    }
-    if (request.retried()) {
-      headers.set(RETRIED, "true");
-    }
-    if (!request.trace().isEmpty()) {
-      Map<String, String> given = new HashMap<>();
-      request.trace().forEach((name, value) -> given.put(name.toLowerCase(Locale.ROOT), value));
-      trace(name -> given.get(name.toLowerCase(Locale.ROOT))).forEach(headers::set);
-    }
+  private static Kind kind(Matcher path) {
+    return switch (Objects.requireNonNullElse(path.group(2), "")) {
+      case "commands" -> Kind.COMMAND;
+      case "queries" -> Kind.QUERY;
+      case "watch" -> Kind.WATCH;
+      default -> path.group(1) == null ? Kind.PING : Kind.LOCATE;
+    };
   }
 
   /**
@@ -135,13 +103,7 @@ final class GroupProtocol {
           "target: %s (expected: /groups/{id} and /commands, /queries[?consistency=...] or /watch)"
               .formatted(Failures.printable(target)));
     }
-    Kind kind =
-        switch (Objects.requireNonNullElse(path.group(2), "")) {
-          case "commands" -> Kind.COMMAND;
-          case "queries" -> Kind.QUERY;
-          case "watch" -> Kind.WATCH;
-          default -> path.group(1) == null ? Kind.PING : Kind.LOCATE;
-        };
+    Kind kind = kind(path);
     String id = header(headers, REQUEST_ID);
     String session = header(headers, SESSION);
     String cluster = header(headers, CLUSTER);
@@ -203,6 +165,16 @@ final class GroupProtocol {
     return Long.parseUnsignedLong(text, 16);
   }
 
+  /** Returns those of a frame's trace headers that a single request could have. */
+  static Map<String, String> trace(Map<String, String> headers) {
+    if (headers.isEmpty()) {
+      return Map.of();
+    }
+    Map<String, String> given = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    given.putAll(headers);
+    return trace(given::get);
+  }
+
   /** Returns the trace headers that fit. No request fails because of its trace. */
   private static Map<String, String> trace(Function<String, @Nullable String> headers) {
     Map<String, String> trace = new LinkedHashMap<>();
@@ -230,9 +202,10 @@ final class GroupProtocol {
       case COMMAND_REJECTED, REJECTED -> 409;
       case SESSION_EXPIRED, RESULT_UNAVAILABLE -> 410;
       case TOO_LARGE -> 413;
+      case REQUEST_ID_REUSED -> 422;
       case OVERLOADED -> 429;
       case QUERY_FAILED -> 500;
-      case NO_LEADER, NOT_RUNNING -> 503;
+      case NO_LEADER, NOT_RUNNING, HOST_OVERLOADED -> 503;
       case TIMEOUT -> 504;
     };
   }
@@ -260,39 +233,6 @@ final class GroupProtocol {
     return ByteString.copyFromUtf8(lines.toString());
   }
 
-  /**
-   * Returns the response that has a {@link #STATUS}.
-   *
-   * @throws IllegalArgumentException if it is malformed
-   */
-  static GroupResponse read(int code, HttpHeaders headers, byte[] bytes) {
-    Status status = Status.valueOf(headers.get(STATUS));
-    if ((status == Status.OK) != (code == 200 || code == 204)) {
-      throw new IllegalArgumentException("status " + code + " with " + STATUS + ": " + status);
-    }
-    boolean failed = status != Status.OK;
-    ByteString body = UnsafeByteOperations.unsafeWrap(bytes);
-    String cluster = failed ? null : headers.get(CLUSTER);
-    return new GroupResponse(
-        status,
-        failed && !"false".equals(headers.get(INDETERMINATE)),
-        code == 204 || cluster != null
-            ? null
-            : failed ? body.substring(0, Math.max(0, bytes.length - 1)) : body,
-        Long.parseLong(headers.get(INDEX, "0")),
-        hex(headers.get(LEADER, "0")),
-        cluster == null ? null : new Cluster(hex(cluster), urls(body.toStringUtf8())));
-  }
-
-  private static Map<MemberId, PeerUrl> urls(String lines) {
-    Map<MemberId, PeerUrl> urls = new LinkedHashMap<>();
-    for (String line : lines.lines().toList()) {
-      int space = Math.max(0, line.indexOf(' '));
-      urls.put(MemberId.parse(line.substring(0, space)), PeerUrl.parse(line.substring(space + 1)));
-    }
-    return urls;
-  }
-
   // ---- watches ----------------------------------------------------------------------------------
 
   /** Returns a value or a failure as a line. In JSON, a line break is only white space. */
@@ -307,16 +247,6 @@ final class GroupProtocol {
     return line;
   }
 
-  /** Returns a value or a failure as a frame. */
-  static ByteBuf frame(GroupResponse response) {
-    String status = response.isOk() ? "" : response.status() + " ";
-    // The first nine bytes are replaced by the length and the type.
-    ByteBuf frame = join(("\0".repeat(9) + status).getBytes(UTF_8), response, new byte[0]);
-    return frame
-        .setLong(0, frame.readableBytes() - Long.BYTES)
-        .setByte(Long.BYTES, response.isOk() ? VALUE : FAILURE);
-  }
-
   // Unpooled: Reactor Netty does not release a buffer that it cannot send on a closed connection.
   private static ByteBuf join(byte[] head, GroupResponse response, byte[] tail) {
     ByteString body = Objects.requireNonNullElse(response.body(), ByteString.EMPTY);
@@ -325,22 +255,5 @@ final class GroupProtocol {
         .writeBytes(head)
         .writeBytes(body.asReadOnlyByteBuffer())
         .writeBytes(tail);
-  }
-
-  /**
-   * Returns the response in the content of a frame that is not a keepalive.
-   *
-   * @throws IllegalArgumentException if it is malformed
-   */
-  static GroupResponse readFrame(byte[] frame) {
-    ByteString content = UnsafeByteOperations.unsafeWrap(frame, 1, frame.length - 1);
-    if (frame[0] == VALUE) {
-      return GroupResponse.ok(content);
-    }
-    String[] parts = content.toStringUtf8().split(" ", 2);
-    if (frame[0] != FAILURE || parts.length != 2 || parts[0].equals(Status.OK.name())) {
-      throw new IllegalArgumentException("a frame of the watch is malformed");
-    }
-    return GroupResponse.failure(Status.valueOf(parts[0]), false, parts[1]);
   }
 }

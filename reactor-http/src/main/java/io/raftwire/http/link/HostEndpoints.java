@@ -13,8 +13,11 @@ import io.raftwire.MultiplexTransport;
 import io.raftwire.MultiplexTransport.SnapshotReceiver;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerUrls;
+import io.raftwire.TransportRecorder;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.exchange.PeerHeaders;
+import io.raftwire.http.exchange.Quota;
+import io.raftwire.http.group.Gate;
 import io.raftwire.http.group.GroupHandler;
 import io.raftwire.http.server.Endpoint;
 import io.raftwire.http.server.Refusal;
@@ -67,10 +70,16 @@ public final class HostEndpoints {
         Endpoint.FORWARD,
         new GroupHandler(
             Endpoint.FORWARD,
-            service,
-            (request, head) -> checkName(request),
-            config.linkTimeout(),
-            Math.max(config.maxConnections(), GroupHandler.defaultMaxConnections())),
+            new Gate(
+                principal -> service,
+                (certificate, authorization) -> "",
+                new Quota(Math.max(config.maxConnections(), Gate.defaultMaxConnections())),
+                new Quota(Gate.defaultMaxWatches()),
+                new Quota(Gate.defaultBytes(config.maxMessageBytes())),
+                config.maxMessageBytes(),
+                TransportRecorder.noop(),
+                config.linkTimeout()),
+            this::checkName),
         Endpoint.HOST_CONTROL_STREAM,
         (request, response, body) -> stream(request, response, body.channel(), PeerChannel.MESSAGE),
         Endpoint.HOST_DATA_STREAM,

@@ -22,13 +22,13 @@ import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.raftwire.http.exchange.PeerPipeline;
+import io.raftwire.http.exchange.Quota;
 import io.raftwire.http.exchange.ReceiveBudget;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
@@ -91,6 +91,8 @@ public final class AcceptedConnection {
   private int pendingResponses;
   private volatile boolean abandoned;
   private boolean anyChunkSize;
+  // Whether the request is an exchange of frames, which has its own timeouts and charges.
+  private boolean exempt;
   private long chunks;
   private long chunkBytes;
   private long pipelinedBytes;
@@ -100,8 +102,7 @@ public final class AcceptedConnection {
 
   private volatile long lastActivityNanos;
   private volatile boolean peer;
-  private volatile ReceiveBudget.Share share = ReceiveBudget.Share.UNKNOWN;
-  private boolean transferred;
+  private volatile boolean transferred;
   private Runnable onTransfer = () -> {};
 
   private AcceptedConnection(
@@ -158,6 +159,11 @@ public final class AcceptedConnection {
     connection.begin(request.uri());
     PeerPipeline.requests(channel, connection.requests);
     return connection;
+  }
+
+  /** Returns the instance of a connection whose request has passed the router. */
+  public static AcceptedConnection of(Channel channel) {
+    return channel.attr(KEY).get();
   }
 
   /** Returns the certificate that the client presented in the TLS handshake, or null. */
@@ -223,22 +229,30 @@ public final class AcceptedConnection {
     onTransfer = action;
   }
 
+  /** Returns whether the connection has left its listener's limit. */
+  public boolean isTransferred() {
+    return transferred;
+  }
+
   /**
-   * Counts a connection against another limit than its listener's, until it closes. Call it on the
-   * connection's event loop.
-   *
-   * @param share is charged for the responses from now on
-   * @return false if that limit is reached
+   * Counts the connection against a quota instead of its listener's limit until it closes, so that
+   * it is not evicted. It stays where it is if the quota is used up. Call it on the event loop.
    */
-  public static boolean transfer(Channel channel, Semaphore limit, ReceiveBudget.Share share) {
-    AcceptedConnection connection = channel.attr(KEY).get();
-    if (!connection.transferred && limit.tryAcquire()) {
-      connection.transferred = true;
-      connection.onTransfer.run();
-      channel.closeFuture().addListener(closed -> limit.release());
+  public void transfer(Quota quota, Object owner) {
+    if (!transferred && quota.tryAdd(owner, 1)) {
+      transferred = true;
+      onTransfer.run();
+      channel.closeFuture().addListener(closed -> quota.add(owner, -1));
     }
-    connection.share = share;
-    return connection.transferred;
+  }
+
+  /** Lifts the rules for bodies and responses from the present request. On the event loop. */
+  public void exempt() {
+    exempt = true;
+  }
+
+  void chargeTo(Object owner) {
+    responses.chargeTo(owner);
   }
 
   // ---- responses --------------------------------------------------------------------------------
@@ -258,12 +272,12 @@ public final class AcceptedConnection {
   /** Like {@link #reserve}, but returns whether the bytes fit. */
   public static boolean tryReserve(Channel channel, long bytes) {
     AcceptedConnection connection = channel.attr(KEY).get();
-    return connection.responses.hold(connection.share, bytes);
+    return connection.responses.hold(ReceiveBudget.Share.UNKNOWN, bytes);
   }
 
   /** Charges the unwritten responses, the queued requests and further bytes. */
   private boolean fits(long moreBytes) {
-    return responses.hold(share, unwrittenBytes + pipelinedBytes + moreBytes);
+    return responses.hold(ReceiveBudget.Share.UNKNOWN, unwrittenBytes + pipelinedBytes + moreBytes);
   }
 
   private static Refusal noMemory() {
@@ -277,6 +291,9 @@ public final class AcceptedConnection {
   }
 
   private void tick() {
+    if (exempt) {
+      return;
+    }
     long now = now();
     long idleNanos = now - lastActivityNanos;
     if (inBody) {
@@ -430,7 +447,7 @@ public final class AcceptedConnection {
         abortBody(new IOException("truncated or malformed body", content.decoderResult().cause()));
         return false;
       }
-      if (!anyChunkSize && isChunkFlood(chunks, chunkBytes)) {
+      if (!anyChunkSize && !exempt && isChunkFlood(chunks, chunkBytes)) {
         abortBody(
             new IOException(
                 chunkBytes + " bytes in " + chunks + " chunks (expected: fewer, larger ones)"));
@@ -444,7 +461,7 @@ public final class AcceptedConnection {
     public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
       Object content = message instanceof ByteBufHolder holder ? holder.content() : message;
       int bytes = content instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
-      if (!truncated && (bytes == 0 || fits(bytes))) {
+      if (!truncated && (bytes == 0 || exempt || fits(bytes))) {
         forward(ctx, message, bytes, promise);
         return;
       }
@@ -483,6 +500,7 @@ public final class AcceptedConnection {
                 lastActivityNanos = now();
                 if (last) {
                   pendingResponses--;
+                  exempt = false;
                   // Further input is discarded, so the connection cannot be reused.
                   closeIf(abandoned);
                 }

@@ -19,10 +19,12 @@ import reactor.netty.http.server.HttpServerResponse;
  * timeouts to all of them.
  */
 public enum Endpoint {
-  /** All requests at a client port. The handler checks the rest of the path, and the method. */
+  /** A single request at a client port. The handler checks the rest of the path, and the method. */
   CLIENT("/|/groups/.*", null, Access.ANY, Body.REQUEST),
-  /** The same requests, from another host. */
-  FORWARD(Endpoint.FORWARD_PREFIX + "/.*", null, Access.CLUSTER, Body.REQUEST),
+  /** The requests of a client, as frames. */
+  CLIENT_EXCHANGE("/exchange", "POST", Access.ANY, Body.FRAMES),
+  /** The same frames, from another host. */
+  FORWARD("/raftwire/groups/v1/exchange", "POST", Access.CLUSTER, Body.FRAMES),
   PIPELINE("/raft|" + Extensions.PATH, "POST", Access.CLUSTER, Body.MESSAGE),
   STREAM("/raft/stream/.*", "GET", Access.CLUSTER, Body.IGNORED),
   SNAPSHOT("(/raft|" + Extensions.PATH + ")/snapshot", "POST", Access.CLUSTER, Body.SNAPSHOT),
@@ -41,9 +43,6 @@ public enum Endpoint {
   /** The routes that the application has added. It is last, because it matches all other paths. */
   ADDITIONAL("(?s)(?!/raft(/|$)).*", null, Access.ANY, Body.APPLICATION);
 
-  /** What precedes the path of a client's request when a host forwards it. */
-  public static final String FORWARD_PREFIX = "/raftwire/groups/v1/forward";
-
   /** Which clients may call, of those that have passed the TLS checks. */
   public enum Access {
     /** All of them. Their bodies are charged to the share of unknown clients. */
@@ -60,6 +59,8 @@ public enum Endpoint {
     MESSAGE,
     /** One command or query, which is buffered. */
     REQUEST,
+    /** Any number of frames, each of which is buffered. */
+    FRAMES,
     /** One control request, which is buffered. */
     CONTROL,
     /** Whatever an additional route reads. It is charged as if it were buffered. */
@@ -74,7 +75,7 @@ public enum Endpoint {
         case MESSAGE, REQUEST -> config.maxMessageBytes();
         case CONTROL -> TransportFactory.MAX_CONTROL_BYTES;
         case APPLICATION -> 1 << 20;
-        case SNAPSHOT -> Long.MAX_VALUE;
+        case FRAMES, SNAPSHOT -> Long.MAX_VALUE;
       };
     }
   }
@@ -114,7 +115,7 @@ public enum Endpoint {
       case PIPELINE -> PeerChannel.PIPELINE;
       case SNAPSHOT, GROUP_SNAPSHOT -> PeerChannel.SNAPSHOT;
       case PROBE -> PeerChannel.PROBE;
-      case CLIENT -> PeerChannel.CLIENT;
+      case CLIENT, CLIENT_EXCHANGE -> PeerChannel.CLIENT;
       case FORWARD -> PeerChannel.FORWARD;
       default -> PeerChannel.CONTROL;
     };

@@ -76,9 +76,10 @@ public final class RequestBody {
     return channel;
   }
 
-  /** Returns the share of the budget that the sender may use. */
-  public Share share() {
-    return share;
+  /** Charges the body and the connection's responses to the owner of a part of the budget. */
+  public void chargeTo(Object owner) {
+    account.chargeTo(owner);
+    AcceptedConnection.of(channel).chargeTo(owner);
   }
 
   /** Reads the whole body. Fails with a {@link Refusal} if it violates a limit. */

@@ -175,6 +175,11 @@ public final class RequestGuard {
     }
   }
 
+  /** Returns whether a trusted certificate shows that a connection is a peer's. */
+  public boolean servesPeers() {
+    return initial != PeerChannel.CLIENT;
+  }
+
   /** Starts to count the bytes of an accepted connection. */
   public void count(Channel channel) {
     SocketMeter.of(channel, callers.unknownPeers()).initially(initial);

@@ -75,7 +75,8 @@ class ForwardingTest {
     try (TestHost a = new TestHost(1)) {
       a.transport.serve(request -> Flux.just(VALUE));
       StepVerifier.create(connector.exchange(a.url(), COMMAND))
-          .expectErrorMatches(cause -> cause.getMessage().startsWith("status 404"))
+          .expectNextMatches(refusal -> refusal.message().startsWith("status 404"))
+          .expectComplete()
           .verify(BOUND);
     } finally {
       connector.close().block(BOUND);

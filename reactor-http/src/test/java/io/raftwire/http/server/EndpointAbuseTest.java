@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.PeerChannel;
 import io.raftwire.http.server.testkit.Sample;
 import java.io.BufferedReader;
 import java.io.File;
@@ -120,6 +121,9 @@ class EndpointAbuseTest {
   /** The bodies together are larger than the heap. */
   private void unfinished() throws Exception {
     byte[] body = ByteBuffer.allocate(MIB - 1).putLong(MIB).array();
+    if (isExchange()) {
+      ByteBuffer.wrap(body).put(frame(1, MIB));
+    }
     for (int i = 0; i < 150; i++) {
       send(connect(), head("Content-Length: " + MIB), body);
     }
@@ -139,13 +143,14 @@ class EndpointAbuseTest {
 
   private void oversized() throws Exception {
     byte[] length = ByteBuffer.allocate(Long.BYTES).putLong(60L * MIB).array();
+    length = isExchange() ? frame(1, 200 * MIB) : length;
     boolean streamed = endpoint.body() == Endpoint.Body.SNAPSHOT;
     // The permits of the previous abuse may not have been released yet.
     String response;
     do {
       response = exchange(head("Content-Length: " + 60 * MIB), length);
     } while (response.startsWith("HTTP/1.1 503") || response.startsWith("HTTP/1.1 429"));
-    assertThat(response).startsWith(streamed ? "HTTP/1.1 400" : "HTTP/1.1 413");
+    assertThat(response).startsWith("HTTP/1.1 " + (isExchange() ? 200 : streamed ? 400 : 413));
 
     SocketChannel unannounced = connect();
     send(
@@ -179,6 +184,14 @@ class EndpointAbuseTest {
       String request = new String(head("Content-Length: 0"), ISO_8859_1);
       send(connect(), request.repeat(2000).getBytes(ISO_8859_1));
     }
+    // Each frame is an invalid query, whose refusal is much longer.
+    for (int i = 0; isExchange() && i < 20; i++) {
+      ByteBuffer frames = ByteBuffer.allocate(13 * 200_000);
+      for (int id = 1; frames.hasRemaining(); id++) {
+        frames.put(frame(id, 0));
+      }
+      send(connect(), head("Content-Length: " + 100 * MIB), frames.array());
+    }
   }
 
   /** Each request is within the limits, but would take 40 to 70 times its size once parsed. */
@@ -209,12 +222,26 @@ class EndpointAbuseTest {
       case LATER_HOST_VERSION -> "/raftwire/groups/v2/stream/data";
       case GROUP_SNAPSHOT -> "/raftwire/groups/v1/snapshot/1/" + victims[3];
       case CLIENT -> "/groups/1/queries";
-      case FORWARD -> Endpoint.FORWARD_PREFIX + "/groups/1/queries";
       case PIPELINE -> "/raft";
       case SNAPSHOT -> "/raft/snapshot";
-      case PROBE, REPORT, CONTROL, HOST_CONTROL_STREAM, HOST_DATA_STREAM ->
+      case CLIENT_EXCHANGE,
+          FORWARD,
+          PROBE,
+          REPORT,
+          CONTROL,
+          HOST_CONTROL_STREAM,
+          HOST_DATA_STREAM ->
           endpoint.path().pattern();
     };
+  }
+
+  private boolean isExchange() {
+    return endpoint.body() == Endpoint.Body.FRAMES;
+  }
+
+  /** Returns the header of a query's frame. */
+  private static byte[] frame(long id, int length) {
+    return ByteBuffer.allocate(13).putInt(length).put((byte) 19).putLong(id).array();
   }
 
   private boolean isOfHost() {
@@ -237,14 +264,18 @@ class EndpointAbuseTest {
             "X-Etcd-Cluster-ID: " + (isOfHost() ? "1" : victims[1]),
             "X-Raft-To: 1",
             "X-PeerURLs: http://127.0.0.1:1",
-            "Content-Type: application/" + (toGroup ? "json" : "vnd.raftwire.control"),
+            "Content-Type: application/"
+                + (toGroup
+                    ? "json"
+                    : isExchange() ? "vnd.raftwire.frames.v1" : "vnd.raftwire.control"),
             framing,
             "\r\n")
         .getBytes(ISO_8859_1);
   }
 
   private InetSocketAddress address() {
-    URI url = URI.create(victims[endpoint == Endpoint.CLIENT ? 4 : isOfHost() ? 2 : 0]);
+    URI url =
+        URI.create(victims[endpoint.channel() == PeerChannel.CLIENT ? 4 : isOfHost() ? 2 : 0]);
     return new InetSocketAddress(url.getHost(), url.getPort());
   }
 

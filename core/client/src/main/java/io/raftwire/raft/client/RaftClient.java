@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
@@ -38,8 +40,9 @@ import reactor.core.scheduler.Scheduler;
  * }</pre>
  *
  * <p>The client learns the other URLs and each group's leader from the responses, and refreshes the
- * URLs twice per request timeout. So it survives the replacement of all hosts, one at a time. One
- * client serves any number of groups and threads.
+ * URLs twice per request timeout. So it survives the replacement of all hosts, one at a time. It
+ * sends a request only to a URL that has responded. If a configured URL is https, it ignores the
+ * learned ones that are not. One client serves any number of groups and threads.
  *
  * <p>A client stays with the first cluster that it has reached. A restored or forced cluster has a
  * new id and may have an older state, so it needs a new client.
@@ -54,11 +57,13 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
 
   private final Codecs<C, R, Q, V> codecs;
   private final List<PeerUrl> seeds;
+  private final Predicate<PeerUrl> learnable;
   private final GroupConnector connector;
   private final Scheduler timers;
   private final Router router;
   private final ClientSession session;
   private final Disposable refresh;
+  private final Mono<Void> closing;
   private volatile GroupResponse.Cluster cluster = new GroupResponse.Cluster(0, Map.of());
 
   private RaftClient(Builder<C, R, Q, V> builder, PeerUrls urls, GroupConnector connector) {
@@ -66,8 +71,14 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
     this.seeds = urls.urls();
     this.connector = connector;
     this.timers = builder.scheduler;
-    router = new Router(new Hosts(), timers, builder.requestTimeout);
-    session = new ClientSession(builder.random.nextLong(), router, timers);
+    // Behind a load balancer that terminates TLS, the hosts advertise URLs without it.
+    boolean secure = seeds.stream().anyMatch(PeerUrl::secure);
+    boolean discovery = builder.discovery;
+    this.learnable = url -> discovery && (url.secure() || !secure);
+    // A SecureRandom may read a file, which would block an event loop.
+    Random jitter = new Random(builder.random.nextLong());
+    router = new Router(new Hosts(), timers, jitter, builder.requestTimeout);
+    session = new ClientSession(builder.random.nextLong(), router, timers, builder.requestTimeout);
     GroupRequest ping = GroupRequest.of(GroupRequest.Kind.PING, 0, ByteString.EMPTY);
     refresh =
         router
@@ -75,6 +86,13 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
             .then(Mono.delay(builder.requestTimeout.dividedBy(2), timers))
             .repeat()
             .subscribe();
+    closing =
+        Mono.fromRunnable(refresh::dispose)
+            .then(Mono.fromRunnable(router::close))
+            .then(session.close().take(builder.requestTimeout, timers))
+            .then(Mono.defer(connector::close))
+            .onErrorComplete()
+            .cache();
   }
 
   /** Returns a builder for groups with the given codecs. */
@@ -94,25 +112,36 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
     return new DefaultRaftGroup<>(id, other, this::exchange, TransportThreads.CLIENT_RESULTS);
   }
 
-  // The client refuses within subscribe if it is closed or full. A subscriber that retries would
-  // then spin on its thread, which may be the event loop that has to drain the queue.
+  // The client refuses within subscribe if it is closed, full or denied. A subscriber that retries
+  // would then spin on its thread, which may be the event loop that has to drain the queue.
   private Flux<GroupResponse> exchange(GroupRequest request) {
     return session
         .exchange(request)
-        .switchOnFirst((first, all) -> isRefusal(first.get()) ? all.publishOn(timers) : all);
+        .concatMap(
+            one -> isRefusal(one.status()) ? Mono.just(one).publishOn(timers) : Mono.just(one), 0);
   }
 
-  private static boolean isRefusal(@Nullable GroupResponse response) {
-    return response != null
-        && (response.status() == Status.OVERLOADED || response.status() == Status.NOT_RUNNING);
+  private static boolean isRefusal(Status status) {
+    return status == Status.OVERLOADED
+        || status == Status.NOT_RUNNING
+        || status == Status.FORBIDDEN;
   }
 
-  /** Closes the connector, without waiting. Pending and later requests fail. Idempotent. */
+  /** Like {@link #closeGracefully}, without waiting. */
   @Override
   public void close() {
-    refresh.dispose();
-    router.close();
-    connector.close().onErrorComplete().subscribe();
+    closeGracefully().subscribe();
+  }
+
+  /**
+   * Fails the pending and the later requests, releases the client's session in each group, and then
+   * closes the connector. If the process exits before that, the sessions expire after ten minutes.
+   * Idempotent.
+   *
+   * @return completes within the request timeout and the time that the connector takes; never fails
+   */
+  public Mono<Void> closeGracefully() {
+    return closing;
   }
 
   /** The cluster as the router sees it. */
@@ -123,11 +152,11 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
       Map<MemberId, PeerUrl> known = cluster.urls();
       List<PeerUrl> urls = new ArrayList<>(1 + seeds.size() + known.size());
       PeerUrl first = known.get(MemberId.of(leader));
-      if (first != null) {
+      if (first != null && learnable.test(first)) {
         urls.add(first);
       }
       urls.addAll(seeds);
-      urls.addAll(known.values());
+      known.values().stream().filter(learnable).forEach(urls::add);
       return urls;
     }
 
@@ -164,6 +193,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
     private final Codecs<C, R, Q, V> codecs;
     private @Nullable PeerUrls urls;
     private @Nullable GroupConnector connector;
+    private boolean discovery = true;
     private Duration requestTimeout = Duration.ofSeconds(10);
     private Scheduler scheduler = TransportThreads.CLIENT_TIMER;
     private RandomGenerator random = new SecureRandom();
@@ -183,6 +213,15 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException("urls: " + e.getMessage(), e);
       }
+      return this;
+    }
+
+    /**
+     * Sets whether the client also uses the URLs that the members advertise; by default it does.
+     * Turn it off behind a load balancer or NAT, to keep the client to its {@link #urls}.
+     */
+    public Builder<C, R, Q, V> discovery(boolean enabled) {
+      this.discovery = enabled;
       return this;
     }
 
@@ -207,7 +246,10 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
       return this;
     }
 
-    /** Replaces the timers, the clock and the source of the session's id, for a simulation. */
+    /**
+     * Replaces the timers, the clock and the source of the session's id and of jitter, for a
+     * simulation.
+     */
     public Builder<C, R, Q, V> environment(Scheduler scheduler, RandomGenerator random) {
       this.scheduler = Objects.requireNonNull(scheduler, "scheduler");
       this.random = Objects.requireNonNull(random, "random");

@@ -19,15 +19,15 @@ import reactor.core.publisher.Mono;
  *
  * <p>Methods may be called from any thread, and none blocks. Their publishers are cold. They signal
  * on a host's results thread, or on a client's event loop or worker, so a subscriber must not
- * block. They try other replicas until the request timeout, but never after {@code OVERLOADED}.
- * They fail with:
+ * block. They try other replicas until the request timeout, also if a host is full. Only an
+ * overloaded group refuses them at once with {@code OVERLOADED}. They fail with:
  *
  * <ul>
  *   <li>a {@link CommandRejectedException} with the message of the state machine's rejection;
  *   <li>a {@link RequestException}, whose {@link RequestException#isIndeterminate} holds for all
  *       attempts together;
- *   <li>an {@link UnknownGroupException}, a {@link CommandTooLargeException}, or an {@link
- *       IllegalArgumentException} for what a codec refuses;
+ *   <li>an {@link AccessDeniedException}, an {@link UnknownGroupException}, a {@link
+ *       CommandTooLargeException}, or an {@link IllegalArgumentException} for what a codec refuses;
  *   <li>a {@link io.raftwire.RaftwireException} if a query throws any other exception.
  * </ul>
  *
@@ -54,7 +54,9 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
 
   /**
    * Proposes a command that may be repeated by another call, for example after this process has
-   * restarted. A repetition gets the first outcome, also if that is a rejection.
+   * restarted. A repetition gets the first outcome, also if that is a rejection. Another command
+   * with that id fails with a {@link RequestIdReusedException}. Each authenticated principal has
+   * ids of its own.
    *
    * @param requestId 1 to 256 bytes in UTF-8, or the command fails with an {@link
    *     InvalidRequestIdException}. The group remembers the latest ones by count.

@@ -4,6 +4,7 @@ package io.raftwire.raft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.GroupRequest;
 import io.raftwire.GroupResponse;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +56,10 @@ class ClientThreadsTest {
     RaftClient<Long, Long, Long, Long> client =
         RaftClient.builder(new Codecs<>(Codec.LONG, Codec.LONG, Codec.LONG, Codec.LONG))
             .urls("http://a:1")
-            .connector((url, request) -> Flux.just(full))
+            .connector(
+                (url, request) ->
+                    Flux.just(
+                        request.kind() == GroupRequest.Kind.PING ? GroupResponse.ok(null) : full))
             .build();
     try (client) {
       if (closed) {

@@ -188,12 +188,12 @@ public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B
 
   /**
    * Sets the heap budget in bytes, at least 4096. A quarter each is for pending requests and the
-   * log's index and cache, and an eighth each for unwritten entries, entries being applied, stored
-   * results and the transport; each admits one larger item. The commands that other members have
-   * forwarded count as pending requests while they wait at the leader; on a single node they have
-   * another quarter. On a host, the budget is for all groups together, and one group can take only
-   * a part. Default: an eighth of the maximum heap up to 192 MiB for a node, and a quarter up to 1
-   * GiB for a host.
+   * log's index and cache, and an eighth each for unwritten entries, entries being applied and the
+   * transport, and a sixteenth each for stored results and for the sessions of clients; each admits
+   * one larger item. The commands that other members have forwarded count as pending requests while
+   * they wait at the leader; on a single node they have another quarter. On a host, the budget is
+   * for all groups together, and one group can take only a part. Default: an eighth of the maximum
+   * heap up to 192 MiB for a node, and a quarter up to 1 GiB for a host.
    */
   public B memoryBytes(long bytes) {
     this.memoryBytes = atLeast(4096, "memoryBytes", bytes);
@@ -202,8 +202,10 @@ public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B
 
   /**
    * Sets how many of the latest request ids the cluster remembers, at about 200 bytes of heap each.
-   * Each log entry carries its proposer's value, so all members expire the same ids. Default
-   * 100,000.
+   * Each log entry carries its proposer's value, so all members expire the same ids. The ids of
+   * handles and clients are also limited by {@link #memoryBytes}, of which all groups together may
+   * use as much again. A group keeps fewer beyond its share, but at least 1,000, and logs that.
+   * Default 100,000.
    */
   public B retainedRequestIds(int count) {
     this.retainedRequestIds = (int) atLeast(1, "retainedRequestIds", count);

@@ -107,7 +107,7 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
    * Proposes a command that the caller may retry, on any member and after restarts. A repeated id
    * returns the first result without applying the command again, as long as the id is among the
    * latest {@link RaftNodeBuilder#retainedRequestIds}. With a different command, it fails with a
-   * {@link CommandRejectedException}.
+   * {@link io.raftwire.raft.client.RequestIdReusedException}.
    *
    * @param requestId unique in the cluster, such as a UUID; 1 to 256 bytes in UTF-8, or the
    *     proposal fails with an {@link InvalidRequestIdException}

@@ -162,15 +162,20 @@ class FrozenFormatsTest extends HostFixture {
     assertFails(host(1).createGroup(2)).hasMessageContaining("was deleted");
   }
 
-  // Two members have proposed a caller's first command (5), and one of them its second (7).
+  // Two members have proposed a caller's first command (5), and one of them its second (7). Those
+  // entries lack the limits of the sessions, so their replay could filter other commands.
   @Test
-  void readsTheCommandsOfACaller() throws IOException {
+  void refusesTheCommandsOfACallerInFormatVersion5() throws IOException {
     unpack("node", root);
     for (ByteString command : fixture("caller").values()) {
       commit(root, Entry.newBuilder().setData(command));
     }
 
-    assertThat(get(startNode(node(root)).read(Sum::value))).isEqualTo(36 + 5 + 7);
+    RaftNode<Long, Long, Sum> node = node(root).build();
+    nodes.add(node);
+
+    assertFails(node.start().then(node.onTermination()))
+        .hasMessageContaining("another version of Raftwire: format version 5");
   }
 
   @Test
@@ -315,12 +320,12 @@ class FrozenFormatsTest extends HostFixture {
 
   @Test
   void aNewerCommandStopsTheNodeAndStaysInTheLog() throws IOException {
-    ByteString newer = ByteString.copyFrom(new byte[] {6, 1, 2, 3});
+    ByteString newer = ByteString.copyFrom(new byte[] {7, 1, 2, 3});
     long index = commit(unpack("node", root), Entry.newBuilder().setData(newer));
     RaftNode<Long, Long, Sum> node = node(root).build();
 
     assertFails(node.start().then(node.onTermination()))
-        .hasMessageContainingAll("entry " + index, "format version 6 (expected: 1, 2, 4 or 5)");
+        .hasMessageContainingAll("entry " + index, "format version 7 (expected: 1, 2, 4 or 6)");
     get(node.kill());
     DataDirectory data = DataDirectory.open(root, 4096, 0);
     assertThat(data.log().group(0).entries(index, index + 1, 100).get(0).getData())

@@ -253,10 +253,11 @@ class RaftClientTest extends HostFixture {
 
   @Test
   void aCommandOfAForgottenSessionIsNotAppliedAgain() {
-    settings = builder -> builder.retainedRequestIds(1);
+    // This leaves the minimum of 16 sessions.
+    settings = builder -> builder.memoryBytes(100_000);
     startFive();
     Mono<Void> evict =
-        Flux.range(0, 9).concatMap(each -> client(4).group(0).propose(0L)).then().cache();
+        Flux.range(0, 16).concatMap(each -> client(4).group(0).propose(0L)).then().cache();
     AtomicBoolean applied = new AtomicBoolean();
     GroupConnector losing =
         (url, request) -> {

@@ -126,7 +126,7 @@ class WaitingTest {
               .transport(network::multiplex)
               .clientPort(
                   context -> {
-                    ports.put(url, context.service());
+                    ports.put(url, context.services().of("", null));
                     return Mono.just(new ClientPort.Listener(url, Mono.empty()));
                   })
               .heartbeatInterval(Duration.ofMillis(20))

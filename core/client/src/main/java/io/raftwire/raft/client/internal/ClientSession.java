@@ -9,8 +9,10 @@ import io.raftwire.GroupRequest.Session;
 import io.raftwire.GroupResponse;
 import io.raftwire.GroupResponse.Status;
 import io.raftwire.GroupService;
+import java.time.Duration;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -24,24 +26,30 @@ import reactor.util.context.ContextView;
  * Numbers the commands of a client or a host, so that each group applies them at most once (Raft
  * thesis, section 6.3). Other requests, and commands that have a number, pass through. Thread-safe.
  *
- * <p>A group forgets its least recently used sessions. It then refuses a command that was issued
- * before the last use of such a session, since it may have applied that already. So a command names
- * a recent index, which the first command of a group has to request.
+ * <p>A group forgets a session after {@link Session#TIMEOUT}, or earlier for lack of memory. It
+ * then refuses a command that was issued before the last use of such a session, since it may have
+ * applied that already. So a command names a recent index, which the first command of a group has
+ * to request.
  */
 public final class ClientSession implements GroupService {
 
   // With an older index, a broken connection would more often leave the outcome unknown.
-  private static final long MAX_INDEX_AGE_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long MAX_INDEX_AGE_NANOS = Session.TIMEOUT.toNanos() / 2;
 
   private static final int MAX_RENEWALS = 3;
+  private static final int MAX_CONCURRENT_CLOSES = 256;
 
   private final long id;
   private final GroupService router;
   private final Scheduler clock;
+  private final Duration timeout;
   private final Map<Long, Sequences> groups = new ConcurrentHashMap<>();
+  // The pending request for each group's index, which all its commands share.
+  private final Map<Long, Mono<GroupResponse>> locating = new ConcurrentHashMap<>();
 
-  /** Creates a session with a random id. */
-  public ClientSession(long id, GroupService router, Scheduler clock) {
+  /** Creates a session with a random id, given the router's timeout. */
+  public ClientSession(long id, GroupService router, Scheduler clock, Duration timeout) {
+    this.timeout = timeout;
     this.id = id;
     this.router = router;
     this.clock = clock;
@@ -63,6 +71,53 @@ public final class ClientSession implements GroupService {
     return needsNumber(request)
         ? Flux.defer(() -> new Command(request).start())
         : router.exchange(request);
+  }
+
+  /** Asks each group once to release the session. If that fails, the session expires. */
+  public Mono<Void> close() {
+    return Flux.defer(() -> Flux.fromIterable(new TreeMap<>(groups).keySet()))
+        .map(group -> GroupRequest.of(Kind.CLOSE, group, ByteString.EMPTY))
+        .flatMap(
+            close -> router.exchange(close.withSession(new Session(id, 1, 1, 0)).asAttempt(0)),
+            MAX_CONCURRENT_CLOSES)
+        .then();
+  }
+
+  /** Returns a recent index of a group, or why there is none within the timeout. */
+  private Mono<GroupResponse> locate(long group, ContextView context) {
+    long deadline = clock.now(TimeUnit.NANOSECONDS) + timeout.toNanos();
+    Mono<GroupResponse> joined = locating.get(group);
+    if (joined == null) {
+      return sharedLocate(group, context);
+    }
+    // The request that another command has started may time out long before this command does.
+    return joined.flatMap(
+        first -> {
+          long left = deadline - clock.now(TimeUnit.NANOSECONDS);
+          return left > 0
+                  && (first.status() == Status.NO_LEADER || first.status() == Status.TIMEOUT)
+              ? sharedLocate(group, context)
+                  .timeout(Duration.ofNanos(left), Mono.just(first), clock)
+              : Mono.just(first);
+        });
+  }
+
+  private Mono<GroupResponse> sharedLocate(long group, ContextView context) {
+    return locating.computeIfAbsent(
+        group,
+        any ->
+            router
+                .exchange(GroupRequest.of(Kind.LOCATE, group, ByteString.EMPTY))
+                .single()
+                .doOnNext(
+                    located -> {
+                      if (located.isOk()) {
+                        groups.computeIfAbsent(group, none -> new Sequences()).learn(located);
+                      }
+                      locating.remove(group);
+                    })
+                .contextWrite(context)
+                .cache());
   }
 
   private static boolean needsNumber(GroupRequest request) {
@@ -144,18 +199,12 @@ public final class ClientSession implements GroupService {
       if (known != null && (number != null || known.hasRecentIndex())) {
         return send(known, 0);
       }
-      return router
-          .exchange(GroupRequest.of(Kind.LOCATE, request.group(), ByteString.EMPTY))
-          .single()
+      return Mono.deferContextual(context -> locate(request.group(), context))
           .flatMap(
-              located -> {
-                if (!located.isOk()) {
-                  return Mono.just(located);
-                }
-                Sequences found = groups.computeIfAbsent(request.group(), any -> new Sequences());
-                found.learn(located);
-                return send(found, 0);
-              });
+              located ->
+                  located.isOk()
+                      ? send(Objects.requireNonNull(groups.get(request.group())), 0)
+                      : Mono.just(located));
     }
 
     private Mono<GroupResponse> send(Sequences sequences, int renewals) {
@@ -188,10 +237,15 @@ public final class ClientSession implements GroupService {
     }
   }
 
-  private static boolean isFinal(Status status) {
+  /** Returns whether the group has decided on a command, whatever became of its other attempts. */
+  static boolean isOutcome(Status status) {
     return status == Status.OK
         || status == Status.COMMAND_REJECTED
-        || status == Status.RESULT_UNAVAILABLE;
+        || status == Status.REQUEST_ID_REUSED;
+  }
+
+  private static boolean isFinal(Status status) {
+    return isOutcome(status) || status == Status.RESULT_UNAVAILABLE;
   }
 
   /** Returns an attempt's response as it holds for all attempts. */

@@ -8,6 +8,7 @@ import io.raftwire.GroupRequest.Kind;
 import io.raftwire.GroupResponse;
 import io.raftwire.GroupService;
 import io.raftwire.RaftwireException;
+import io.raftwire.raft.client.AccessDeniedException;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.CommandRejectedException;
@@ -17,6 +18,7 @@ import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.RequestException.Reason;
+import io.raftwire.raft.client.RequestIdReusedException;
 import io.raftwire.raft.client.UnknownGroupException;
 import java.util.Locale;
 import java.util.Map;
@@ -87,7 +89,7 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
   @Override
   public Flux<V> watch(Q query) {
     return exchange(Kind.WATCH, codecs.queries(), Objects.requireNonNull(query, "query"), "", "")
-        // The connection is always read, or a slow subscriber would get the values in its buffers.
+        // A slow subscriber would otherwise get the value that was current at its last request.
         .onBackpressureLatest()
         .publishOn(results, 1)
         .onBackpressureLatest()
@@ -130,7 +132,7 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
     String message = failure.message();
     Reason reason =
         switch (failure.status()) {
-          case OVERLOADED, SESSION_EXPIRED -> Reason.OVERLOADED;
+          case OVERLOADED, HOST_OVERLOADED, SESSION_EXPIRED -> Reason.OVERLOADED;
           case TIMEOUT -> Reason.TIMEOUT;
           case NO_LEADER -> Reason.NO_LEADER;
           case NOT_RUNNING -> Reason.NOT_RUNNING;
@@ -144,6 +146,8 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
     }
     return switch (failure.status()) {
       case COMMAND_REJECTED -> new CommandRejectedException(message);
+      case REQUEST_ID_REUSED -> new RequestIdReusedException(message);
+      case FORBIDDEN -> new AccessDeniedException(message);
       case QUERY_FAILED -> new RaftwireException(message);
       case INVALID -> new IllegalArgumentException(message);
       case TOO_LARGE -> new CommandTooLargeException(message);

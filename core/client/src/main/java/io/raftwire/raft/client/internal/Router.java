@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.client.internal;
 
-import com.google.protobuf.ByteString;
 import io.raftwire.GroupRequest;
 import io.raftwire.GroupRequest.Kind;
 import io.raftwire.GroupResponse;
@@ -11,13 +10,19 @@ import io.raftwire.GroupService;
 import io.raftwire.PeerUrl;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Subscription;
+import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
+import reactor.core.publisher.FluxSink;
+import reactor.core.publisher.Operators;
 import reactor.core.scheduler.Scheduler;
 import reactor.util.context.Context;
 
@@ -26,12 +31,14 @@ import reactor.util.context.Context;
  * client uses it for the hosts, and a host for the replicas of a group. Thread-safe.
  *
  * <p>A process that is slow keeps its request, because a second copy would add to an overload. An
- * attempt is given up only if its connection fails, or if the process does not respond to a ping
- * either, for example because it is paused or cut off.
+ * attempt is given up only if its connection fails, or if a ping shows that the process is cut off
+ * from its cluster. A request has no timer: one periodic sweep expires and resumes all of them.
  */
 public final class Router implements GroupService {
 
-  private static final GroupRequest PING = GroupRequest.of(Kind.PING, 0, ByteString.EMPTY);
+  private static final int SWEEPS_PER_PING = 16;
+  private static final GroupResponse NO_RESPONSE =
+      GroupResponse.failure(Status.NOT_RUNNING, true, "has sent no response");
 
   /** The processes that may serve a group. */
   public interface Destinations {
@@ -41,34 +48,51 @@ public final class Router implements GroupService {
 
     /** Sends one attempt, like {@link io.raftwire.GroupConnector#exchange}. */
     Flux<GroupResponse> send(PeerUrl url, GroupRequest request);
+
+    /**
+     * Returns whether only live processes are listed. If not, a URL must respond to a ping first.
+     */
+    default boolean areLive() {
+      return false;
+    }
   }
 
   private final Destinations destinations;
   private final Scheduler timers;
+  private final RandomGenerator random;
   private final Duration timeout;
-  private final Duration pingInterval;
+  private final long pingNanos;
   private final Map<PeerUrl, Endpoint> endpoints = new ConcurrentHashMap<>();
   private final Map<Long, Long> leaders = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
-  /** Creates a router, given the timeout of a request with all its attempts. */
-  public Router(Destinations destinations, Scheduler timers, Duration timeout) {
+  // Guarded by this. The order is fixed, so that a simulation can be repeated.
+  private final Set<Call> calls = new LinkedHashSet<>();
+  private boolean sweeping;
+
+  /**
+   * Creates a router.
+   *
+   * @param random the thread-safe source of the backoff's jitter
+   * @param timeout that of a request with all its attempts
+   */
+  public Router(
+      Destinations destinations, Scheduler timers, RandomGenerator random, Duration timeout) {
     this.destinations = destinations;
     this.timers = timers;
+    this.random = random;
     this.timeout = timeout;
-    this.pingInterval = Duration.ofNanos(Math.min(1_000_000_000, timeout.toNanos() / 7));
+    this.pingNanos = Math.min(1_000_000_000, timeout.toNanos() / 7);
   }
 
   @Override
   public Flux<GroupResponse> exchange(GroupRequest request) {
-    return Flux.defer(
-        () -> {
-          Call call = new Call(request);
-          return Flux.defer(call::next).repeat(() -> !call.done);
-        });
+    return Flux.create(sink -> new Call(request, sink).start(), FluxSink.OverflowStrategy.LATEST);
   }
 
-  /** Fails the later requests, and the pending ones within a second. */
+  /**
+   * Fails the later requests, and the pending ones with the next sweep. Sessions may still close.
+   */
   public void close() {
     closed = true;
   }
@@ -77,175 +101,387 @@ public final class Router implements GroupService {
     return timers.now(TimeUnit.NANOSECONDS);
   }
 
-  /** What is known about the process at a URL. */
-  private final class Endpoint {
-    final PeerUrl url;
-    // All requests that wait for this process share one ping per interval.
-    final Mono<Boolean> responds;
-    volatile boolean down;
-    // Why the process has refused the last ping to which it responded, or empty.
-    volatile String refusal = "";
+  private Endpoint endpoint(PeerUrl url) {
+    Endpoint known = endpoints.get(url);
+    return known != null ? known : endpoints.computeIfAbsent(url, this::newEndpoint);
+  }
 
-    Endpoint(PeerUrl url) {
-      this.url = url;
-      responds =
-          Flux.defer(() -> destinations.send(url, PING))
-              .doOnNext(one -> refusal = one.status() == Status.NO_LEADER ? one.message() : "")
-              .all(GroupResponse::isOk)
-              .timeout(pingInterval.multipliedBy(2), timers)
-              .onErrorReturn(false)
-              .doOnNext(up -> down = !up)
-              // The shared ping must not have the context of the caller that happens to start it.
-              .contextWrite(any -> Context.empty())
-              .cache(pingInterval, timers);
+  private Endpoint newEndpoint(PeerUrl url) {
+    return new Endpoint(
+        url,
+        destinations.areLive(),
+        ping -> destinations.send(url, ping),
+        timers,
+        random,
+        pingNanos,
+        () -> pending().forEach(Call::proceed));
+  }
+
+  private synchronized void add(Call call) {
+    calls.add(call);
+    if (!sweeping) {
+      scheduleSweep();
     }
   }
 
-  /** One request. Its attempts, and so the accesses to its fields, do not overlap. */
+  private synchronized void remove(Call call) {
+    calls.remove(call);
+  }
+
+  private synchronized List<Call> pending() {
+    return new ArrayList<>(calls);
+  }
+
+  private synchronized void scheduleSweep() {
+    sweeping = !calls.isEmpty();
+    if (sweeping) {
+      timers.schedule(this::sweep, pingNanos / SWEEPS_PER_PING, TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private void sweep() {
+    try {
+      long now = now();
+      pending().forEach(call -> call.sweep(now));
+    } finally {
+      scheduleSweep();
+    }
+  }
+
+  /**
+   * One request. It has one attempt at a time, and none while it pauses, while no process is up, or
+   * while its subscriber has no demand. It calls neither a process nor its sink under its lock.
+   */
   private final class Call {
     private final GroupRequest request;
-    private final List<PeerUrl> tried = new ArrayList<>(0);
+    private final FluxSink<GroupResponse> sink;
+
+    // Guarded by this.
+    private @Nullable Attempt attempt;
+    private List<Endpoint> tried = List.of();
     private long deadline = now() + timeout.toNanos();
+    private long resumeAt = deadline - timeout.toNanos();
+    private long demand;
     private int failures;
     private boolean indeterminate;
+    private boolean hostOverloaded;
     private String problem = "";
-    // The only process that can name the cause may get no attempt, because it refuses pings.
-    private String skipped = "";
     // Whether the present attempt is a watch that has emitted a value, and so has no deadline.
-    private volatile boolean watching;
-    private boolean concluded;
-    boolean done;
+    private boolean watching;
+    private boolean done;
 
-    Call(GroupRequest request) {
+    Call(GroupRequest request, FluxSink<GroupResponse> sink) {
       this.request = request;
+      this.sink = sink;
     }
 
-    Flux<GroupResponse> next() {
-      // The first other process is tried at once. Further failures mean that no leader is elected.
-      long pause =
-          failures < 2 || request.retried()
-              ? 0
-              : pingInterval.toNanos() >> Math.max(2, 8 - failures);
-      if (closed) {
-        return fail(Status.NOT_RUNNING, "the client or the host has stopped");
-      } else if (failures > 0 && now() + pause - deadline >= 0) {
-        return fail(
-            Status.NO_LEADER, "no replica has served" + within() + ": " + problem + skipped);
+    void start() {
+      add(this);
+      sink.onDispose(this::dispose);
+      if (request.kind() == Kind.WATCH) {
+        sink.onRequest(this::demand);
+      } else {
+        demand(1);
       }
-      Flux<GroupResponse> attempt = Flux.defer(this::attempt);
-      return pause == 0 ? attempt : attempt.delaySubscription(Duration.ofNanos(pause), timers);
     }
 
-    private Flux<GroupResponse> attempt() {
-      Endpoint to = choose();
-      if (to == null && request.retried()) {
-        return fail(Status.NO_LEADER, problem);
-      } else if (to == null) {
-        tried.clear();
-        return attempt();
-      }
-      tried.add(to.url);
-      concluded = false;
-      return Flux.defer(() -> destinations.send(to.url, request))
-          .takeUntilOther(giveUp(to))
-          .concatWith(Mono.fromSupplier(() -> concluded ? null : lost(to, "does not respond")))
-          .onErrorResume(e -> Mono.just(lost(to, "has failed: " + e.getMessage())))
-          .mapNotNull(response -> concluded ? null : conclude(to, response));
-    }
-
-    /** Returns the best process that is left, and one that is down only if all of them are. */
-    private @Nullable Endpoint choose() {
-      Endpoint fallback = null;
-      boolean allDown = true;
-      for (PeerUrl url : destinations.urls(request, leaders.getOrDefault(request.group(), 0L))) {
-        Endpoint endpoint = endpoints.computeIfAbsent(url, Endpoint::new);
-        boolean down = endpoint.down;
-        if (down) {
-          endpoint.responds.subscribe();
-          String refusal = endpoint.refusal;
-          if (!refusal.isEmpty() && !tried.contains(url)) {
-            skipped = "; " + url + " refuses pings: " + refusal;
-          }
-        } else if (!tried.contains(url)) {
-          return endpoint;
+    private void demand(long count) {
+      Attempt running;
+      synchronized (this) {
+        boolean idle = demand == 0;
+        demand = Operators.addCap(demand, count);
+        if (!idle) {
+          return;
         }
-        allDown &= down;
-        fallback = fallback == null && !tried.contains(url) ? endpoint : fallback;
+        running = attempt;
+        // The time without demand does not count, since a watch is not attempted then.
+        deadline = now() + timeout.toNanos();
       }
-      return allDown ? fallback : null;
-    }
-
-    /** Completes at the deadline, or once a process does not respond to a ping. */
-    private Mono<?> giveUp(Endpoint to) {
-      return Mono.defer(
-              () -> {
-                long left = watching ? Long.MAX_VALUE : Math.max(0, deadline - now());
-                return Mono.delay(Duration.ofNanos(Math.min(left, pingInterval.toNanos())), timers);
-              })
-          .flatMap(tick -> closed || isLate() ? Mono.just(false) : to.responds)
-          .repeat()
-          .filter(responds -> !responds)
-          .next();
-    }
-
-    private boolean isLate() {
-      return !watching && now() - deadline >= 0;
-    }
-
-    private GroupResponse lost(Endpoint to, String how) {
-      if (isLate()) {
-        String earlier = problem.isEmpty() ? "" : "; an earlier attempt has failed at " + problem;
-        return GroupResponse.failure(
-            Status.TIMEOUT, true, "no response has arrived" + within() + earlier);
+      if (running != null) {
+        running.request(1);
+      } else {
+        proceed();
       }
-      to.down = true;
-      return GroupResponse.failure(Status.NOT_RUNNING, true, how);
     }
 
-    /** Returns what the caller gets, or null if another attempt follows. */
-    private @Nullable GroupResponse conclude(Endpoint from, GroupResponse response) {
-      if (response.leader() != 0) {
-        leaders.put(request.group(), response.leader());
+    private void dispose() {
+      Attempt running;
+      synchronized (this) {
+        done = true;
+        running = attempt;
+        attempt = null;
       }
-      if (response.isOk() && request.kind() == Kind.WATCH) {
+      remove(this);
+      if (running != null) {
+        running.dispose();
+      }
+    }
+
+    private boolean isClosed() {
+      return closed && request.kind() != Kind.CLOSE;
+    }
+
+    void sweep(long now) {
+      Attempt running;
+      boolean late;
+      synchronized (this) {
+        running = attempt;
+        late = !watching && demand > 0 && now - deadline >= 0;
+      }
+      if (isClosed() || late) {
+        fail();
+      } else if (running == null) {
+        proceed();
+      } else if (running.to.isCutOffAfter(running.startedAt + pingNanos)) {
+        running.dispose();
+        conclude(running, GroupResponse.failure(Status.NO_LEADER, true, "is cut off or stopping"));
+      } else if (now - running.startedAt >= pingNanos) {
+        running.to.ping(pingNanos);
+      }
+    }
+
+    /** Starts an attempt if there is none, and one is due. */
+    void proceed() {
+      List<Endpoint> excluded;
+      synchronized (this) {
+        if (done || attempt != null || demand == 0 || now() - resumeAt < 0) {
+          return;
+        }
+        excluded = tried;
+      }
+      Endpoint to = isClosed() ? null : choose(excluded);
+      if (to == null && !excluded.isEmpty() && !request.retried() && !isClosed()) {
+        excluded = List.of();
+        to = choose(excluded);
+      }
+      if (to != null) {
+        send(new Attempt(this, to, excluded));
+      } else if (isClosed() || request.retried() || isDeniedEverywhere()) {
+        fail();
+      }
+    }
+
+    private List<PeerUrl> urls() {
+      return destinations.urls(request, leaders.getOrDefault(request.group(), 0L));
+    }
+
+    /** Returns the best process that is up. One that is cut off can still serve stale queries. */
+    private @Nullable Endpoint choose(List<Endpoint> excluded) {
+      Endpoint cutOff = null;
+      boolean anyUp = false;
+      for (PeerUrl url : urls()) {
+        Endpoint endpoint = endpoint(url);
+        if (!endpoint.is(Status.OK)) {
+          endpoint.ping(0);
+        }
+        boolean up = endpoint.is(Status.OK);
+        anyUp |= up;
+        if (up && !excluded.contains(endpoint)) {
+          return endpoint;
+        } else if (cutOff == null
+            && endpoint.is(Status.NO_LEADER)
+            && !excluded.contains(endpoint)) {
+          cutOff = endpoint;
+        }
+      }
+      return anyUp ? null : cutOff;
+    }
+
+    private boolean isDeniedEverywhere() {
+      return urls().stream().allMatch(url -> endpoint(url).is(Status.FORBIDDEN));
+    }
+
+    private void send(Attempt next) {
+      synchronized (this) {
+        // A ping that has completed in the meantime may have started an attempt.
+        if (done || attempt != null) {
+          return;
+        }
+        attempt = next;
+      }
+      Flux.defer(() -> destinations.send(next.to.url, request)).subscribe(next);
+    }
+
+    void receive(Attempt from, GroupResponse response) {
+      Long leader = response.leader();
+      if (leader != 0 && !leader.equals(leaders.get(request.group()))) {
+        leaders.put(request.group(), leader);
+      }
+      if (!response.isOk() || request.kind() != Kind.WATCH) {
+        conclude(from, response);
+        return;
+      }
+      boolean more;
+      synchronized (this) {
+        if (attempt != from) {
+          return;
+        }
         watching = true;
-        return response;
+        more = demand == Long.MAX_VALUE || --demand > 0;
       }
-      concluded = true;
+      sink.next(response);
+      if (more) {
+        from.request(1);
+      }
+    }
+
+    /** Terminates an attempt, and either passes its outcome on or prepares the next attempt. */
+    void conclude(Attempt from, GroupResponse response) {
       Status status = response.status();
-      indeterminate |= response.indeterminate() && request.kind() == Kind.COMMAND;
-      // A replica ends a watch with a timeout once it lags.
-      done =
-          status != Status.NO_LEADER
-              && status != Status.NOT_RUNNING
-              && !(watching && status == Status.TIMEOUT);
-      if (done) {
-        return status == Status.OK || status == Status.COMMAND_REJECTED
-            ? response
-            : new GroupResponse(
-                status, indeterminate, response.body(), response.index(), response.leader(), null);
+      GroupResponse outcome = null;
+      synchronized (this) {
+        if (attempt != from) {
+          return;
+        }
+        attempt = null;
+        indeterminate |= response.indeterminate() && request.kind() == Kind.COMMAND;
+        // A replica terminates a watch with a timeout once it lags.
+        if (status == Status.NO_LEADER
+            || status == Status.NOT_RUNNING
+            || status == Status.HOST_OVERLOADED
+            || (watching && status == Status.TIMEOUT)) {
+          prepareNext(from, response);
+        } else {
+          done = true;
+          outcome =
+              ClientSession.isOutcome(status)
+                  ? response
+                  : new GroupResponse(
+                      status,
+                      indeterminate,
+                      response.body(),
+                      response.index(),
+                      response.leader(),
+                      null);
+        }
       }
+      if (outcome != null) {
+        complete(outcome);
+        return;
+      }
+      // The cause may be the process, its connection or the group. Only a ping shows which.
+      from.to.ping(0);
+      proceed();
+    }
+
+    private void prepareNext(Attempt from, GroupResponse failure) {
+      tried = new ArrayList<>(watching ? List.of() : from.excluded);
+      tried.add(from.to);
       if (watching) {
         watching = false;
         deadline = now() + timeout.toNanos();
         failures = 0;
-        tried.retainAll(List.of(from.url));
+        problem = "";
       }
       // A replica's condition explains more than a process that has none.
-      if (status == Status.NO_LEADER || problem.isEmpty()) {
-        problem = from.url + ": " + response.message();
+      if (failure.status() != Status.NOT_RUNNING || problem.isEmpty()) {
+        problem = from.to.url + ": " + failure.message();
+        hostOverloaded = failure.status() == Status.HOST_OVERLOADED;
       }
-      failures++;
-      return null;
+      // The first other process is tried at once. Further failures mean that no leader is elected.
+      boolean pauses = ++failures >= 2 && !request.retried();
+      resumeAt = now() + (pauses ? pingNanos >> Math.max(2, 8 - failures) : 0);
     }
 
-    private Flux<GroupResponse> fail(Status status, String message) {
-      done = true;
-      return Flux.just(GroupResponse.failure(status, indeterminate, message));
+    /** Fails the request after its deadline, or because no further attempt can follow. */
+    private void fail() {
+      Endpoint skipped = skipped();
+      GroupResponse state = skipped == null ? null : skipped.state();
+      String why =
+          skipped == null
+              ? ""
+              : skipped.url + (state == null ? " has not responded" : ": " + state.message());
+      Status status = Status.NO_LEADER;
+      if (isDeniedEverywhere()) {
+        status = Status.FORBIDDEN;
+      } else if (state != null && state.status() == Status.HOST_OVERLOADED) {
+        status = Status.HOST_OVERLOADED;
+      }
+      GroupResponse failure;
+      synchronized (this) {
+        if (done) {
+          return;
+        }
+        done = true;
+        failure = failure(hostOverloaded ? Status.HOST_OVERLOADED : status, why);
+      }
+      complete(failure);
     }
 
-    private String within() {
-      return " within " + timeout.toMillis() + " ms";
+    /** Returns a process that is not up, and preferably one that has named the cause itself. */
+    private @Nullable Endpoint skipped() {
+      List<Endpoint> down =
+          urls().stream().map(Router.this::endpoint).filter(one -> !one.is(Status.OK)).toList();
+      return down.stream()
+          .filter(one -> one.state() != null && !one.is(Status.NOT_RUNNING))
+          .findFirst()
+          .orElse(down.isEmpty() ? null : down.get(0));
+    }
+
+    private GroupResponse failure(Status status, String skipped) {
+      indeterminate |= attempt != null && request.kind() == Kind.COMMAND;
+      String within = " within " + timeout.toMillis() + " ms";
+      if (isClosed()) {
+        return GroupResponse.failure(
+            Status.NOT_RUNNING, indeterminate, "the client or the host has stopped");
+      } else if (attempt != null) {
+        String earlier = problem.isEmpty() ? "" : "; an earlier attempt has failed at " + problem;
+        return GroupResponse.failure(
+            Status.TIMEOUT, indeterminate, "no response has arrived" + within + earlier);
+      }
+      String causes =
+          problem.isEmpty() || skipped.isEmpty() || problem.equals(skipped)
+              ? (problem.isEmpty() ? skipped : problem)
+              : problem + "; " + skipped;
+      boolean late = now() - deadline >= 0;
+      return GroupResponse.failure(
+          status, indeterminate, late ? "no replica has served" + within + ": " + causes : causes);
+    }
+
+    private void complete(GroupResponse outcome) {
+      sink.next(outcome);
+      sink.complete();
+      dispose();
+    }
+  }
+
+  /** The subscription to one process. It requests one response at a time. */
+  private final class Attempt extends BaseSubscriber<GroupResponse> {
+    final Call call;
+    final Endpoint to;
+    // The processes that were tried before, in this round.
+    final List<Endpoint> excluded;
+    final long startedAt = now();
+
+    Attempt(Call call, Endpoint to, List<Endpoint> excluded) {
+      this.call = call;
+      this.to = to;
+      this.excluded = excluded;
+    }
+
+    @Override
+    public Context currentContext() {
+      return Context.of(call.sink.contextView());
+    }
+
+    @Override
+    protected void hookOnSubscribe(Subscription subscription) {
+      request(1);
+    }
+
+    @Override
+    protected void hookOnNext(GroupResponse response) {
+      call.receive(this, response);
+    }
+
+    @Override
+    protected void hookOnError(Throwable cause) {
+      call.conclude(this, to.fail(cause));
+    }
+
+    @Override
+    protected void hookOnComplete() {
+      call.conclude(this, NO_RESPONSE);
     }
   }
 }

@@ -28,16 +28,19 @@ class ClientSessionTest {
   private static final GroupResponse OK = parse("OK");
 
   private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
-  private final ClientSession session = new ClientSession(7, this::route, time);
+  private final ClientSession session =
+      new ClientSession(7, this::route, time, Duration.ofSeconds(10));
   // The responses to the next commands. Later ones succeed.
   private final Queue<Flux<GroupResponse>> script = new ArrayDeque<>();
   private final List<Session> sent = new ArrayList<>();
   private final List<GroupResponse> responses = new ArrayList<>();
+  private final Queue<Flux<GroupResponse>> locations = new ArrayDeque<>();
   private long located;
 
   private Flux<GroupResponse> route(GroupRequest request) {
     if (request.kind() == Kind.LOCATE) {
-      return Flux.just(new GroupResponse(Status.OK, false, null, ++located, 0, null));
+      GroupResponse found = new GroupResponse(Status.OK, false, null, ++located, 0, null);
+      return locations.isEmpty() ? Flux.just(found) : locations.remove().defaultIfEmpty(found);
     }
     sent.add(request.session());
     return script.isEmpty() ? Flux.just(OK) : script.remove();
@@ -57,6 +60,7 @@ class ClientSessionTest {
   @CsvSource({
     "OK,                       OK OK,                                  1",
     "COMMAND_REJECTED,         COMMAND_REJECTED COMMAND_REJECTED,      1",
+    "REQUEST_ID_REUSED,        REQUEST_ID_REUSED REQUEST_ID_REUSED,    1",
     "RESULT_UNAVAILABLE?,      RESULT_UNAVAILABLE? RESULT_UNAVAILABLE?, 1",
     "OVERLOADED OK,            OVERLOADED OK,                          1 2",
     "TIMEOUT? OK,              TIMEOUT? OK,                            1 1",
@@ -78,6 +82,35 @@ class ClientSessionTest {
     assertThat(sent)
         .extracting(each -> String.valueOf(each.sequence()))
         .containsExactly(sequences.split(" ", -1));
+  }
+
+  private Flux<GroupResponse> after(long seconds, GroupResponse... responses) {
+    return Flux.just(responses).delaySubscription(Duration.ofSeconds(seconds), time);
+  }
+
+  @Test
+  void concurrentCommandsLocateTheirGroupOnce() {
+    locations.add(after(1));
+    Flux.range(0, 256).flatMap(each -> command()).subscribe(responses::add);
+    time.advanceTimeBy(Duration.ofSeconds(1));
+
+    assertThat(responses).hasSize(256).containsOnly(OK);
+    assertThat(located).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8, OK", "10, NO_LEADER"})
+  void aCommandThatJoinsARequestForTheIndexHasItsOwnTimeout(long seconds, Status expected) {
+    locations.add(after(10, parse("NO_LEADER")));
+    locations.add(after(seconds));
+    command().subscribe(responses::add);
+    time.advanceTimeBy(Duration.ofSeconds(9));
+    command().subscribe(responses::add);
+    time.advanceTimeBy(Duration.ofSeconds(10));
+
+    assertThat(responses)
+        .extracting(GroupResponse::status)
+        .containsExactly(Status.NO_LEADER, expected);
   }
 
   @Test
@@ -109,7 +142,7 @@ class ClientSessionTest {
     script.add(Flux.just(parse("TIMEOUT?")));
     Flux<GroupResponse> first = command();
     first.subscribe();
-    time.advanceTimeBy(Duration.ofMinutes(1));
+    time.advanceTimeBy(Session.TIMEOUT);
     command().subscribe();
     first.subscribe();
     command().subscribe();

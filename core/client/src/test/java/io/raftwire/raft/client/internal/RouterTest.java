@@ -17,20 +17,25 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Flux;
+import reactor.test.StepVerifier;
+import reactor.test.publisher.TestPublisher;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** A router with a timeout of 10 s, and the processes "a" and "b". */
 class RouterTest implements Router.Destinations {
 
   private static final GroupResponse OK = GroupResponse.ok(ByteString.EMPTY);
+  private static final GroupResponse DOWN =
+      GroupResponse.failure(Status.NOT_RUNNING, false, "refused");
 
   private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
-  private final Router router = new Router(this, time, Duration.ofSeconds(10));
+  private final Router router = new Router(this, time, new Random(1), Duration.ofSeconds(10));
   private final Map<String, Flux<GroupResponse>> processes = new HashMap<>();
   private final Map<String, GroupResponse> pingResponses = new HashMap<>();
   private final Set<String> silent = new HashSet<>();
@@ -76,6 +81,9 @@ class RouterTest implements Router.Destinations {
     "COMMAND, NO_LEADER,   OK,               OK,               false, ab",
     "COMMAND, NOT_RUNNING, OVERLOADED,       OVERLOADED,       false, ab",
     "COMMAND, OVERLOADED,  OK,               OVERLOADED,       false, a",
+    "COMMAND, HOST_OVERLOADED, OK,           OK,               false, ab",
+    "WATCH,   HOST_OVERLOADED, INVALID,      INVALID,          false, ab",
+    "COMMAND, reset,       REQUEST_ID_REUSED, REQUEST_ID_REUSED, false, ab",
     "COMMAND, TIMEOUT,     OK,               TIMEOUT,          false, a",
     "COMMAND, reset,       OK,               OK,               false, ab",
     "COMMAND, reset,       COMMAND_REJECTED, COMMAND_REJECTED, false, ab",
@@ -97,19 +105,108 @@ class RouterTest implements Router.Destinations {
   }
 
   @Test
-  void aSilentProcessIsGivenUpAndAvoidedUntilItResponds() {
+  void noRequestWaitsForAProcessThatHasNeverResponded() {
     silent.add("a");
     processes.put("b", Flux.just(OK));
     request(Kind.COMMAND);
+
+    assertThat(attempts).containsExactly("b");
+    assertThat(responses).containsExactly(OK);
+  }
+
+  @Test
+  void aProcessWhoseConnectionHasFailedIsAvoidedUntilItResponds() {
+    processes.put("a", behavior("reset"));
+    processes.put("b", Flux.just(OK));
+    request(Kind.COMMAND);
+    pingResponses.put("a", DOWN);
     advance(3);
     request(Kind.COMMAND);
     assertThat(attempts).containsExactly("a", "b", "b");
 
-    silent.clear();
-    advance(5);
+    pingResponses.clear();
+    advance(1);
     request(Kind.COMMAND);
+    assertThat(attempts).startsWith("a", "b", "b", "a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"INVALID", "NOT_RUNNING", "NO_LEADER", "HOST_OVERLOADED", "TIMEOUT"})
+  void theFailureOfOneRequestSaysNothingAboutItsProcess(String failure) {
+    processes.put("a", behavior(failure));
+    processes.put("b", Flux.just(OK));
     request(Kind.COMMAND);
-    assertThat(attempts).endsWith("a");
+    attempts.clear();
+    request(Kind.COMMAND);
+
+    assertThat(attempts).startsWith("a");
+  }
+
+  @Test
+  void allRequestsShareTheBackoffOfAProcess() {
+    pingResponses.putAll(Map.of("a", DOWN, "b", DOWN));
+    for (int i = 0; i < 200; i++) {
+      request(Kind.WATCH);
+    }
+    advance(8);
+    assertThat(attempts).isEmpty();
+    assertThat(pings).isBetween(16, 40);
+
+    pingResponses.remove("b");
+    advance(1);
+    assertThat(attempts).hasSize(200).containsOnly("b");
+  }
+
+  @Test
+  void ifAllProcessesStayFullTheRequestFailsAsOverloaded() {
+    processes.put("a", behavior("HOST_OVERLOADED"));
+    processes.put("b", behavior("HOST_OVERLOADED"));
+    request(Kind.WATCH);
+    advance(10);
+
+    assertThat(responses).extracting(GroupResponse::status).containsExactly(Status.HOST_OVERLOADED);
+  }
+
+  @Test
+  void aClientThatAllProcessesDenyFailsAtOnce() {
+    GroupResponse denial = GroupResponse.failure(Status.FORBIDDEN, false, "bad certificate");
+    pingResponses.putAll(Map.of("a", denial, "b", denial));
+    request(Kind.COMMAND);
+
+    assertThat(responses).extracting(GroupResponse::status).containsExactly(Status.FORBIDDEN);
+    assertThat(responses.get(0).message()).contains("bad certificate");
+  }
+
+  @Test
+  void aWatchRequestsValuesAndResumesOnlyOnDemand() {
+    TestPublisher<GroupResponse> first = TestPublisher.create();
+    processes.put("a", first.flux());
+    processes.put("b", Flux.just(OK).concatWith(Flux.never()));
+
+    StepVerifier.create(router.exchange(GroupRequest.of(Kind.WATCH, 0, ByteString.EMPTY)), 1)
+        .then(() -> first.next(OK).assertMaxRequested(0).error(new IOException("reset")))
+        .expectNext(OK)
+        .then(() -> pingResponses.put("a", DOWN))
+        .then(() -> advance(60))
+        .then(() -> assertThat(attempts).containsExactly("a"))
+        .thenRequest(1)
+        .expectNext(OK)
+        .thenCancel()
+        .verify();
+  }
+
+  @Test
+  void requestsShareOneTimerWhichStopsWithTheLastOne() {
+    for (int i = 0; i < 100; i++) {
+      request(Kind.QUERY);
+    }
+    assertThat(time.getScheduledTaskCount()).isEqualTo(1);
+    advance(11);
+    long scheduled = time.getScheduledTaskCount();
+    advance(10);
+
+    assertThat(responses).hasSize(100);
+    assertThat(time.getScheduledTaskCount()).isEqualTo(scheduled);
   }
 
   @Test
@@ -119,7 +216,7 @@ class RouterTest implements Router.Destinations {
     request(Kind.COMMAND);
     advance(10);
 
-    assertThat(responses.get(0).message()).contains("http://a:1 refuses pings: another cluster");
+    assertThat(responses.get(0).message()).contains("http://a:1: another cluster");
   }
 
   @Test
@@ -165,7 +262,7 @@ class RouterTest implements Router.Destinations {
     advance(60);
     assertThat(attempts).containsExactly("a");
 
-    silent.add("a");
+    pingResponses.put("a", GroupResponse.failure(Status.NO_LEADER, false, "cut off"));
     advance(60);
     router.close();
     advance(1);

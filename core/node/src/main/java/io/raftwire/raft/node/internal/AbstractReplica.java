@@ -3,7 +3,6 @@
 package io.raftwire.raft.node.internal;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.GroupRequest.Session;
 import io.raftwire.MemberId;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandTooLargeException;
@@ -14,6 +13,7 @@ import io.raftwire.raft.node.RaftReplica;
 import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.apply.SessionCommand;
+import io.raftwire.raft.node.internal.apply.SessionCommand.Caller;
 import io.raftwire.raft.node.internal.apply.Timestamps;
 import io.raftwire.raft.node.internal.cluster.ClusterMode;
 import io.raftwire.raft.node.internal.proposal.EncodedCommand;
@@ -126,16 +126,18 @@ abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMac
   @SuppressWarnings("unchecked") // The applier completes it with the state machine's result.
   final Mono<R> propose(
       ByteString requestId,
-      @Nullable Session caller,
+      @Nullable Caller caller,
       EncodedCommand command,
       ProposalMono.@Nullable Lookup lookup) {
     int version = command.applicationVersion();
+    int retained =
+        caller == null || requestId.isEmpty() ? 0 : lifecycle.applier.budget().retainedRequestIds();
     return trace(
         (Mono<R>)
             new ProposalMono(
                 node,
                 raft,
-                () -> Proposal.unordered(requestId, caller, version),
+                () -> Proposal.unordered(requestId, caller, version).retaining(retained),
                 command.data(),
                 lookup,
                 tracer != null));
@@ -176,16 +178,24 @@ abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMac
   public <T> Mono<T> read(
       ReadConsistency consistency, Function<? super S, ? extends @Nullable T> query) {
     Objects.requireNonNull(consistency, "consistency");
-    Objects.requireNonNull(query, "query");
+    return read(consistency, false, Objects.requireNonNull(query, "query"));
+  }
+
+  /** Runs a query, given whether its result is signalled on the apply thread. */
+  final <T> Mono<T> read(
+      ReadConsistency consistency,
+      boolean direct,
+      Function<? super S, ? extends @Nullable T> query) {
     RequestTracer tracing = tracer;
     if (tracing == null) {
-      return raft.read(consistency, () -> query.apply(machine));
+      return raft.read(consistency, direct, () -> query.apply(machine));
     }
     return SubscriptionSpan.<T>around(
         context -> tracing.read(consistency, context),
         span ->
             raft.read(
                 consistency,
+                direct,
                 () -> {
                   span.applied();
                   return query.apply(machine);
@@ -195,17 +205,21 @@ abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMac
   @Override
   public <T> Flux<T> watch(Function<? super S, ? extends T> query) {
     Objects.requireNonNull(query, "query");
-    Flux<T> values =
-        Flux.create(
-            sink -> lifecycle.applier.watches().add(sink, () -> query.apply(machine)),
-            FluxSink.OverflowStrategy.LATEST);
     return IsolatedSubscriber.protect(
-        raft.readIndex()
-            .thenMany(values)
+        this.<T>watchDirectly(query)
             .publishOn(node.scheduler(Environment.Pool.RESULTS), 1)
             .onBackpressureLatest()
             .distinctUntilChanged(),
         node.settings().environment());
+  }
+
+  /** Runs a query after each change while there is demand, and signals on the apply thread. */
+  final <T> Flux<T> watchDirectly(Function<? super S, ? extends T> query) {
+    Flux<T> values =
+        Flux.create(
+            sink -> lifecycle.applier.watches().add(sink, () -> query.apply(machine)),
+            FluxSink.OverflowStrategy.LATEST);
+    return raft.readIndex().thenMany(values);
   }
 
   @Override

@@ -200,7 +200,7 @@ public final class DefaultRaftHost implements Host.Groups {
         .cluster(() -> Objects.requireNonNull(store.identity(Catalog.GROUP)).cluster());
     return router
         .start(access::serveHost)
-        .then(host.openClientPort(access::serveClient, config.recorder().transport()));
+        .then(host.openClientPort(access, config.recorder().transport()));
   }
 
   private boolean claim() throws IOException {
@@ -556,6 +556,11 @@ public final class DefaultRaftHost implements Host.Groups {
     }
 
     @Override
+    public Codecs<?, ?, ?, ?> codecs(long group) {
+      return groups.typeOf(group).codecs();
+    }
+
+    @Override
     public boolean isCutOff() {
       return reconciler.node().status().leader().isEmpty() && !groups.isAnyReady();
     }
@@ -568,7 +573,7 @@ public final class DefaultRaftHost implements Host.Groups {
     @Override
     public List<PeerUrl> remoteUrls(long group, long leader) {
       GroupRecord known = catalog.group(group);
-      // A request to a host that is silent would wait for the ping's timeout.
+      // A request to a host that is silent would wait for the connection's timeout.
       return Stream.ofNullable(known)
           .flatMap(GroupRecords::members)
           .map(GroupRecords::hostOf)

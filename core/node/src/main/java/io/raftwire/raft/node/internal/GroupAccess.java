@@ -8,13 +8,18 @@ import io.raftwire.GroupResponse;
 import io.raftwire.GroupResponse.Status;
 import io.raftwire.GroupService;
 import io.raftwire.PeerUrl;
+import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.internal.ClientSession;
 import io.raftwire.raft.client.internal.Router;
 import io.raftwire.raft.node.NodeStatus;
+import io.raftwire.raft.node.internal.support.CodecQueue;
 import io.raftwire.raft.node.internal.support.HostConfig;
+import io.raftwire.raft.node.internal.support.SupervisedEnvironment;
 import io.raftwire.raft.node.spi.Environment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -39,6 +44,9 @@ final class GroupAccess {
     /** Returns whether a group is known to exist, without a request. */
     boolean knows(long group);
 
+    /** Returns the codecs of a group, which need not exist. It may run the application's code. */
+    Codecs<?, ?, ?, ?> codecs(long group);
+
     /** Returns whether no replica of this process has a leader. */
     boolean isCutOff();
 
@@ -57,12 +65,16 @@ final class GroupAccess {
     }
   }
 
+  // Groups share a few queues, so that a slow codec delays only some of the others.
+  private static final int CODEC_QUEUES = 16;
+
   private final Host host;
   private final HostConfig config;
   private final Directory directory;
   private final PeerUrl own;
   private final Router router;
   private final ClientSession session;
+  private final List<CodecQueue> codecQueues;
 
   GroupAccess(Host host, Directory directory) {
     this.host = host;
@@ -70,13 +82,33 @@ final class GroupAccess {
     this.directory = directory;
     this.own = config.urls().urls().get(0);
     Scheduler timers = config.environment().scheduler(Environment.Pool.RAFT);
-    router = new Router(new Replicas(), timers, config.requestTimeout());
-    session = new ClientSession(config.environment().random().nextLong(), this::route, timers);
+    SupervisedEnvironment environment = config.environment();
+    RandomGenerator random = () -> environment.random().nextLong();
+    router = new Router(new Replicas(), timers, random, config.requestTimeout());
+    session = new ClientSession(random.nextLong(), this::route, timers, config.requestTimeout());
+    codecQueues =
+        Stream.generate(
+                () ->
+                    new CodecQueue(
+                        host.applyPool, environment::nanoTime, environment::subscriberFailed))
+            .limit(CODEC_QUEUES)
+            .toList();
+  }
+
+  CodecQueue codecQueue(long group) {
+    return codecQueues.get(Math.floorMod(group, CODEC_QUEUES));
+  }
+
+  Codecs<?, ?, ?, ?> codecs(long group) {
+    return directory.codecs(group);
   }
 
   /** Returns the service of this process's handles. */
   GroupService handles() {
-    return session;
+    return request -> {
+      GroupResponse invalid = ReplicaService.validate(request, config.maxCommandBytes());
+      return invalid != null ? Flux.just(invalid) : session.exchange(request);
+    };
   }
 
   /** Fails the requests that wait for a replica. */
@@ -84,7 +116,7 @@ final class GroupAccess {
     router.close();
   }
 
-  /** Serves a request that has arrived at the client port. */
+  /** Serves a request that has passed a {@link PrincipalService}. */
   Flux<GroupResponse> serveClient(GroupRequest request) {
     if (isMisdirected(request)) {
       return misdirected(request);
@@ -96,14 +128,16 @@ final class GroupAccess {
               ? refuse(Status.NO_LEADER, config + " is stopping, or has no contact with a leader")
               : Flux.just(describe(GroupResponse.ok(null)));
       case LOCATE -> route(request).map(one -> one.isOk() ? describe(one) : one);
-      case COMMAND, QUERY -> session.exchangeOnce(request);
-      // The connection to another host is always read, or a slow client would get old values.
-      case WATCH -> route(request).onBackpressureLatest();
+      case COMMAND, QUERY, WATCH, CLOSE -> session.exchangeOnce(request);
     };
   }
 
   /** Serves a request that another host has forwarded. */
   Flux<GroupResponse> serveHost(GroupRequest request) {
+    GroupResponse invalid = ReplicaService.validate(request, config.maxCommandBytes());
+    if (invalid != null) {
+      return Flux.just(invalid);
+    }
     return isMisdirected(request) ? misdirected(request) : serveLocally(request);
   }
 
@@ -133,6 +167,9 @@ final class GroupAccess {
         () -> {
           if (host.running.isDraining()) {
             return Flux.just(ReplicaService.failure(host.notRunning()));
+          } else if (request.retried() && isServedLocally(request)) {
+            // The sender has a router of its own.
+            return serveLocally(request);
           } else if (directory.knows(request.group())) {
             // The group may be deleted while the request waits.
             return router
@@ -168,9 +205,24 @@ final class GroupAccess {
       return Flux.just(GroupResponse.ok(null));
     }
     DefaultRaftNode<?, ?, ?> replica = directory.replica(request.group());
-    return replica == null
-        ? refuse(Status.NOT_RUNNING, config + " runs no replica of group " + request.group())
-        : new ReplicaService<>(replica, host.applyPool).exchange(request);
+    if (replica != null) {
+      return new ReplicaService<>(replica, codecQueue(request.group())).exchange(request);
+    }
+    return host.running.stopped().contains(request.group())
+        ? refuse(
+            Status.NO_LEADER,
+            "the replica of group %d on %s has failed or was stopped"
+                .formatted(request.group(), config))
+        : refuse(Status.NOT_RUNNING, config + " runs no replica of group " + request.group());
+  }
+
+  private boolean isServedLocally(GroupRequest request) {
+    DefaultRaftNode<?, ?, ?> replica = directory.replica(request.group());
+    NodeStatus status = replica == null ? null : replica.status();
+    // Another replica may have the disk space that this one lacks.
+    return status != null
+        && status.condition() != NodeStatus.Condition.NO_DISK_SPACE
+        && ReplicaService.accepts(status, request);
   }
 
   private static Flux<GroupResponse> refuse(Status status, String problem) {
@@ -182,12 +234,7 @@ final class GroupAccess {
 
     @Override
     public List<PeerUrl> urls(GroupRequest request, long leader) {
-      DefaultRaftNode<?, ?, ?> replica = directory.replica(request.group());
-      NodeStatus status = replica == null ? null : replica.status();
-      // Another replica may have the disk space that this one lacks.
-      if (status != null
-          && status.condition() != NodeStatus.Condition.NO_DISK_SPACE
-          && ReplicaService.accepts(status, request)) {
+      if (isServedLocally(request)) {
         return List.of(own);
       }
       List<PeerUrl> urls = new ArrayList<>(directory.remoteUrls(request.group(), leader));
@@ -200,6 +247,11 @@ final class GroupAccess {
       return url.equals(own)
           ? serveLocally(request)
           : directory.forward(url, request.asAttempt(directory.cluster()));
+    }
+
+    @Override
+    public boolean areLive() {
+      return true;
     }
   }
 }

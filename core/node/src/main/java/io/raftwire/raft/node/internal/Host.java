@@ -4,7 +4,6 @@ package io.raftwire.raft.node.internal;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.ClientPort;
-import io.raftwire.GroupService;
 import io.raftwire.GroupSpan;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
@@ -265,13 +264,18 @@ final class Host implements Service {
   }
 
   /** Opens the client port, if there is one. It is closed after the last replica. */
-  Mono<Void> openClientPort(GroupService service, TransportRecorder recorder) {
+  Mono<Void> openClientPort(GroupAccess access, TransportRecorder recorder) {
     ClientPort port = config.clientPort();
     if (port == null) {
       return Mono.empty();
     }
-    GroupService traced =
-        GroupSpan.around(recorder, PeerChannel.CLIENT, Direction.RECEIVE, service);
+    ClientPort.Services traced =
+        (principal, authorizer) ->
+            GroupSpan.around(
+                recorder,
+                PeerChannel.CLIENT,
+                Direction.RECEIVE,
+                new PrincipalService(principal, authorizer, this, access));
     return Mono.defer(
         () -> {
           var context =

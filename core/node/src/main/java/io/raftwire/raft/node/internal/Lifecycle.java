@@ -10,6 +10,7 @@ import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.internal.admin.ManagedReplica;
 import io.raftwire.raft.node.internal.apply.Applier;
+import io.raftwire.raft.node.internal.apply.SessionBudget;
 import io.raftwire.raft.node.internal.cluster.BarredMembers;
 import io.raftwire.raft.node.internal.cluster.Origin;
 import io.raftwire.raft.node.internal.control.Discovery;
@@ -114,7 +115,12 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
             node,
             applyPool,
             snapshotPool,
-            shared.memory()::resultBytes,
+            new SessionBudget(
+                node,
+                shared.memory()::resultBytes,
+                shared.memory().sessions(),
+                shared.memory().requestIds(),
+                shared.remoteLines()),
             spec.machine(),
             spec.codecs().commands(),
             spec.codecs().results(),

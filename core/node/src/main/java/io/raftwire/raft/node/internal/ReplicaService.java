@@ -5,6 +5,7 @@ package io.raftwire.raft.node.internal;
 import com.google.protobuf.ByteString;
 import io.raftwire.GroupRequest;
 import io.raftwire.GroupRequest.Kind;
+import io.raftwire.GroupRequest.Session;
 import io.raftwire.GroupResponse;
 import io.raftwire.GroupResponse.Status;
 import io.raftwire.MemberId;
@@ -14,20 +15,19 @@ import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.CommandTooLargeException;
 import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.client.RequestIdReusedException;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.apply.SessionCommand;
+import io.raftwire.raft.node.internal.apply.SessionCommand.Caller;
 import io.raftwire.raft.node.internal.apply.SessionExpiredException;
 import io.raftwire.raft.node.internal.proposal.EncodedCommand;
-import io.raftwire.raft.node.internal.support.Arguments;
-import io.raftwire.raft.node.internal.support.Blocking;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.raftwire.raft.node.internal.support.CodecQueue;
+import io.raftwire.raft.node.internal.support.Digests;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -36,15 +36,17 @@ import reactor.core.publisher.Mono;
 /**
  * Serves a request on one replica, whether it comes from this process, another host or a client. A
  * replica that is not ready refuses at once, so that the sender can try another one, and so that
- * the failure is definite. Methods may be called from any thread.
+ * the failure is definite. Results and values are signalled on the apply thread. Methods may be
+ * called from any thread.
  *
- * @param codecThreads runs the application's codecs, which must not run on an event loop
+ * @param codecs runs the application's codecs, which must not run on an event loop
  */
 record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R>>(
-    DefaultRaftNode<C, R, S> replica, Executor codecThreads) {
+    DefaultRaftNode<C, R, S> replica, CodecQueue codecs) {
 
   // The message of a codec's exception may quote the whole request.
   private static final int MAX_MESSAGE_CHARS = 1000;
+  private static final GroupResponse NO_RESULT = GroupResponse.ok(null);
 
   /** Returns whether a replica would serve a request now. */
   static boolean accepts(NodeStatus status, GroupRequest request) {
@@ -54,6 +56,28 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
             && request.consistency().equals("stale")
             && status.condition() == Condition.NO_LEADER
             && !status.members().voters().isEmpty());
+  }
+
+  /** Returns why the fields of a request are invalid, or null. No replica would serve it then. */
+  static @Nullable GroupResponse validate(GroupRequest request, int maxBodyBytes) {
+    try {
+      if (request.body().size() > maxBodyBytes) {
+        throw new CommandTooLargeException(
+            "%s: %d bytes (expected: at most maxCommandBytes, %d)"
+                .formatted(noun(request), request.body().size(), maxBodyBytes));
+      }
+      consistency(request);
+      int idBytes = ByteString.copyFromUtf8(request.requestId()).size();
+      if (idBytes > SessionCommand.MAX_REQUEST_ID_BYTES) {
+        throw new IllegalArgumentException(
+            "requestId: %d bytes (expected: 1 to %d)"
+                .formatted(idBytes, SessionCommand.MAX_REQUEST_ID_BYTES));
+      }
+      check(request.session(), request.kind() == Kind.CLOSE);
+      return null;
+    } catch (IllegalArgumentException e) {
+      return failure(e);
+    }
   }
 
   // Without disk space, reads succeed, and commands get the error that names the remedy.
@@ -73,7 +97,8 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
           case QUERY ->
               respond(
                   decodeQuery(replica.spec.codecs(), request)
-                      .flatMap(query -> replica.read(consistency(request), query)));
+                      .flatMap(query -> replica.read(consistency(request), true, query)));
+          case CLOSE -> respond(close(Objects.requireNonNull(request.session()).id()));
           case WATCH -> decodeQuery(replica.spec.codecs(), request).flatMapMany(this::watch);
         };
     return responses.onErrorResume(e -> Mono.just(failure(e)));
@@ -106,33 +131,54 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
     Codec<C> commands = replica.spec.codecs().commands();
     ByteString id = ByteString.copyFromUtf8(request.requestId());
     // A committed command that cannot be decoded would stop every replica.
-    return decode(request, "command", () -> commands.applicationVersion(decode(commands, request)))
+    return codecs
+        .call(() -> decode(request, () -> commands.applicationVersion(decode(commands, request))))
         .flatMap(
             version -> {
-              check(id, request.session());
-              EncodedCommand command = new EncodedCommand(request.body(), version);
-              return replica
-                  .propose(id, request.session(), command, id.isEmpty() ? null : replica.lookup(id))
-                  .map(this::result)
-                  .defaultIfEmpty(GroupResponse.ok(null));
-            });
+              Session number = request.session();
+              return replica.propose(
+                  id,
+                  number == null ? null : new Caller(number, limits()),
+                  new EncodedCommand(request.body(), version),
+                  id.isEmpty() ? null : replica.lookup(id));
+            })
+        .map(this::result)
+        .defaultIfEmpty(NO_RESULT);
   }
 
-  private static void check(ByteString requestId, GroupRequest.@Nullable Session session) {
-    Arguments.check(
-        requestId.size() <= SessionCommand.MAX_REQUEST_ID_BYTES,
-        "requestId",
-        requestId.size() + " bytes",
-        "1 to " + SessionCommand.MAX_REQUEST_ID_BYTES);
-    // A floor that stays back would make every replica store the outcomes of all later commands.
-    if (session != null
-        && (session.floor() < 1
+  private SessionCommand.Limits limits() {
+    return replica.lifecycle.applier.budget().limits();
+  }
+
+  // Only an authorized command opens a session. So this gives no other client access to the log.
+  private Mono<GroupResponse> close(long session) {
+    EncodedCommand none = new EncodedCommand(ByteString.EMPTY, 0);
+    return replica
+        .lifecycle
+        .raft
+        .read(
+            ReadConsistency.LINEARIZABLE,
+            false,
+            () -> replica.lifecycle.applier.hasSession(session))
+        .filter(open -> open)
+        .flatMap(
+            open ->
+                replica.propose(ByteString.EMPTY, Caller.closing(session, limits()), none, null))
+        .thenReturn(NO_RESULT);
+  }
+
+  private static void check(@Nullable Session session, boolean required) {
+    if (session == null
+        ? required
+        : session.floor() < 1
             || session.sequence() < session.floor()
-            || session.sequence() - session.floor() >= GroupRequest.Session.WINDOW
-            || session.issuedAt() < 0)) {
+            || session.sequence() - session.floor() >= Session.WINDOW
+            // That floor closes a session.
+            || session.sequence() == Long.MAX_VALUE
+            || session.issuedAt() < 0) {
       throw new IllegalArgumentException(
           "session: %s (expected: 1 <= floor <= sequence < floor + %d, and an index)"
-              .formatted(session, GroupRequest.Session.WINDOW));
+              .formatted(session, Session.WINDOW));
     }
   }
 
@@ -162,9 +208,10 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
   }
 
   private <Q, V extends @Nullable Object> Mono<Function<S, GroupResponse>> decodeQuery(
-      Codecs<C, R, Q, V> codecs, GroupRequest request) {
-    return decode(request, "query", () -> decode(codecs.queries(), request))
-        .map(query -> machine -> run(machine, query, codecs.values(), request.kind()));
+      Codecs<C, R, Q, V> types, GroupRequest request) {
+    return codecs
+        .call(() -> decode(request, () -> decode(types.queries(), request)))
+        .map(query -> machine -> run(machine, query, types.values(), request.kind()));
   }
 
   @SuppressWarnings("unchecked") // The builder has required the interface for these codecs.
@@ -186,10 +233,14 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
 
   private Flux<GroupResponse> watch(Function<S, GroupResponse> query) {
     // The replica's own watch would stay silent for the request timeout before it fails.
-    Mono<GroupResponse> unready =
-        replica.statuses().filter(status -> !isServing(status)).next().map(this::notReady);
-    Flux<GroupResponse> values = replica.watch(query.andThen(Watched::new)).map(Watched::take);
-    return Flux.merge(1, values, unready).takeUntil(response -> !response.isOk());
+    Mono<NodeStatus> unready = replica.statuses().filter(status -> !isServing(status)).next();
+    // No operator may prefetch, because the value that it holds would not be charged to any budget.
+    return replica
+        .watchDirectly(query.andThen(Watched::new))
+        .map(Watched::take)
+        .takeUntilOther(unready)
+        .concatWith(Mono.fromSupplier(() -> notReady(replica.status())))
+        .takeUntil(response -> !response.isOk());
   }
 
   /**
@@ -203,17 +254,7 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
     Watched(GroupResponse response) {
       this.response = response;
       ByteString body = response.body();
-      this.digest = response.isOk() && body != null ? sha256(body) : null;
-    }
-
-    private static ByteString sha256(ByteString bytes) {
-      try {
-        MessageDigest sha = MessageDigest.getInstance("SHA-256");
-        bytes.asReadOnlyByteBufferList().forEach(sha::update);
-        return ByteString.copyFrom(sha.digest());
-      } catch (NoSuchAlgorithmException e) {
-        throw new IllegalStateException(e);
-      }
+      this.digest = response.isOk() && body != null ? Digests.of(body) : null;
     }
 
     GroupResponse take() {
@@ -235,28 +276,28 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
 
   // ---- codecs and errors
 
-  /** Runs a codec on a request's body. Nothing that it throws reaches the replica. */
-  private <T> Mono<T> decode(GroupRequest request, String name, Callable<T> decoder) {
-    int max = replica.node.settings().maxCommandBytes();
-    if (request.body().size() > max) {
-      return Mono.error(
-          new CommandTooLargeException(
-              "%s: %d bytes (expected: at most maxCommandBytes, %d)"
-                  .formatted(name, request.body().size(), max)));
+  /** Returns a request's command or query. Called on an apply thread. */
+  static Object decode(Codecs<?, ?, ?, ?> types, GroupRequest request) {
+    Codec<?> codec = request.kind() == Kind.COMMAND ? types.commands() : types.queries();
+    return decode(request, () -> decode(codec, request));
+  }
+
+  /** Runs a codec on a request's body. Whatever it throws makes the request invalid. */
+  private static <T> T decode(GroupRequest request, Callable<T> decoder) {
+    try {
+      return decoder.call();
+    } catch (Throwable e) {
+      throw new IllegalArgumentException(
+          "the codec cannot decode the " + noun(request) + ": " + e, e);
     }
-    return Blocking.call(
-        codecThreads,
-        () -> {
-          try {
-            return decoder.call();
-          } catch (Throwable e) {
-            throw new IllegalArgumentException("the codec cannot decode the " + name + ": " + e, e);
-          }
-        });
   }
 
   private static <T> T decode(Codec<T> codec, GroupRequest request) throws Exception {
     return Objects.requireNonNull(codec.decode(request.body()), "decode returned null");
+  }
+
+  private static String noun(GroupRequest request) {
+    return request.kind() == Kind.COMMAND ? "command" : "query";
   }
 
   static GroupResponse failure(Throwable error) {
@@ -272,6 +313,8 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
             case RESULT_UNAVAILABLE -> Status.RESULT_UNAVAILABLE;
           };
       return GroupResponse.failure(status, e.isIndeterminate(), message);
+    } else if (error instanceof RequestIdReusedException) {
+      return GroupResponse.failure(Status.REQUEST_ID_REUSED, false, message);
     } else if (error instanceof CommandRejectedException) {
       return GroupResponse.failure(Status.COMMAND_REJECTED, false, message);
     } else if (error instanceof SessionExpiredException) {

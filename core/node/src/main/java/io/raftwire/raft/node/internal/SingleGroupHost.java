@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.TransportFactory;
+import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.admin.BackupTask;
@@ -105,7 +106,7 @@ public final class SingleGroupHost<C, R extends @Nullable Object, S extends Stat
         // The replica's termination fails the start, once the directory is closed.
         .onErrorResume(e -> Mono.never())
         // The port needs the id, which is unknown until the replica has read or generated it.
-        .then(host.openClientPort(access::serveClient, spec.node().recorder().transport()));
+        .then(host.openClientPort(access, spec.node().recorder().transport()));
   }
 
   // The replica has stopped its transport.
@@ -131,6 +132,11 @@ public final class SingleGroupHost<C, R extends @Nullable Object, S extends Stat
     @Override
     public boolean knows(long group) {
       return group == DataDirectory.DEFAULT_GROUP;
+    }
+
+    @Override
+    public Codecs<?, ?, ?, ?> codecs(long group) {
+      return spec.codecs();
     }
 
     @Override

@@ -393,7 +393,9 @@ public final class Network {
                 clientPorts.put(
                     address,
                     new Exchange.Server(
-                        process, context.service(), () -> open.get() && process.alive()));
+                        process,
+                        context.services().of("", null),
+                        () -> open.get() && process.alive()));
               }
               return new ClientPort.Listener(
                   clientUrl(address), Mono.fromRunnable(() -> open.set(false)));

@@ -41,7 +41,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,6 +63,9 @@ public final class Applier<C, R extends @Nullable Object> {
 
   // How long a node that stops waits for an interrupted snapshot writer.
   private static final Duration WRITER_GRACE = Duration.ofSeconds(1);
+
+  // A power of two.
+  private static final int EXPIRY_STEP_MILLIS = 1024;
 
   private static final int SUSPICIOUS_FIRINGS = 100;
   // A later deadline has no representation in milliseconds.
@@ -92,8 +94,6 @@ public final class Applier<C, R extends @Nullable Object> {
   public record Capture(
       Supplier<ByteString> header, StateMachine.@Nullable SnapshotWriter writer) {}
 
-  private record Read(Request<?> request, Runnable query) {}
-
   /** A failure of the state machine whose message already names the snapshot. */
   private static final class RestoreException extends RaftwireException {
     private static final long serialVersionUID = 1;
@@ -114,7 +114,7 @@ public final class Applier<C, R extends @Nullable Object> {
   private final NodeContext node;
   private final ElasticPool applyPool;
   private final Executor snapshotPool;
-  private final LongSupplier resultBytes;
+  private final SessionBudget budget;
   private final StateMachine<C, R> machine;
   private final @Nullable DurableStateMachine<C, R> durable;
   private final Codec<C> commands;
@@ -126,7 +126,7 @@ public final class Applier<C, R extends @Nullable Object> {
   private final Watches watches;
   private final ReplicatedTime time;
   private final Queue<Job> jobs = new ConcurrentLinkedQueue<>();
-  private final Queue<Read> reads = new ConcurrentLinkedQueue<>();
+  private final Queries reads;
   private final AtomicLong progress = new AtomicLong();
   private volatile long appliedIndex;
   private volatile long skippedIndex;
@@ -158,7 +158,7 @@ public final class Applier<C, R extends @Nullable Object> {
       NodeContext node,
       ElasticPool applyPool,
       Executor snapshotPool,
-      LongSupplier resultBytes,
+      SessionBudget budget,
       StateMachine<C, R> machine,
       Codec<C> commands,
       Codec<R> results,
@@ -167,7 +167,8 @@ public final class Applier<C, R extends @Nullable Object> {
       Consumer<Throwable> onFailure) {
     this.applyPool = applyPool;
     this.snapshotPool = snapshotPool;
-    this.resultBytes = resultBytes;
+    this.budget = budget;
+    this.reads = new Queries(node);
     this.node = node;
     this.machine = machine;
     this.durable = machine instanceof DurableStateMachine<C, R> own ? own : null;
@@ -179,7 +180,7 @@ public final class Applier<C, R extends @Nullable Object> {
     this.feed = new AppliedFeed<>(node.settings().groupBytes(), resultsThread, terminated);
     this.watches = new Watches(node, executor);
     this.time = new ReplicatedTime(node);
-    this.sessions = new Sessions(resultBytes, SnapshotHeader.getDefaultInstance());
+    this.sessions = new Sessions(budget::resultBytes, SnapshotHeader.getDefaultInstance());
   }
 
   // ---- recovery, on the apply thread
@@ -199,7 +200,8 @@ public final class Applier<C, R extends @Nullable Object> {
   /** Loads a snapshot's sessions, and returns the index of its last command. */
   public long loadHeader(SnapshotDirectory snapshots, long index) throws IOException {
     SnapshotHeader header = SnapshotHeader.parseFrom(snapshots.header(index));
-    sessions = new Sessions(resultBytes, header);
+    sessions = new Sessions(budget::resultBytes, header);
+    budget.charge(sessions);
     time.set(header.getTimeMillis());
     skippedIndex = header.getSkippedIndex();
     lastCommandIndex = header.hasLastCommandIndex() ? header.getLastCommandIndex() : index;
@@ -247,12 +249,21 @@ public final class Applier<C, R extends @Nullable Object> {
     return watches;
   }
 
+  public SessionBudget budget() {
+    return budget;
+  }
+
+  /** Returns whether a caller's session is open. Only within a query. */
+  public boolean hasSession(long id) {
+    return sessions.callers().isOpen(id);
+  }
+
   /** Returns the time; it changes before the applied index does. */
   public ReplicatedTime time() {
     return time;
   }
 
-  /** Returns the first time at which the next deadline is due, or {@link Long#MAX_VALUE}. */
+  /** Returns when the next deadline is due or a session expires, or {@link Long#MAX_VALUE}. */
   public long deadlineMillis() {
     return deadlineMillis;
   }
@@ -353,21 +364,12 @@ public final class Applier<C, R extends @Nullable Object> {
 
   /** Runs a query between two commands. */
   public <T> void read(Request<T> request, Supplier<? extends @Nullable T> query) {
-    reads.add(
-        new Read(
-            request,
-            () -> {
-              try {
-                request.complete(query.get());
-              } catch (Throwable e) {
-                request.fail(e);
-              }
-            }));
+    reads.add(request, query);
     executor.wake();
   }
 
-  public void findResult(Request<OutcomeRecord> request, ByteString requestId, int commandCrc) {
-    read(request, () -> sessions.find(requestId, commandCrc).toRecord().build());
+  public void findResult(Request<OutcomeRecord> request, ByteString requestId, ByteString digest) {
+    read(request, () -> sessions.find(requestId, digest).toRecord().build());
   }
 
   /** Resolves the commands that the sessions know; the others have not been applied so far. */
@@ -388,7 +390,7 @@ public final class Applier<C, R extends @Nullable Object> {
 
   /** Discards reads that have timed out, which a hanging state machine would accumulate. */
   public void purgeReads() {
-    reads.removeIf(read -> read.request().isDone());
+    reads.purge();
   }
 
   /** Stops after the current call of the state machine. */
@@ -404,6 +406,7 @@ public final class Applier<C, R extends @Nullable Object> {
    * @param retain keeps other nodes from the store until its result is closed
    */
   public Mono<Void> close(boolean clean, Supplier<Closeable> retain) {
+    budget.close();
     return Flux.concatDelayError(
             onApplyThread(() -> finish(clean)),
             Blocking.call(executor, () -> written)
@@ -485,17 +488,18 @@ public final class Applier<C, R extends @Nullable Object> {
     }
   }
 
+  private boolean beforeRead() {
+    progress.incrementAndGet();
+    return !halted;
+  }
+
   private void work() {
-    Read read;
-    // The reads of one turn are bounded, so that they cannot starve the commands.
-    for (int count = reads.size(); count > 0 && !halted && (read = reads.poll()) != null; count--) {
-      if (!read.request().isDone()) {
-        reading = true;
-        read.query().run();
-        // The flag would close the next file that the state machine writes.
-        Isolation.clearInterrupt();
-        reading = false;
-        progress.incrementAndGet();
+    if (!reads.isEmpty()) {
+      reading = true;
+      reads.runSlice(SLICE_NANOS, this::beforeRead);
+      reading = false;
+      if (!reads.isEmpty() && !halted) {
+        executor.wake();
       }
     }
     long deadline = node.now() + SLICE_NANOS;
@@ -568,7 +572,10 @@ public final class Applier<C, R extends @Nullable Object> {
 
   // The deadline is published first, so that the leader never sees one that has fired already.
   private void reached(long index) throws Exception {
-    deadlineMillis = nextDeadlineMillis();
+    // Sessions expire in steps, so that many of them need few entries.
+    long expiry = sessions.callers().nextExpiryMillis();
+    deadlineMillis = Math.min(nextDeadlineMillis(), expiry | (EXPIRY_STEP_MILLIS - 1));
+    budget.charge(sessions);
     appliedIndex = index;
     watches.changed();
   }
@@ -584,6 +591,7 @@ public final class Applier<C, R extends @Nullable Object> {
   // A command since the leader's decision may have removed the deadline.
   private void fire(Entry entry) throws Exception {
     time.advance(Timestamps.read(entry.getData()));
+    sessions.callers().expire(time.applied().toEpochMilli());
     if (entry.getIndex() <= storedIndex) {
       node.probe("DEADLINE_IN_STORE", true);
       lastCommandIndex = entry.getIndex();
@@ -617,8 +625,9 @@ public final class Applier<C, R extends @Nullable Object> {
     long index = item.entry().getIndex();
     SessionCommand envelope = item.envelope();
     LocalCommand local = item.local();
+    long millis = time.applied().toEpochMilli();
     Sessions.Outcome earlier =
-        envelope == null ? null : sessions.findDuplicate(envelope, index, node.recorder());
+        envelope == null ? null : sessions.findDuplicate(envelope, index, millis, node.recorder());
     if (earlier != null) {
       node.probe("STREAM_FENCED", earlier.kind() == OutcomeRecord.Kind.FENCED);
       node.probe("SESSION_EVICTED", earlier.kind() == OutcomeRecord.Kind.EXPIRED);
@@ -671,7 +680,7 @@ public final class Applier<C, R extends @Nullable Object> {
     }
     skipped.passed(index);
     if (envelope != null) {
-      sessions.record(envelope, index, outcome);
+      sessions.record(envelope, index, millis, outcome);
     }
   }
 

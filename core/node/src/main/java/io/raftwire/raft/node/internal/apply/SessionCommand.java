@@ -10,7 +10,6 @@ import io.raftwire.GroupRequest.Session;
 import io.raftwire.internal.Varints;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param requestId the caller's id, or empty
  * @param stream null unless the stream has an id. It follows the request id, in version 4 only.
  * @param caller the session of a client or a host that may send the command to any replica. It
- *     follows the request id, in version 5 only.
+ *     follows the request id, in version 6 only.
  */
 public record SessionCommand(
     long session,
@@ -40,8 +39,33 @@ public record SessionCommand(
     int retained,
     ByteString requestId,
     @Nullable StreamTag stream,
-    @Nullable Session caller,
+    @Nullable Caller caller,
     ByteString command) {
+
+  /**
+   * A caller's number for its command, and the proposer's limits for the sessions of all callers.
+   * The entry carries the limits, so that all members evict the same sessions.
+   */
+  public record Caller(Session number, Limits limits) {
+
+    /** Returns the caller of an entry without a command, which closes a session. */
+    public static Caller closing(long session, Limits limits) {
+      return new Caller(new Session(session, Long.MAX_VALUE, Long.MAX_VALUE, 0), limits);
+    }
+
+    boolean closes() {
+      return number.floor() == Long.MAX_VALUE;
+    }
+  }
+
+  /**
+   * What a group keeps for its callers.
+   *
+   * @param sessions the max number of sessions
+   * @param outcomes the max number of outcomes in all sessions together
+   * @param timeoutMillis how long this command's session lasts without a further command
+   */
+  public record Limits(int sessions, int outcomes, int timeoutMillis) {}
 
   /**
    * Names the subscription of a stream that has an id.
@@ -57,7 +81,7 @@ public record SessionCommand(
   private static final byte VERSION = 1;
   private static final byte ORDERED_VERSION = 2;
   private static final byte STREAM_VERSION = 4;
-  private static final byte CALLER_VERSION = 5;
+  private static final byte CALLER_VERSION = 6;
 
   // Larger commands are not copied.
   private static final int MAX_COPY_BYTES = 4096;
@@ -79,11 +103,15 @@ public record SessionCommand(
                 ? 0
                 : CodedOutputStream.computeBytesSizeNoTag(stream.id()) + Long.BYTES + 1);
     if (caller != null) {
+      Session number = caller.number();
       size +=
           Long.BYTES
-              + CodedOutputStream.computeUInt64SizeNoTag(caller.sequence())
-              + CodedOutputStream.computeUInt64SizeNoTag(caller.sequence() - caller.floor())
-              + CodedOutputStream.computeUInt64SizeNoTag(caller.issuedAt());
+              + CodedOutputStream.computeUInt64SizeNoTag(number.sequence())
+              + CodedOutputStream.computeUInt64SizeNoTag(number.sequence() - number.floor())
+              + CodedOutputStream.computeUInt64SizeNoTag(number.issuedAt())
+              + CodedOutputStream.computeUInt32SizeNoTag(caller.limits().sessions())
+              + CodedOutputStream.computeUInt32SizeNoTag(caller.limits().outcomes())
+              + CodedOutputStream.computeUInt32SizeNoTag(caller.limits().timeoutMillis());
     }
     byte[] bytes = new byte[copy ? size + command.size() : size];
     CodedOutputStream out = CodedOutputStream.newInstance(bytes);
@@ -103,10 +131,14 @@ public record SessionCommand(
         out.writeFixed64NoTag(stream.token());
         out.writeBoolNoTag(stream.fence());
       } else if (caller != null) {
-        out.writeFixed64NoTag(caller.id());
-        out.writeUInt64NoTag(caller.sequence());
-        out.writeUInt64NoTag(caller.sequence() - caller.floor());
-        out.writeUInt64NoTag(caller.issuedAt());
+        Session number = caller.number();
+        out.writeFixed64NoTag(number.id());
+        out.writeUInt64NoTag(number.sequence());
+        out.writeUInt64NoTag(number.sequence() - number.floor());
+        out.writeUInt64NoTag(number.issuedAt());
+        out.writeUInt32NoTag(caller.limits().sessions());
+        out.writeUInt32NoTag(caller.limits().outcomes());
+        out.writeUInt32NoTag(caller.limits().timeoutMillis());
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -140,7 +172,7 @@ public record SessionCommand(
           version == STREAM_VERSION
               ? new StreamTag(readId(in), in.readFixed64(), in.readBool())
               : null;
-      Session caller = version == CALLER_VERSION ? readCaller(in) : null;
+      Caller caller = version == CALLER_VERSION ? readCaller(in) : null;
       ByteString command = data.substring(in.getTotalBytesRead());
       int idBytes = requestId.size() + (stream == null ? 0 : stream.id().size());
       return retained < 1 || idBytes > MAX_REQUEST_ID_BYTES
@@ -158,10 +190,12 @@ public record SessionCommand(
     return id.length == 0 ? ByteString.EMPTY : UnsafeByteOperations.unsafeWrap(id);
   }
 
-  private static Session readCaller(CodedInputStream in) throws IOException {
+  private static Caller readCaller(CodedInputStream in) throws IOException {
     long id = in.readFixed64();
     long sequence = in.readUInt64();
-    return new Session(id, sequence, sequence - in.readUInt64(), in.readUInt64());
+    return new Caller(
+        new Session(id, sequence, sequence - in.readUInt64(), in.readUInt64()),
+        new Limits(Varints.readInt(in), Varints.readInt(in), Varints.readInt(in)));
   }
 
   /** Returns the version of data that cannot be decoded, and the supported ones. */
@@ -173,15 +207,5 @@ public record SessionCommand(
             ORDERED_VERSION,
             STREAM_VERSION,
             CALLER_VERSION);
-  }
-
-  int commandCrc() {
-    return crc(command);
-  }
-
-  public static int crc(ByteString command) {
-    CRC32C crc = new CRC32C();
-    command.asReadOnlyByteBufferList().forEach(crc::update);
-    return (int) crc.getValue();
   }
 }

@@ -3,14 +3,17 @@
 package io.raftwire.raft.node.internal.apply;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.GroupRequest;
+import io.raftwire.RaftwireException;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.client.RequestIdReusedException;
+import io.raftwire.raft.node.internal.apply.ResultCache.Stored;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SessionRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
 import io.raftwire.raft.node.internal.proto.StreamRecord;
+import io.raftwire.raft.node.internal.support.Digests;
 import io.raftwire.raft.node.internal.support.SequenceMap;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.nio.ByteBuffer;
@@ -22,12 +25,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Filters duplicate commands (Raft thesis, section 6.3). Each start of a node is a client session.
- * A command may also have the session of a caller that fails over between replicas, a request id,
- * or a stream id. Accessed on the apply thread.
+ * Filters duplicate commands (Raft thesis, section 6.3). Each start of a node has a session. A
+ * command may also belong to one of the {@link CallerSessions}, which then stores its outcome, and
+ * may have a request id or a stream id. Accessed on the apply thread.
  *
  * <p>Which commands count as duplicates depends only on the log, and on no clock. Their results are
  * a local cache: one may be dropped to save memory, or be lost when a durable state machine is
@@ -37,23 +41,29 @@ public final class Sessions {
 
   private static final int MIN_SESSIONS = 8;
   private static final int MAX_SESSIONS = 8192;
-  // Clients that never advance their floors could otherwise fill the memory of all replicas.
+  // Members that never advance their floors could otherwise fill the memory of all replicas.
   private static final int MAX_OUTCOMES = 1 << 18;
 
-  /** What a duplicate receives instead of being applied. */
-  public record Outcome(OutcomeRecord.Kind kind, ByteString data, int commandCrc) {
+  /**
+   * What a duplicate receives instead of being applied.
+   *
+   * @param digest that of the command of a request id, and otherwise empty
+   */
+  public record Outcome(OutcomeRecord.Kind kind, ByteString data, ByteString digest) {
 
     static final Outcome SKIPPED = of(OutcomeRecord.Kind.SKIPPED, ByteString.EMPTY);
     static final Outcome UNAVAILABLE = of(OutcomeRecord.Kind.UNAVAILABLE, ByteString.EMPTY);
 
     public static Outcome of(OutcomeRecord.Kind kind, ByteString data) {
-      return new Outcome(kind, data, 0);
+      return new Outcome(kind, data, ByteString.EMPTY);
     }
 
     public static Outcome of(OutcomeRecord stored) {
+      ByteString digest =
+          stored.getCommandCrc() != 0 ? crc(stored.getCommandCrc()) : stored.getCommandDigest();
       return stored.getKind() == OutcomeRecord.Kind.UNRECOGNIZED
-          ? new Outcome(OutcomeRecord.Kind.UNAVAILABLE, ByteString.EMPTY, stored.getCommandCrc())
-          : new Outcome(stored.getKind(), stored.getData(), stored.getCommandCrc());
+          ? new Outcome(OutcomeRecord.Kind.UNAVAILABLE, ByteString.EMPTY, digest)
+          : new Outcome(stored.getKind(), stored.getData(), digest);
     }
 
     static Outcome rejected(String message) {
@@ -61,7 +71,21 @@ public final class Sessions {
     }
 
     OutcomeRecord.Builder toRecord() {
-      return OutcomeRecord.newBuilder().setKind(kind).setData(data).setCommandCrc(commandCrc);
+      return OutcomeRecord.newBuilder().setKind(kind).setData(data).setCommandDigest(digest);
+    }
+
+    /** Returns whether this is the outcome of a command. An earlier snapshot has only its CRC. */
+    boolean belongsTo(ByteString command) {
+      if (digest.size() != Integer.BYTES) {
+        return digest.equals(Digests.of(command));
+      }
+      CRC32C crc = new CRC32C();
+      command.asReadOnlyByteBufferList().forEach(crc::update);
+      return digest.equals(crc((int) crc.getValue()));
+    }
+
+    private static ByteString crc(int value) {
+      return ByteString.copyFrom(ByteBuffer.allocate(Integer.BYTES).putInt(0, value));
     }
 
     /** Returns the position of a stream, given the outcome of a fence. */
@@ -76,6 +100,9 @@ public final class Sessions {
           case VALUE -> results.decode(data);
           case NULL -> null;
           case REJECTED -> throw new CommandRejectedException(data.toStringUtf8());
+          case REUSED ->
+              throw new RequestIdReusedException(
+                  "the request id was used for a different command (expected: a new id)");
           case FENCED ->
               throw new RequestException(
                   RequestException.Reason.REJECTED,
@@ -101,62 +128,65 @@ public final class Sessions {
     }
   }
 
-  /**
-   * A stored outcome. While it has data, it is linked into the queue that {@code withData} heads.
-   */
-  private static final class Stored {
-    Outcome outcome;
-    Stored previous = this;
-    Stored next = this;
-
-    Stored(Outcome outcome) {
-      this.outcome = outcome;
-    }
-  }
-
   private static final class Session {
     final SequenceMap<Stored> outcomes = new SequenceMap<>();
     long floor;
     long lastUsed;
   }
 
-  private final LongSupplier maxResultBytes;
+  private final ResultCache results;
+  private final CallerSessions callers;
   // In the order of their last use.
   private final LinkedHashMap<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
   private final LinkedHashMap<ByteString, Stored> requests = new LinkedHashMap<>();
   // In the order of their last change.
   private final LinkedHashMap<ByteString, StreamRecord> streams = new LinkedHashMap<>();
-  // The head of a circular queue, oldest first. Without it, dropping a result would visit all the
-  // request ids whose results are gone already.
-  private final Stored withData = new Stored(Outcome.UNAVAILABLE);
   private long evictedThrough;
-  private long resultBytes;
+  private long requestIdBytes;
   private int storedOutcomes;
 
   Sessions(LongSupplier maxResultBytes, SnapshotHeader header) {
-    this.maxResultBytes = maxResultBytes;
+    results = new ResultCache(maxResultBytes);
+    callers = new CallerSessions(results, header);
     evictedThrough = header.getEvictedThrough();
     for (SessionRecord stored : header.getSessionsList()) {
+      if (stored.getId() < 0) {
+        // The commands of that version's callers would be applied again.
+        throw new RaftwireException(
+            "the snapshot was written by another version of Raftwire: it has the sessions of"
+                + " commands in format version 5 (expected: 6)");
+      }
       Session session = new Session();
       session.floor = stored.getFloor();
       session.lastUsed = stored.getLastUsed();
       stored
           .getOutcomesList()
-          .forEach(one -> session.outcomes.put(one.getSequence(), retain(Outcome.of(one))));
+          .forEach(one -> session.outcomes.put(one.getSequence(), results.retain(Outcome.of(one))));
       sessions.put(stored.getId(), session);
       storedOutcomes += session.outcomes.size();
     }
-    header
-        .getRequestsList()
-        .forEach(one -> requests.put(one.getRequestId(), retain(Outcome.of(one))));
+    header.getRequestsList().forEach(one -> addRequest(one.getRequestId(), Outcome.of(one)));
     header.getStreamsList().forEach(one -> streams.put(one.getId(), one));
+  }
+
+  CallerSessions callers() {
+    return callers;
+  }
+
+  int requestIdCount() {
+    return requests.size();
+  }
+
+  long requestIdBytes() {
+    return requestIdBytes;
   }
 
   /**
    * Returns null if a command is new and not fenced; it must then be applied and passed to {@link
    * #record}.
    */
-  @Nullable Outcome findDuplicate(SessionCommand command, long index, NodeRecorder recorder) {
+  @Nullable Outcome findDuplicate(
+      SessionCommand command, long index, long millis, NodeRecorder recorder) {
     Session session = sessions.get(command.session());
     Outcome earlier = use(session, command.sequence(), index);
     if (earlier == null && command.issuedAt() < evictedThrough) {
@@ -167,40 +197,40 @@ public final class Sessions {
     if (earlier == null && command.after() != 0 && !wasApplied(session, command.after())) {
       // The skip is recorded, so that a delayed duplicate is skipped too. The proposer retries with
       // a new number.
-      recordInSession(command, index, Outcome.SKIPPED);
+      recordInSession(command, index, millis, Outcome.SKIPPED);
       return Outcome.SKIPPED;
     }
     SessionCommand.StreamTag stream = command.stream();
     if (earlier == null && stream != null) {
       Outcome instead = advance(stream, command.retained());
       if (instead != null) {
-        recordInSession(command, index, instead);
+        recordInSession(command, index, millis, instead);
       }
       return instead;
     }
-    GroupRequest.Session caller = command.caller();
+    SessionCommand.Caller caller = command.caller();
     if (earlier == null && caller != null) {
-      earlier = use(sessions.get(keyOf(caller)), caller.sequence(), index);
-      if (earlier == null && caller.issuedAt() < evictedThrough) {
+      if (caller.closes()) {
+        callers.close(caller.number().id());
+        store(command, index, null);
+        return Outcome.of(OutcomeRecord.Kind.NULL, ByteString.EMPTY);
+      }
+      earlier = callers.find(caller.number());
+      if (earlier != null && earlier.kind() == OutcomeRecord.Kind.CALLER_EXPIRED) {
         recorder.event(NodeRecorder.Event.SESSION_EXPIRED);
-        earlier = Outcome.of(OutcomeRecord.Kind.CALLER_EXPIRED, ByteString.EMPTY);
       }
       if (earlier != null) {
-        store(command.session(), command.sequence(), command.floor(), index, earlier);
-        evict(command.retained());
+        store(command, index, null);
       }
     }
     if (earlier == null && !command.requestId().isEmpty()) {
       earlier = outcome(requests.get(command.requestId()));
       if (earlier != null) {
-        if (earlier.commandCrc() != command.commandCrc()) {
-          earlier =
-              Outcome.rejected(
-                  "request id: \"%s\" was used for a different command (expected: a new id)"
-                      .formatted(command.requestId().toStringUtf8()));
+        if (!earlier.belongsTo(command.command())) {
+          earlier = Outcome.of(OutcomeRecord.Kind.REUSED, ByteString.EMPTY);
         }
         // The request id may expire before the node's own retry arrives.
-        recordInSession(command, index, earlier);
+        recordInSession(command, index, millis, earlier);
       }
     }
     if (earlier != null) {
@@ -216,11 +246,6 @@ public final class Sessions {
     }
     session.lastUsed = index;
     return sequence < session.floor ? Outcome.UNAVAILABLE : outcome(session.outcomes.get(sequence));
-  }
-
-  // The ids of the nodes' sessions are positive, so no client can use one of those.
-  private static long keyOf(GroupRequest.Session caller) {
-    return caller.id() | Long.MIN_VALUE;
   }
 
   /** Counts a command of a stream and returns null, or returns the outcome that it gets instead. */
@@ -255,44 +280,47 @@ public final class Sessions {
     return outcome != null && outcome.kind() != OutcomeRecord.Kind.SKIPPED;
   }
 
-  void record(SessionCommand command, long index, Outcome outcome) {
-    while (resultBytes > maxResultBytes.getAsLong()) {
-      Stored oldest = withData.next;
-      release(oldest);
-      oldest.outcome =
-          new Outcome(
-              OutcomeRecord.Kind.UNAVAILABLE, ByteString.EMPTY, oldest.outcome.commandCrc());
-    }
-    recordInSession(command, index, outcome);
+  void record(SessionCommand command, long index, long millis, Outcome outcome) {
+    results.trim();
+    recordInSession(command, index, millis, outcome);
     if (!command.requestId().isEmpty()) {
-      requests.put(
+      addRequest(
           command.requestId(),
-          retain(new Outcome(outcome.kind(), outcome.data(), command.commandCrc())));
+          new Outcome(outcome.kind(), outcome.data(), Digests.of(command.command())));
       while (requests.size() > command.retained()) {
-        release(removeFirst(requests));
+        requestIdBytes -= requests.keySet().iterator().next().size();
+        results.release(removeFirst(requests));
       }
     }
   }
 
-  private void recordInSession(SessionCommand command, long index, Outcome outcome) {
-    store(command.session(), command.sequence(), command.floor(), index, outcome);
-    GroupRequest.Session caller = command.caller();
-    if (caller != null) {
-      store(keyOf(caller), caller.sequence(), caller.floor(), index, outcome);
-    }
-    evict(command.retained());
+  private void addRequest(ByteString id, Outcome outcome) {
+    requests.put(id, results.retain(outcome));
+    requestIdBytes += id.size();
   }
 
-  private void store(long key, long sequence, long floor, long index, Outcome outcome) {
-    Session session = sessions.computeIfAbsent(key, id -> new Session());
+  private void recordInSession(SessionCommand command, long index, long millis, Outcome outcome) {
+    SessionCommand.Caller caller = command.caller();
+    store(command, index, caller == null ? outcome : null);
+    if (caller != null) {
+      callers.record(caller, index, millis, outcome);
+    }
+  }
+
+  /** Advances the floor of the proposer's session, and adds an outcome unless that is null. */
+  private void store(SessionCommand command, long index, @Nullable Outcome outcome) {
+    Session session = sessions.computeIfAbsent(command.session(), id -> new Session());
     session.lastUsed = index;
-    session.floor = Math.max(session.floor, floor);
+    session.floor = Math.max(session.floor, command.floor());
     int before = session.outcomes.size();
     while (!session.outcomes.isEmpty() && session.outcomes.firstKey() < session.floor) {
-      release(Objects.requireNonNull(session.outcomes.remove(session.outcomes.firstKey())));
+      results.release(Objects.requireNonNull(session.outcomes.remove(session.outcomes.firstKey())));
     }
-    session.outcomes.put(sequence, retain(outcome));
+    if (outcome != null) {
+      session.outcomes.put(command.sequence(), results.retain(outcome));
+    }
     storedOutcomes += session.outcomes.size() - before;
+    evict(command.retained());
   }
 
   private void evict(int retained) {
@@ -300,19 +328,25 @@ public final class Sessions {
         && (sessions.size() > Math.min(MAX_SESSIONS, retained) || storedOutcomes > MAX_OUTCOMES)) {
       Session evicted = removeFirst(sessions);
       storedOutcomes -= evicted.outcomes.size();
-      evicted.outcomes.values().forEach(this::release);
+      evicted.outcomes.values().forEach(results::release);
       evictedThrough = Math.max(evictedThrough, evicted.lastUsed);
     }
   }
 
   /** Returns the outcome of a request id, for a member that has lost it. */
-  Outcome find(ByteString requestId, int commandCrc) {
+  Outcome find(ByteString requestId, ByteString digest) {
     Outcome outcome = outcome(requests.get(requestId));
-    return outcome != null && outcome.commandCrc() == commandCrc ? outcome : Outcome.UNAVAILABLE;
+    return outcome != null && outcome.digest().equals(digest) ? outcome : Outcome.UNAVAILABLE;
   }
 
   /** Returns the outcome of a session's command, or null if it has not been applied so far. */
-  public @Nullable Outcome find(long id, long sequence, long issuedAt) {
+  public @Nullable Outcome find(
+      long id, long sequence, long issuedAt, SessionCommand.@Nullable Caller caller) {
+    Outcome shared = caller == null ? null : callers.find(caller.number());
+    if (shared != null) {
+      // The command may have been applied before its session was evicted.
+      return shared.kind() == OutcomeRecord.Kind.CALLER_EXPIRED ? Outcome.UNAVAILABLE : shared;
+    }
     // A call of get would change the order of eviction on this member only.
     for (Map.Entry<Long, Session> entry : sessions.entrySet()) {
       if (entry.getKey() == id) {
@@ -333,26 +367,6 @@ public final class Sessions {
     return stored == null ? null : stored.outcome;
   }
 
-  private Stored retain(Outcome outcome) {
-    Stored stored = new Stored(outcome);
-    if (!outcome.data().isEmpty()) {
-      resultBytes += outcome.data().size();
-      stored.previous = withData.previous;
-      stored.next = withData;
-      withData.previous.next = stored;
-      withData.previous = stored;
-    }
-    return stored;
-  }
-
-  private void release(Stored stored) {
-    resultBytes -= stored.outcome.data().size();
-    stored.previous.next = stored.next;
-    stored.next.previous = stored.previous;
-    stored.previous = stored;
-    stored.next = stored;
-  }
-
   private static <V> V removeFirst(Map<?, V> map) {
     Iterator<V> values = map.values().iterator();
     V first = values.next();
@@ -363,6 +377,7 @@ public final class Sessions {
   /** Adds the state to a header; the supplier encodes the request ids later, on any thread. */
   Supplier<ByteString> capture(SnapshotHeader.Builder header) {
     header.setEvictedThrough(evictedThrough).addAllStreams(streams.values());
+    callers.capture(header);
     sessions.forEach(
         (id, session) -> {
           SessionRecord.Builder stored =

@@ -23,17 +23,20 @@ import reactor.core.publisher.FluxSink;
 /**
  * The queries of {@code watch}, which run again after the state has changed. They take turns in
  * short slices, and rest nine times as long as they have run. So with many watches, the values come
- * later, and the commands do not.
+ * later, and the commands do not. A query runs only while its subscriber has demand, so a watch
+ * that is stalled holds no value.
  */
 public final class Watches {
 
   private static final long SLICE_NANOS = TimeUnit.MICROSECONDS.toNanos(250);
   private static final int REST_PER_RUN = 9;
 
-  private static final class Watch<T> {
+  private final class Watch<T> {
     final FluxSink<T> sink;
     final Supplier<? extends T> query;
     @Nullable T last;
+    // The version of the state that the query has seen.
+    volatile long seen = -1;
 
     Watch(FluxSink<T> sink, Supplier<? extends T> query) {
       this.sink = sink;
@@ -41,9 +44,10 @@ public final class Watches {
     }
 
     void run() {
-      if (sink.isCancelled()) {
+      if (sink.isCancelled() || seen == version || sink.requestedFromDownstream() == 0) {
         return;
       }
+      seen = version;
       try {
         T value =
             Objects.requireNonNull(
@@ -68,10 +72,13 @@ public final class Watches {
   // The watches that await their first value, which they get without a rest.
   private final Queue<Watch<?>> added = new ConcurrentLinkedQueue<>();
   private volatile boolean resting;
+  // Counts the changes of the state. Written on the apply thread.
+  private volatile long version;
+  // Whether a query may be due that the present pass does not run.
+  private volatile boolean due;
 
   // Accessed on the apply thread.
   private Iterator<Watch<?>> pass = Collections.emptyIterator();
-  private boolean changed;
 
   // Accessed on the Raft thread.
   private long staleNanos;
@@ -94,10 +101,18 @@ public final class Watches {
     }
     sink.onDispose(() -> remove(watch));
     if (refusal == null) {
+      sink.onRequest(count -> resume(watch));
       added.add(watch);
       applyThread.wake();
     } else {
       sink.error(refusal);
+    }
+  }
+
+  private void resume(Watch<?> watch) {
+    if (watch.seen != version) {
+      due = true;
+      applyThread.wake();
     }
   }
 
@@ -114,8 +129,10 @@ public final class Watches {
   }
 
   /** Notes that the state may have changed. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // Only the apply thread writes it.
   void changed() {
-    changed = true;
+    version++;
+    due = true;
   }
 
   /** Runs a slice of the queries, if any are due. Called between two commands. */
@@ -130,8 +147,8 @@ public final class Watches {
         applyThread.wake();
       }
     }
-    if (!resting && changed && !pass.hasNext()) {
-      changed = false;
+    if (!resting && due && !pass.hasNext()) {
+      due = false;
       pass = all().iterator();
     }
     if (resting || !pass.hasNext()) {

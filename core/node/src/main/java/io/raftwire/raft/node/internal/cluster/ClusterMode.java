@@ -101,7 +101,7 @@ public interface ClusterMode {
     SessionCommand envelope = SessionCommand.decode(data);
     if (envelope == null) {
       throw new RaftwireException(
-          "entry %d is malformed, or was written by a later version of Raftwire: %s"
+          "entry %d is malformed, or was written by another version of Raftwire: %s"
               .formatted(entry.getIndex(), SessionCommand.describeVersion(data)));
     }
     return envelope;

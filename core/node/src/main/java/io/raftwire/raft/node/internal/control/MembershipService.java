@@ -13,7 +13,6 @@ import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Membership;
-import io.raftwire.raft.node.internal.apply.SessionCommand;
 import io.raftwire.raft.node.internal.apply.Sessions;
 import io.raftwire.raft.node.internal.cluster.ClusterViews;
 import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
@@ -27,6 +26,7 @@ import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.replica.Mailbox;
 import io.raftwire.raft.node.internal.startup.LocalIdentity;
 import io.raftwire.raft.node.internal.support.Arguments;
+import io.raftwire.raft.node.internal.support.Digests;
 import io.raftwire.raft.node.internal.support.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raft.node.internal.support.Termination;
@@ -240,9 +240,7 @@ public final class MembershipService implements Membership {
   public Mono<Sessions.Outcome> findResult(
       ByteString requestId, ByteString command, long deadline) {
     OutcomeRecord.Builder wanted =
-        OutcomeRecord.newBuilder()
-            .setRequestId(requestId)
-            .setCommandCrc(SessionCommand.crc(command));
+        OutcomeRecord.newBuilder().setRequestId(requestId).setCommandDigest(Digests.of(command));
     ControlRequest request =
         ControlRequest.newBuilder().setClusterId(cluster().value()).setResultOf(wanted).build();
     return Flux.fromIterable(raft.status().members().all().values())

@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Divides {@code memoryBytes} among its uses. A quarter is for requests and a quarter for the log's
  * index and cache. An eighth each is for entries that are not written yet, entries that are being
- * applied, stored results and the transport. Thread-safe.
+ * applied, and the transport. A sixteenth each is for stored results and for the sessions of
+ * callers. The request ids of callers may take as much as the whole, in addition. Thread-safe.
  */
 public final class HostMemory {
 
@@ -26,6 +27,8 @@ public final class HostMemory {
   private final MemoryBudget requests;
   private final MemoryBudget unwritten;
   private final MemoryBudget applying;
+  private final MemoryBudget sessions;
+  private final MemoryBudget requestIds;
   private final LogLimiter droppedAppends;
 
   /** Creates the budgets, given the number of running groups. */
@@ -35,6 +38,8 @@ public final class HostMemory {
     requests = new MemoryBudget(total / 4, config.groupBytes(), groups);
     unwritten = new MemoryBudget(total / 8, config.groupBytes(), groups);
     applying = new MemoryBudget(total / 8, Long.MAX_VALUE, groups);
+    sessions = new MemoryBudget(total / 16, total / 32, groups);
+    requestIds = new MemoryBudget(total, total / 2, groups);
     droppedAppends = new LogLimiter(1, LogLimiter.INTERVAL, config.environment()::nanoTime);
   }
 
@@ -50,6 +55,14 @@ public final class HostMemory {
     return applying;
   }
 
+  public MemoryBudget sessions() {
+    return sessions;
+  }
+
+  public MemoryBudget requestIds() {
+    return requestIds;
+  }
+
   /** Returns the bytes that the log's index and its cached entries share. */
   public long cacheBytes() {
     return total / 4;
@@ -62,7 +75,7 @@ public final class HostMemory {
 
   /** Returns a group's bytes for stored results. Results outlive activity, so parts are equal. */
   public long resultBytes() {
-    return Math.max(MIN_RESULT_BYTES, total / 8 / Math.max(1, groups.getAsInt()));
+    return Math.max(MIN_RESULT_BYTES, total / 16 / Math.max(1, groups.getAsInt()));
   }
 
   /**

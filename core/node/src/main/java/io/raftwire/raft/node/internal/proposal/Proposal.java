@@ -3,11 +3,11 @@
 package io.raftwire.raft.node.internal.proposal;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.GroupRequest.Session;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.internal.apply.LocalCommand;
+import io.raftwire.raft.node.internal.apply.SessionCommand.Caller;
 import io.raftwire.raft.node.internal.apply.SessionCommand.StreamTag;
 import io.raftwire.raft.node.internal.apply.Sessions;
 import io.raftwire.raft.node.internal.support.Request;
@@ -26,8 +26,10 @@ public final class Proposal implements LocalCommand {
 
   final ByteString requestId;
   final @Nullable StreamTag stream;
-  final @Nullable Session caller;
+  final @Nullable Caller caller;
   final boolean ordered;
+  // The number of request ids that the group keeps, or 0 for the node's setting.
+  int retained;
   final int applicationVersion;
 
   // Accessed by Proposals, on the Raft thread.
@@ -66,7 +68,7 @@ public final class Proposal implements LocalCommand {
   private Proposal(
       ByteString requestId,
       @Nullable StreamTag stream,
-      @Nullable Session caller,
+      @Nullable Caller caller,
       boolean ordered,
       @Nullable Proposal previous,
       int applicationVersion) {
@@ -80,8 +82,14 @@ public final class Proposal implements LocalCommand {
 
   /** Returns a proposal that may be applied in any order; the request id may be empty. */
   public static Proposal unordered(
-      ByteString requestId, @Nullable Session caller, int applicationVersion) {
+      ByteString requestId, @Nullable Caller caller, int applicationVersion) {
     return new Proposal(requestId, null, caller, false, null, applicationVersion);
+  }
+
+  /** Lowers the number of request ids that the group keeps, and returns this proposal. */
+  public Proposal retaining(int requestIds) {
+    retained = requestIds;
+    return this;
   }
 
   /** Returns the proposal of a stream's fence, whose result is the stream's position. */
@@ -191,7 +199,7 @@ public final class Proposal implements LocalCommand {
 
   @Override
   public Sessions.@Nullable Outcome findIn(Sessions sessions) {
-    return sessions.find(session, sequence, issuedAt);
+    return sessions.find(session, sequence, issuedAt, caller);
   }
 
   /** Notes that this member has seen the entry committed. */

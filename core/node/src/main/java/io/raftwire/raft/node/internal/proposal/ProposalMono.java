@@ -153,6 +153,12 @@ public final class ProposalMono extends Mono<Object> implements Request.Receiver
     }
   }
 
+  // A caller's command comes from the service of a handle or a port, and not from the application.
+  @Override
+  public boolean isDirect() {
+    return proposal.caller != null;
+  }
+
   @Override
   public void committed() {
     trace(SubscriptionSpan::committed);

@@ -434,7 +434,7 @@ public final class Proposals {
                   proposal.floor,
                   proposal.after,
                   proposal.issuedAt,
-                  node.settings().retainedRequestIds(),
+                  proposal.retained > 0 ? proposal.retained : node.settings().retainedRequestIds(),
                   proposal.requestId,
                   proposal.stream,
                   proposal.caller,

@@ -204,9 +204,13 @@ public final class Mailbox
 
   /** Like {@link #request}, for one without effects, which is forgotten when it is cancelled. */
   private <T> Mono<T> query(Action<T> action) {
+    return query(false, action);
+  }
+
+  private <T> Mono<T> query(boolean direct, Action<T> action) {
     return Mono.create(
         sink -> {
-          Request<T> request = requests.admit(Request.Receiver.of(sink), 0);
+          Request<T> request = requests.admit(new Request.SinkReceiver<>(sink, direct), 0);
           if (request != null) {
             sink.onCancel(request::abandon);
             submit(request, true, action);
@@ -301,8 +305,10 @@ public final class Mailbox
         .cast(Long.class);
   }
 
-  public <T> Mono<T> read(ReadConsistency consistency, Supplier<? extends @Nullable T> query) {
-    return query((running, request) -> running.read(request, consistency, query));
+  /** Runs a query, given whether its result is {@linkplain Request.Receiver#isDirect direct}. */
+  public <T> Mono<T> read(
+      ReadConsistency consistency, boolean direct, Supplier<? extends @Nullable T> query) {
+    return query(direct, (running, request) -> running.read(request, consistency, query));
   }
 
   public Mono<Long> readIndex() {

@@ -851,7 +851,7 @@ final class ReadyLoop {
   }
 
   void findResult(Request<OutcomeRecord> request, OutcomeRecord wanted) {
-    applier.findResult(request, wanted.getRequestId(), wanted.getCommandCrc());
+    applier.findResult(request, wanted.getRequestId(), wanted.getCommandDigest());
   }
 
   void snapshot(Request<SnapshotInfo> request, long index) {

@@ -5,6 +5,7 @@ package io.raftwire.raft.node.internal.support;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.MonoSink;
 
 /** Runs blocking work on one of the node's threads. */
 public final class Blocking {
@@ -17,18 +18,17 @@ public final class Blocking {
    * file channels.
    */
   public static <T> Mono<T> call(Executor executor, Callable<T> work) {
-    return Mono.create(
-        sink ->
-            executor.execute(
-                () -> {
-                  T result;
-                  try {
-                    result = work.call();
-                  } catch (Throwable e) {
-                    sink.error(e);
-                    return;
-                  }
-                  sink.success(result);
-                }));
+    return Mono.create(sink -> executor.execute(() -> run(work, sink)));
+  }
+
+  static <T> void run(Callable<T> work, MonoSink<T> sink) {
+    T result;
+    try {
+      result = work.call();
+    } catch (Throwable e) {
+      sink.error(e);
+      return;
+    }
+    sink.success(result);
   }
 }

@@ -18,21 +18,35 @@ public final class Request<T> implements Runnable {
     /** Receives the result, which may be null, unless there is a failure. */
     void done(@Nullable T result, @Nullable Throwable failure);
 
+    /**
+     * Returns whether a result is passed on the apply thread. That saves a hand-off, and no result
+     * waits in a queue. Only for a receiver that does not run the application's subscribers.
+     */
+    default boolean isDirect() {
+      return false;
+    }
+
     /** Notes that the entry of a proposal is committed. Called on the Raft thread. */
     default void committed() {}
 
     /** Notes that the state machine has processed a proposal. Called on the apply thread. */
     default void applied() {}
 
-    /** Returns a receiver that signals a sink. */
+    /** Returns a receiver that signals a sink on the results thread. */
     static <T> Receiver<T> of(MonoSink<T> sink) {
-      return (result, failure) -> {
-        if (failure == null) {
-          sink.success(result);
-        } else {
-          sink.error(failure);
-        }
-      };
+      return new SinkReceiver<>(sink, false);
+    }
+  }
+
+  /** A receiver that signals a sink. */
+  public record SinkReceiver<T>(MonoSink<T> sink, boolean isDirect) implements Receiver<T> {
+    @Override
+    public void done(@Nullable T result, @Nullable Throwable failure) {
+      if (failure == null) {
+        sink.success(result);
+      } else {
+        sink.error(failure);
+      }
     }
   }
 
@@ -111,7 +125,11 @@ public final class Request<T> implements Runnable {
     if (markDone()) {
       result = value;
       failure = cause;
-      results.execute(this);
+      if (cause == null && receiver.isDirect()) {
+        run();
+      } else {
+        results.execute(this);
+      }
     }
   }
 

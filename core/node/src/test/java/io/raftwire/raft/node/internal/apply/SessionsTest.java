@@ -3,31 +3,40 @@
 package io.raftwire.raft.node.internal.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.GroupRequest;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord.Kind;
+import io.raftwire.raft.node.internal.proto.SessionRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
+import io.raftwire.raft.node.internal.support.Digests;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SessionsTest {
 
+  private static final SessionCommand.Limits LIMITS = new SessionCommand.Limits(2, 3, 10);
+
   /**
    * An entry is "session.sequence", with options. Its outcome is "new", the index at which it was
    * applied before, or another kind. Each result takes one byte, and two request ids are retained.
-   * A caller is "id.sequence.floor.issuedAt", a stream is its id and its token, and "@" marks its
-   * position. "find" looks an outcome up instead.
+   * A caller is "id.sequence.floor.issuedAt". Its entry allows two sessions and three outcomes, and
+   * its session expires after 10 ms; "time" applies a deadline's entry. A stream is its id and its
+   * token, and "@" marks its position. "find" looks an outcome up instead.
    */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
@@ -44,27 +53,35 @@ class SessionsTest {
           a skip is final                    | 99 | 1.2 after=1, 1.1, 1.2 after=1       | SKIPPED new SKIPPED
           a skip spreads                     | 99 | 1.2 after=1, 1.3 after=2            | SKIPPED SKIPPED
           an id spans sessions               | 99 | 1.1 id=a, 2.1 id=a                  | new 1
-          an id belongs to one command       | 99 | 1.1 id=a, 2.1 id=a command=other    | new REJECTED
+          an id belongs to one command       | 99 | 1.1 id=a, 2.1 id=a command=other    | new REUSED
           the oldest id expires              | 99 | 1.1 id=a, 1.2 id=b, 1.3 id=c, 2.1 id=b, 2.2 id=a | new new new 2 new
           a session outlives an id           | 99 | 1.1 id=a, 2.1 id=a, 1.2 id=b, 1.3 id=c, 2.1 id=a | new 1 new new 1
           the oldest result is dropped       | 1  | 1.1, 1.2, 1.3, 1.1, 1.2, 1.3        | new new new UNAVAILABLE 2 3
           a released result frees its bytes  | 2  | 2.1, 1.1, 1.2 floor=2, 1.3 floor=3, 2.1 | new new new new 1
-          an id outlives its result          | 0  | 1.1 id=a, 1.2, 2.1 id=a, 2.2 id=a command=other | new new UNAVAILABLE REJECTED
+          an id outlives its result          | 0  | 1.1 id=a, 1.2, 2.1 id=a, 2.2 id=a command=other | new new UNAVAILABLE REUSED
           an evicted session has expired     | 99 | 1.1, 2.1, 3.1, 4.1, 5.1, 6.1, 7.1, 8.1, 9.1, 1.1, 1.2 issued=9 | new new new new new new new new new EXPIRED new
           a caller spans members             | 99 | 1.1 caller=7.1.1.0, 2.1 caller=7.1.1.0, 2.2 caller=7.2.1.0 | new 1 new
           callers are separate               | 99 | 1.1 caller=7.1.1.0, 1.2 caller=8.1.1.0 | new new
           a caller cannot pose as a member   | 99 | 1.1 caller=2.1.1.0, 2.1, 3.1 caller=1.1.1.0 | new new new
           a caller's floor filters a copy    | 99 | 1.1 caller=7.1.1.0, 1.2 caller=7.2.2.0, 2.1 caller=7.1.1.0 | new new UNAVAILABLE
           a caller's floor filters a late one | 99 | 1.1 caller=7.2.2.0, 2.1 caller=7.1.1.0 | new UNAVAILABLE
-          a member's retry outlives the floor | 99 | 1.1 caller=7.1.1.0, 2.1 caller=7.1.1.0, 1.2 caller=7.2.2.0, 2.1 caller=7.1.1.0 | new 1 new 1
+          a member's late copy is filtered | 99 | 1.1 caller=7.1.1.0, 2.1 caller=7.1.1.0, 1.2 caller=7.2.2.0, 2.1 caller=7.1.1.0 | new 1 new UNAVAILABLE
           a caller outlives an id            | 99 | 1.1 id=a, 1.2 id=a caller=7.1.1.0, 1.3 id=b, 1.4 id=c, 2.1 id=a caller=7.1.1.0 | new 1 new new 1
-          an evicted caller has expired      | 99 | 1.1 caller=7.1.1.0, 1.2, 2.1, 3.1, 4.1, 5.1, 6.1, 7.1, 8.1, 8.2 issued=9 caller=7.1.1.0, 8.3 issued=9 caller=7.2.2.9 | new new new new new new new new new CALLER_EXPIRED new
-          a renewed caller stays filtered    | 99 | 1.1 caller=7.1.1.0, 1.2, 2.1, 3.1, 4.1, 5.1, 6.1, 7.1, 8.1, 8.2 issued=9 caller=7.2.1.9, 8.3 issued=9 caller=7.1.1.0 | new new new new new new new new new new CALLER_EXPIRED
+          an evicted caller has expired      | 99 | 1.1 caller=7.1.1.0, 1.2 caller=8.1.1.0, 1.3 caller=9.1.1.0, 1.4 caller=7.1.1.0, 1.5 caller=7.2.2.1 | new new new CALLER_EXPIRED new
+          a renewed caller stays filtered    | 99 | 1.1 caller=7.1.1.0, 1.2 caller=8.1.1.0, 1.3 caller=9.1.1.0, 1.4 caller=7.2.1.3, 1.5 caller=7.1.1.0 | new new new new CALLER_EXPIRED
+          an eviction spares the others      | 99 | 1.1 caller=7.1.1.0, 1.2 caller=8.1.1.0, 1.3 caller=9.1.1.0, 1.4 caller=8.2.2.0 | new new new new
+          the least recently used one goes   | 99 | 1.1 caller=7.1.1.0, 1.2 caller=8.1.1.0, 1.3 caller=7.2.2.0, 1.4 caller=9.1.1.0, 1.5 caller=7.2.2.0, 1.6 caller=8.1.1.0 | new new new new 3 CALLER_EXPIRED
+          the group's oldest outcome goes    | 99 | 1.1 caller=7.2.1.0, 1.2 caller=8.1.1.0, 1.3 caller=7.3.1.0, 1.4 caller=7.4.1.0, 1.5 caller=7.2.1.0, 1.6 caller=7.1.1.0, 1.7 caller=8.1.1.0, 1.8 caller=7.3.1.0 | new new new new UNAVAILABLE UNAVAILABLE 2 3
+          a closed session filters all       | 99 | 1.1 caller=7.1.1.0, 1.2 close=7, 1.3 caller=7.1.1.0, 1.4 caller=7.2.2.9 | new NULL UNAVAILABLE UNAVAILABLE
+          a close expires no other caller    | 99 | 1.1 caller=7.1.1.0, 1.2 close=7, 1.3 close=9, 1.4 caller=8.1.1.0, 1.5 caller=9.1.1.0 | new NULL NULL new new
+          a session expires by the time      | 99 | 1.1 caller=7.1.1.0, 0.0 time=10, 1.2 caller=7.1.1.0, 0.0 time=11, 1.3 caller=7.1.1.0 | new 1 1 0 CALLER_EXPIRED
+          a command extends its session      | 99 | 1.1 caller=7.1.1.0, 1.2 caller=8.1.1.0, 1.3 caller=7.2.2.0, 0.0 time=12, 1.4 caller=7.2.2.0 | new new new 1 3
+          callers do not evict members       | 99 | 1.1, 2.1 caller=1.1.1.9, 2.2 caller=2.1.1.9, 2.3 caller=3.1.1.9, 2.4 caller=4.1.1.9, 2.5 caller=5.1.1.9, 2.6 caller=6.1.1.9, 2.7 caller=7.1.1.9, 2.8 caller=8.1.1.9, 1.1 | new new new new new new new new new 1
+          a search finds a caller's outcome  | 99 | 1.1 caller=7.1.1.0, 1.1 find caller=7.1.1.0, 1.2 find caller=7.2.1.0, 0.0 time=99, 1.1 find caller=7.1.1.0 | new 1 none 0 UNAVAILABLE
           an expired one may be newly issued | 99 | 1.1, 2.1, 3.1, 4.1, 5.1, 6.1, 7.1, 8.1, 9.1, 1.2 issued=1 | new new new new new new new new new new
-          so may a caller's                  | 99 | 1.1, 2.1, 3.1, 4.1, 5.1, 6.1, 7.1, 8.1, 9.1, 9.2 issued=1 caller=7.1.1.1 | new new new new new new new new new new
           a duplicate keeps its session      | 99 | 1.1, 2.1, 3.1, 4.1, 5.1, 6.1, 7.1, 8.1, 1.1, 9.1, 1.1, 2.1 | new new new new new new new new 1 new 1 EXPIRED
           as many sessions as ids are kept   | 99 | 1.1, 2.1, 3.1, 4.1, 5.1, 6.1, 7.1, 8.1, 9.1 retained=9, 1.1 | new new new new new new new new new 1
-          a caller's duplicate evicts too    | 99 | 1.1, 2.1, 3.1, 4.1, 5.1, 6.1, 7.1 caller=7.1.1.0, 8.1 caller=7.1.1.0, 1.1 | new new new new new new new 7 EXPIRED
+          a caller's duplicate evicts too    | 99 | 1.1, 2.1, 3.1, 4.1, 5.1, 6.1, 7.1 caller=7.1.1.0, 8.1, 9.1 caller=7.1.1.0, 1.1 | new new new new new new new new 7 EXPIRED
           a search finds what was applied    | 99 | 1.1, 1.2 floor=2, 1.1 find, 1.2 find, 1.3 find, 2.2 find | new new UNAVAILABLE 2 none none
           a search changes no eviction       | 99 | 1.1, 2.1, 3.1, 4.1, 5.1, 6.1, 7.1, 8.1, 1.1 find, 9.1, 1.1 find, 1.2 find issued=1 | new new new new new new new new 1 new UNAVAILABLE none
           an id is found for its command     | 99 | 1.1 id=a, 0.0 find id=a, 0.0 find id=a command=other, 0.0 find id=b | new 1 UNAVAILABLE UNAVAILABLE
@@ -130,7 +147,10 @@ class SessionsTest {
     "01 0000000000000000 01000101 01, 0, false",
     "01 0000000000000000 01000101 8102, 257, false",
     "04 0000000000000000 0100010101 0100 8002, 265, false",
-    "06 0000000000000000 0100010101 00, 0, false"
+    "05 0000000000000000 0100010101 00, 11, false",
+    "06 0000000000000000 0100010101 00, 14, true",
+    "06 0000000000000000 0100010101 00, 13, false",
+    "07 0000000000000000 0100010101 00, 0, false"
   })
   void aMalformedCommandIsNotDecoded(String hex, int zeros, boolean valid) {
     ByteString data = ByteString.fromHex(hex.replace(" ", "") + "00".repeat(zeros));
@@ -139,26 +159,29 @@ class SessionsTest {
   }
 
   @Test
-  void callersThatNeverAdvanceTheirFloorsAreForgotten() throws IOException {
-    Sessions sessions = new Sessions(() -> 0, SnapshotHeader.getDefaultInstance());
-    long index = 0;
-    for (int caller = 1; caller <= 20; caller++) {
-      for (int sequence = 1; sequence <= 13_797; sequence++) {
-        String entry = "1." + ++index + " floor=" + index + " issued=" + index + " retained=99";
-        apply(sessions, entry + " caller=" + caller + "." + sequence + ".1." + index, index, "");
-      }
-      if (caller == 2) {
-        sessions =
-            new Sessions(
-                () -> 0,
-                SnapshotHeader.parseFrom(sessions.capture(SnapshotHeader.newBuilder()).get()));
-      }
-    }
+  void aCommandWithTheSameCrcIsAnotherCommand() {
+    Sessions sessions = new Sessions(() -> 99, SnapshotHeader.getDefaultInstance());
+    Map<Long, String> byCrc = new HashMap<>();
+    Random random = new Random(1);
+    String command;
+    String earlier;
+    do {
+      command = Long.toHexString(random.nextLong());
+      CRC32C crc = new CRC32C();
+      crc.update(command.getBytes(StandardCharsets.UTF_8));
+      earlier = byCrc.put(crc.getValue(), command);
+    } while (earlier == null);
 
-    // The outcomes of 19 callers and the member's last one fit exactly.
-    String retry = " retained=99 issued=" + index + " caller=";
-    assertThat(apply(sessions, "2.1" + retry + "2.1.1.1", ++index, "")).isEmpty();
-    assertThat(apply(sessions, "2.2" + retry + "1.1.1.1", ++index, "")).isEqualTo("CALLER_EXPIRED");
+    assertThat(apply(sessions, "1.1 id=a command=" + earlier, 1, "1")).isEqualTo("new");
+    assertThat(apply(sessions, "1.2 id=a command=" + command, 2, "2")).isEqualTo("REUSED");
+  }
+
+  @Test
+  void aSnapshotWithTheCallersOfFormatVersion5IsRefused() {
+    SnapshotHeader header =
+        SnapshotHeader.newBuilder().addSessions(SessionRecord.newBuilder().setId(-7)).build();
+
+    assertThatThrownBy(() -> new Sessions(() -> 0, header)).hasMessageContaining("version 5");
   }
 
   /** Each step of making space reads the budget, so the reads count the steps. */
@@ -186,9 +209,10 @@ class SessionsTest {
     }
   }
 
-  private static GroupRequest.Session caller(String text) {
+  private static SessionCommand.Caller caller(String text) {
     long[] parts = Arrays.stream(text.split("[.]", 4)).mapToLong(Long::parseLong).toArray();
-    return new GroupRequest.Session(parts[0], parts[1], parts[2], parts[3]);
+    return new SessionCommand.Caller(
+        new GroupRequest.Session(parts[0], parts[1], parts[2], parts[3]), LIMITS);
   }
 
   private static String apply(Sessions sessions, String entry, long index, String result) {
@@ -215,21 +239,29 @@ class SessionsTest {
                     ByteString.copyFromUtf8(stream.substring(0, 1)),
                     stream.charAt(1),
                     options.containsKey("fence")),
-            options.containsKey("caller") ? caller(options.get("caller")) : null,
+            options.containsKey("caller")
+                ? caller(options.get("caller"))
+                : options.containsKey("close")
+                    ? SessionCommand.Caller.closing(Long.parseLong(options.get("close")), LIMITS)
+                    : null,
             ByteString.copyFromUtf8(options.getOrDefault("command", "same")));
-    if (options.containsKey("find")) {
+    if (options.containsKey("time")) {
+      sessions.callers().expire(Long.parseLong(options.get("time")));
+      return String.valueOf(sessions.callers().sessionCount());
+    } else if (options.containsKey("find")) {
       Sessions.Outcome found =
           options.containsKey("id")
-              ? sessions.find(command.requestId(), command.commandCrc())
-              : sessions.find(command.session(), command.sequence(), command.issuedAt());
+              ? sessions.find(command.requestId(), Digests.of(command.command()))
+              : sessions.find(
+                  command.session(), command.sequence(), command.issuedAt(), command.caller());
       return found == null ? "none" : describe(found);
     }
-    Sessions.Outcome earlier = sessions.findDuplicate(command, index, NodeRecorder.NONE);
+    Sessions.Outcome earlier = sessions.findDuplicate(command, index, index, NodeRecorder.NONE);
     if (earlier != null) {
       return describe(earlier);
     }
     sessions.record(
-        command, index, Sessions.Outcome.of(Kind.VALUE, ByteString.copyFromUtf8(result)));
+        command, index, index, Sessions.Outcome.of(Kind.VALUE, ByteString.copyFromUtf8(result)));
     return "new";
   }
 

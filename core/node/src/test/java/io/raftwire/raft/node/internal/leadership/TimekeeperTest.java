@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
+import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.apply.Applier;
+import io.raftwire.raft.node.internal.apply.SessionBudget;
 import io.raftwire.raft.node.internal.apply.Timestamps;
 import io.raftwire.raft.node.internal.cluster.Origin;
 import io.raftwire.raft.node.internal.host.ClockWatch;
@@ -25,6 +27,7 @@ import io.raftwire.raft.node.internal.state.Peers;
 import io.raftwire.raft.node.internal.state.RaftState;
 import io.raftwire.raft.node.internal.support.ElasticPool;
 import io.raftwire.raft.node.internal.support.HostConfig;
+import io.raftwire.raft.node.internal.support.MemoryBudget;
 import io.raftwire.raft.node.internal.transport.HostTransport;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raftpb.Entry;
@@ -73,7 +76,12 @@ class TimekeeperTest implements StateMachine<Long, Long> {
               thread -> 0,
               new ElasticPool.Limits(1, 1, Duration.ofDays(1), Duration.ofDays(1))),
           Runnable::run,
-          () -> 0,
+          new SessionBudget(
+              replica.node,
+              () -> 0,
+              new MemoryBudget(1, 1, () -> 1),
+              new MemoryBudget(1, 1, () -> 1),
+              new LogLimiter()),
           this,
           Codec.LONG,
           Codec.LONG,

@@ -1,0 +1,108 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node.internal.apply;
+
+import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.node.internal.support.Isolation;
+import io.raftwire.raft.node.internal.support.NodeContext;
+import io.raftwire.raft.node.internal.support.Request;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The queries that wait for the apply thread. They run in slices of limited time, so that they
+ * cannot starve the commands. Those that could not run within half of the request timeout are
+ * refused, as soon as a few slices have shown the rate.
+ */
+final class Queries {
+
+  // The fastest of these slices gives the rate, so that one slow query or pause refuses nothing.
+  private static final int MEASURED_SLICES = 4;
+
+  private record Query<T>(Request<T> request, Supplier<? extends @Nullable T> function) {
+    void run() {
+      try {
+        request.complete(function.get());
+      } catch (Throwable e) {
+        request.fail(e);
+      }
+      // The flag would close the next file that the state machine writes.
+      Isolation.clearInterrupt();
+    }
+  }
+
+  private final NodeContext node;
+  private final Deque<Query<?>> queue = new ConcurrentLinkedDeque<>();
+
+  // Accessed on the apply thread. They cover the latest slices that have left queries waiting.
+  private int slices;
+  private long minNanosPerQuery;
+
+  Queries(NodeContext node) {
+    this.node = node;
+  }
+
+  /** Queues a query. From any thread. */
+  <T> void add(Request<T> request, Supplier<? extends @Nullable T> function) {
+    queue.add(new Query<>(request, function));
+  }
+
+  /** Discards the queries that have timed out or were cancelled. From any thread. */
+  void purge() {
+    queue.removeIf(query -> query.request().isDone());
+  }
+
+  void clear() {
+    queue.clear();
+  }
+
+  boolean isEmpty() {
+    return queue.isEmpty();
+  }
+
+  /**
+   * Runs queries until a time has passed, or until those that were waiting have run.
+   *
+   * @param proceeds is called before each query, and returns false to stop
+   */
+  void runSlice(long nanos, BooleanSupplier proceeds) {
+    long start = node.now();
+    long elapsed = 0;
+    int count = 0;
+    Query<?> next;
+    for (int left = queue.size(); left > 0 && elapsed < nanos; left--) {
+      if (proceeds.getAsBoolean() && (next = queue.poll()) != null && !next.request().isDone()) {
+        next.run();
+        count++;
+        elapsed = node.now() - start;
+      }
+    }
+    if (elapsed < nanos || queue.isEmpty()) {
+      slices = 0;
+      return;
+    }
+    minNanosPerQuery = Math.min(slices == 0 ? Long.MAX_VALUE : minNanosPerQuery, elapsed / count);
+    if (++slices == MEASURED_SLICES) {
+      slices = 0;
+      refuseBeyond(node.settings().requestTimeout().toNanos() / 2 / Math.max(1, minNanosPerQuery));
+    }
+  }
+
+  private void refuseBeyond(long capacity) {
+    Query<?> last;
+    for (long excess = queue.size() - capacity;
+        excess > 0 && (last = queue.pollLast()) != null;
+        excess--) {
+      last.request()
+          .fail(
+              new RequestException(
+                  RequestException.Reason.OVERLOADED,
+                  false,
+                  "queries arrive faster than the state machine runs them; limit their concurrency",
+                  null));
+    }
+  }
+}

@@ -1,0 +1,66 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node.internal.apply;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.raft.node.internal.apply.Sessions.Outcome;
+import io.raftwire.raft.node.internal.proto.OutcomeRecord;
+import java.util.function.LongSupplier;
+
+/**
+ * Bounds the bytes of the results in all stored outcomes, by dropping the oldest results. Each
+ * member decides that for itself. Accessed on the apply thread.
+ */
+final class ResultCache {
+
+  /** A stored outcome. While it has data, it is linked into the cache's queue. */
+  static final class Stored {
+    Outcome outcome;
+    private Stored previous = this;
+    private Stored next = this;
+
+    private Stored(Outcome outcome) {
+      this.outcome = outcome;
+    }
+  }
+
+  private final LongSupplier maxBytes;
+  // The head of a circular queue, oldest first. Without it, dropping a result would visit all the
+  // request ids whose results are gone already.
+  private final Stored withData = new Stored(Outcome.UNAVAILABLE);
+  private long bytes;
+
+  ResultCache(LongSupplier maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  Stored retain(Outcome outcome) {
+    Stored stored = new Stored(outcome);
+    if (!outcome.data().isEmpty()) {
+      bytes += outcome.data().size();
+      stored.previous = withData.previous;
+      stored.next = withData;
+      withData.previous.next = stored;
+      withData.previous = stored;
+    }
+    return stored;
+  }
+
+  void release(Stored stored) {
+    bytes -= stored.outcome.data().size();
+    stored.previous.next = stored.next;
+    stored.next.previous = stored.previous;
+    stored.previous = stored;
+    stored.next = stored;
+  }
+
+  /** Drops results until the others fit. Their outcomes still filter duplicates. */
+  void trim() {
+    while (bytes > maxBytes.getAsLong()) {
+      Stored oldest = withData.next;
+      release(oldest);
+      oldest.outcome =
+          new Outcome(OutcomeRecord.Kind.UNAVAILABLE, ByteString.EMPTY, oldest.outcome.digest());
+    }
+  }
+}

@@ -1,0 +1,473 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.http.group;
+
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.raftwire.GroupRequest;
+import io.raftwire.GroupRequest.Kind;
+import io.raftwire.GroupResponse;
+import io.raftwire.GroupResponse.Status;
+import io.raftwire.RaftwireException;
+import io.raftwire.http.codec.CorruptStreamException;
+import io.raftwire.http.exchange.Failures;
+import io.raftwire.http.exchange.LateSignals;
+import io.raftwire.internal.linkage.Linkage;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.FluxSink;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Operators;
+import reactor.core.publisher.Sinks;
+import reactor.netty.NettyOutbound;
+import reactor.netty.http.client.HttpClient;
+import reactor.netty.http.client.HttpClientRequest;
+import reactor.netty.http.client.HttpClientResponse;
+
+/**
+ * One HTTP request that carries frames to a {@link ServerExchange}, and its response. A duplex
+ * exchange writes frames only after the response has begun, so its failure to connect is definite.
+ * Any other exchange has one request, which a proxy may buffer.
+ *
+ * <p>Requests are added and cancelled on any thread. All else runs on the connection's event loop.
+ */
+final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
+
+  private static final int MAX_RESPONSE_BYTES =
+      (int) Math.max(16L << 20, Math.min(1L << 30, Runtime.getRuntime().maxMemory() / 8));
+  private static final int IDLE_TICKS = 120;
+  // A younger exchange stays in use after a refusal, which limits the rate of new connections.
+  private static final int RETIREMENT_TICKS = 2;
+
+  // Both TLS providers name an alert of the peer only in the message. Which alert
+  // stands for a refused certificate depends on the provider.
+  private static final Pattern TLS_ALERT = Pattern.compile("Received fatal alert|_ALERT_");
+
+  /**
+   * What the exchanges of a client have in common.
+   *
+   * @param authorization returns the {@code Authorization} header of the next request, or null
+   * @param silentTicks for how many keepalive intervals the server may be silent
+   */
+  record Settings(
+      String path, boolean duplex, Supplier<@Nullable String> authorization, long silentTicks) {}
+
+  private final Settings settings;
+  private final FrameReader reader = new FrameReader(this);
+  private final Disposable.Swap http = Disposables.swap();
+  private final Disposable.Swap ticks = Disposables.swap();
+  private final Sinks.Empty<Void> bodyComplete = Sinks.empty();
+  // Null until frames may be written.
+  private volatile @Nullable FrameWriter writer;
+  private @Nullable String authorization;
+  private boolean uploading;
+  private boolean responded;
+  private int age;
+  private int silentTicks;
+  private int idleTicks;
+
+  // Guarded by this.
+  private final Map<Long, Call> calls = new HashMap<>();
+  // The calls that have a frame to write.
+  private final Set<Call> ready = new LinkedHashSet<>();
+  private long lastId;
+  private boolean retired;
+
+  ClientExchange(Settings settings) {
+    this.settings = settings;
+  }
+
+  /** Adds a request, unless this exchange takes no further ones. */
+  boolean offer(GroupRequest request, FluxSink<GroupResponse> sink) {
+    Call call;
+    synchronized (this) {
+      if (retired) {
+        return false;
+      }
+      retired = !settings.duplex();
+      idleTicks = 0;
+      call = new Call(++lastId, request, sink);
+      calls.put(call.id, call);
+      ready.add(call);
+    }
+    sink.onCancel(call::cancel);
+    if (call.kind == Kind.WATCH) {
+      sink.onRequest(call::demand);
+    }
+    wake();
+    return true;
+  }
+
+  private void wake() {
+    FrameWriter open = writer;
+    if (open != null) {
+      open.wake();
+    }
+  }
+
+  // ---- the connection
+
+  /** Sends the HTTP request, given what identifies the sender in its headers. Called once. */
+  void connect(Supplier<HttpClient> client, BiConsumer<HttpHeaders, Channel> identify) {
+    Channel[] channel = new Channel[1];
+    Flux<?> exchange =
+        Linkage.guard(
+            () ->
+                client
+                    .get()
+                    .post()
+                    .uri(settings.path())
+                    .send(
+                        (head, out) -> {
+                          out.withConnection(connection -> channel[0] = connection.channel());
+                          identify.accept(head.requestHeaders(), channel[0]);
+                          return begin(head, out, channel[0]);
+                        })
+                    // Reactor Netty releases neither body nor connection if this function throws.
+                    .response(
+                        (response, body) -> Flux.defer(() -> read(response, body, channel[0]))));
+    http.update(
+        exchange
+            .contextWrite(LateSignals.context())
+            .subscribe(
+                null,
+                this::close,
+                () -> close(new RaftwireException("the server has closed the exchange"))));
+  }
+
+  private Mono<Void> begin(HttpClientRequest head, NettyOutbound out, Channel channel) {
+    HttpHeaders headers = head.requestHeaders().remove(HttpHeaderNames.USER_AGENT);
+    headers.set(HttpHeaderNames.CONTENT_TYPE, Frames.MEDIA_TYPE);
+    authorization = settings.authorization().get();
+    if (authorization != null) {
+      headers.set(HttpHeaderNames.AUTHORIZATION, authorization);
+    }
+    long interval = Frames.KEEPALIVE_INTERVAL.toNanos();
+    Future<?> timer =
+        channel
+            .eventLoop()
+            .scheduleWithFixedDelay(this::tick, interval, interval, TimeUnit.NANOSECONDS);
+    ticks.update(() -> timer.cancel(false));
+    // Reactor Netty would read the response only after the whole request.
+    channel.config().setAutoRead(true);
+    return out.then()
+        .doOnSuccess(
+            sent -> {
+              if (!settings.duplex()) {
+                uploading = true;
+                open(channel);
+              }
+            })
+        .then(bodyComplete.asMono());
+  }
+
+  private void open(Channel channel) {
+    writer = new FrameWriter(channel, this);
+    wake();
+  }
+
+  private Flux<?> read(HttpClientResponse response, Flux<ByteBuf> body, Channel channel) {
+    HttpHeaders headers = response.responseHeaders();
+    int code = response.status().code();
+    String status = headers.get(GroupProtocol.STATUS);
+    if (code == 200 && headers.contains(HttpHeaderNames.CONTENT_TYPE, Frames.MEDIA_TYPE, true)) {
+      responded = true;
+      silentTicks = 0;
+      if (settings.duplex()) {
+        open(channel);
+      }
+      return body.doOnNext(
+              part -> {
+                silentTicks = 0;
+                reader.read(part);
+              })
+          .ignoreElements()
+          .flux();
+    }
+    // A proxy may respond like this after it has passed the request on.
+    boolean foreign = status == null || code == 200;
+    String other =
+        "status %d without an exchange (expected: the response of a Raftwire client port or host)"
+            .formatted(code);
+    return body.next()
+        .map(text -> Failures.printable(text.toString(StandardCharsets.UTF_8).strip()))
+        .defaultIfEmpty("")
+        .flatMapMany(
+            text -> Flux.error(new Refused(scope(code, status), foreign ? other : text, !foreign)));
+  }
+
+  // Whatever else the server dislikes about the exchange, the requests are not at fault.
+  private static Status scope(int code, @Nullable String status) {
+    if (status == null ? code == 401 || code == 403 : status.equals(Status.FORBIDDEN.name())) {
+      return Status.FORBIDDEN;
+    }
+    return Status.HOST_OVERLOADED.name().equals(status)
+        ? Status.HOST_OVERLOADED
+        : Status.NOT_RUNNING;
+  }
+
+  private void tick() {
+    age++;
+    FrameWriter open = writer;
+    int blockedTicks = open == null ? 0 : open.tick();
+    // A proxy that buffers sends nothing until it has the whole request.
+    silentTicks = uploading ? blockedTicks / 4 : silentTicks + 1;
+    if (silentTicks > settings.silentTicks()) {
+      long millis = settings.silentTicks() * Frames.KEEPALIVE_INTERVAL.toMillis();
+      String advice =
+          responded || !settings.duplex()
+              ? ""
+              : "; behind a proxy that buffers requests, turn that off (nginx: proxy_request_buffering"
+                  + " off), or set duplex(false) on the connector";
+      close(new RaftwireException("no response or keepalive for " + millis + " ms" + advice));
+    } else if (retireIfIdle()) {
+      close(new RaftwireException("the exchange is idle"));
+    }
+  }
+
+  private synchronized boolean retireIfIdle() {
+    boolean idle = settings.duplex() && calls.isEmpty() && (retired || ++idleTicks > IDLE_TICKS);
+    retired |= idle;
+    return idle;
+  }
+
+  /** Closes the connection, and fails all requests. Idempotent; from any thread. */
+  private void close(Throwable cause) {
+    List<Call> pending;
+    synchronized (this) {
+      retired = true;
+      pending = List.copyOf(calls.values());
+      calls.clear();
+      ready.clear();
+    }
+    ticks.dispose();
+    http.dispose();
+    String text = Failures.text(cause);
+    Refused refused =
+        cause instanceof Refused given
+            ? given
+            : new Refused(
+                isTlsAlert(cause) ? Status.FORBIDDEN : Status.NOT_RUNNING,
+                "cannot connect: " + text,
+                false);
+    for (Call call : pending) {
+      if (call.isSent() && !refused.definite) {
+        call.sink.error(new RaftwireException(text, cause));
+      } else {
+        call.complete(
+            GroupResponse.failure(refused.status, false, String.valueOf(refused.getMessage())));
+      }
+    }
+  }
+
+  private static boolean isTlsAlert(@Nullable Throwable cause) {
+    return cause != null
+        && ((cause instanceof SSLException
+                && TLS_ALERT.matcher(String.valueOf(cause.getMessage())).find())
+            || isTlsAlert(cause.getCause()));
+  }
+
+  /** A failure to open an exchange. It is definite if the server has served none of its frames. */
+  private static final class Refused extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    final Status status;
+    final boolean definite;
+
+    Refused(Status status, String message, boolean definite) {
+      super(message, null, false, false);
+      this.status = status;
+      this.definite = definite;
+    }
+  }
+
+  // ---- frames
+
+  @Override
+  public @Nullable ByteString next(ByteBuf out) {
+    Call call;
+    GroupRequest request;
+    int type;
+    synchronized (this) {
+      Iterator<Call> queue = ready.iterator();
+      if (!queue.hasNext()) {
+        return null;
+      }
+      call = queue.next();
+      queue.remove();
+      request = call.unsent;
+      call.unsent = null;
+      type = calls.containsKey(call.id) ? Frames.NEXT : Frames.CANCEL;
+    }
+    if (request == null) {
+      return Frames.write(out, type, call.id, ByteString.EMPTY);
+    }
+    String present;
+    try {
+      present = settings.authorization().get();
+    } catch (RuntimeException e) {
+      remove(call.id);
+      call.complete(
+          GroupResponse.failure(
+              Status.NOT_RUNNING, false, "no authorization: " + Failures.text(e)));
+      return ByteString.EMPTY;
+    }
+    if (!Objects.equals(present, authorization)) {
+      authorization = present;
+      ByteString text = ByteString.copyFromUtf8(Objects.requireNonNullElse(present, ""));
+      out.writeBytes(Frames.write(out, Frames.AUTHORIZATION, 0, text).asReadOnlyByteBuffer());
+    }
+    return Frames.write(out, call.id, request);
+  }
+
+  @Override
+  public void paused(boolean idle) {
+    if (idle && uploading) {
+      uploading = false;
+      Objects.requireNonNull(writer).stop();
+      bodyComplete.tryEmitEmpty();
+    }
+  }
+
+  @Override
+  public boolean accept(int type, long id, long length) {
+    if (type != Frames.RESPONSE && (type != Frames.KEEPALIVE || length > 0)) {
+      throw new CorruptStreamException("a frame of type %d and %d bytes".formatted(type, length));
+    } else if (length <= MAX_RESPONSE_BYTES) {
+      return type == Frames.RESPONSE;
+    }
+    Call call = find(id);
+    if (call != null) {
+      call.cancel();
+      boolean command = call.kind == Kind.COMMAND;
+      // After an error, the sender would request the same response again.
+      call.complete(
+          GroupResponse.failure(
+              command ? Status.RESULT_UNAVAILABLE : Status.QUERY_FAILED,
+              command,
+              "response: %d bytes (expected: at most %d, which a larger heap raises)"
+                  .formatted(length, MAX_RESPONSE_BYTES)));
+    }
+    return false;
+  }
+
+  @Override
+  public void receive(int type, long id, byte[] payload) {
+    GroupResponse response = Frames.readResponse(payload);
+    Call call = find(id);
+    if (call == null) {
+      return;
+    } else if (call.kind == Kind.WATCH && response.isOk()) {
+      call.sink.next(response);
+      call.received();
+      return;
+    }
+    // Behind a load balancer, only another connection can reach another host.
+    boolean unfit =
+        call.kind == Kind.PING ? !response.isOk() : response.status() == Status.HOST_OVERLOADED;
+    synchronized (this) {
+      retired |= unfit && age >= RETIREMENT_TICKS;
+      remove(id);
+    }
+    call.complete(response);
+  }
+
+  private synchronized @Nullable Call find(long id) {
+    return calls.get(id);
+  }
+
+  private synchronized void remove(long id) {
+    ready.remove(calls.remove(id));
+  }
+
+  /** One request. Its mutable fields are guarded by the exchange. */
+  private final class Call {
+    final long id;
+    final Kind kind;
+    final FluxSink<GroupResponse> sink;
+    @Nullable GroupRequest unsent;
+    // The demand of a watch, and whether the server may send a value. The request asks for one.
+    private long demand;
+    private boolean asked = true;
+
+    Call(long id, GroupRequest request, FluxSink<GroupResponse> sink) {
+      this.id = id;
+      this.kind = request.kind();
+      this.unsent = request;
+      this.sink = sink;
+    }
+
+    boolean isSent() {
+      synchronized (ClientExchange.this) {
+        return unsent == null;
+      }
+    }
+
+    void complete(GroupResponse last) {
+      sink.next(last);
+      sink.complete();
+    }
+
+    void demand(long count) {
+      synchronized (ClientExchange.this) {
+        demand = Operators.addCap(demand, count);
+      }
+      askIfWanted();
+    }
+
+    void received() {
+      synchronized (ClientExchange.this) {
+        demand = Math.max(0, demand - 1);
+        asked = false;
+      }
+      askIfWanted();
+    }
+
+    private void askIfWanted() {
+      synchronized (ClientExchange.this) {
+        if (asked || demand == 0 || !calls.containsKey(id)) {
+          return;
+        }
+        asked = true;
+        ready.add(this);
+      }
+      wake();
+    }
+
+    void cancel() {
+      synchronized (ClientExchange.this) {
+        if (calls.remove(id) == null) {
+          return;
+        } else if (unsent == null) {
+          ready.add(this);
+        } else {
+          ready.remove(this);
+        }
+      }
+      if (settings.duplex()) {
+        wake();
+      } else {
+        close(new RaftwireException("the request was cancelled"));
+      }
+    }
+  }
+}
