@@ -9,7 +9,9 @@ import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
+import io.raftwire.ClientPort;
 import io.raftwire.GroupRequest;
+import io.raftwire.GroupResponse;
 import io.raftwire.GroupSpan;
 import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
@@ -29,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
@@ -64,6 +67,8 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
   private volatile @Nullable MemberId member;
   private volatile BiPredicate<MemberId, Direction> partitioned = (peer, direction) -> false;
   private final ConcurrentMap<Object, MeterSet> peers = new ConcurrentHashMap<>();
+  private volatile ClientMeters clients;
+  private boolean clientsStopped; // Guarded by this.
 
   private MicrometerRecorder(Builder builder) {
     this.registry = new SharedMeters(builder.registry);
@@ -79,7 +84,9 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
     this.observations = builder.observations;
     this.groupObservations = builder.groupObservations;
     this.transport = new MeterSet(registry, tags, Map.of());
+    this.clients = new ClientMeters(new MeterSet(registry, tags, Map.of()));
     if (!names.contains(MeterNames.RAFTWIRE)) {
+      clients.close();
       transport.close(); // etcd has no meters of this kind
     }
     transport.gaugeValue(RaftwireMeter.INBOUND_STALLED);
@@ -127,6 +134,27 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
   public GroupSpan span(
       PeerChannel channel, Direction direction, GroupRequest request, ContextView context) {
     return RequestObserver.span(groupObservations, channel, direction, request, context);
+  }
+
+  @Override
+  public void clientRequest(GroupRequest.Kind kind, GroupResponse.Status status) {
+    clients.requests(kind, status).increment();
+  }
+
+  @Override
+  public synchronized void clientLimit(
+      ClientPort.Resource resource, LongSupplier used, long limit) {
+    if (clientsStopped && names.contains(MeterNames.RAFTWIRE)) {
+      clients = new ClientMeters(new MeterSet(registry, tags, Map.of()));
+      clientsStopped = false;
+    }
+    clients.limit(resource, used, limit);
+  }
+
+  /** Removes the meters of the client port, until the port of another node or host is bound. */
+  synchronized void stopClients() {
+    clients.close();
+    clientsStopped = true;
   }
 
   @Override
@@ -201,6 +229,7 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
   @Override
   public void close() {
     transport.close();
+    stopClients();
     peers.values().forEach(MeterSet::close);
     peers.clear();
   }

@@ -171,6 +171,9 @@ public final class RaftHostMetrics implements HostRecorder {
 
   @Override
   public void stopped() {
+    if (transport instanceof MicrometerRecorder recorder) {
+      recorder.stopClients();
+    }
     host.health().stopped();
     meters.gaugeIfKnown(HostMeter.STOPPED_GROUPS, null);
     meters.gaugeIfKnown(HostMeter.AT_RISK_GROUPS, null);

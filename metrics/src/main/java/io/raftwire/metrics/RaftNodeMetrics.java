@@ -146,6 +146,9 @@ public final class RaftNodeMetrics implements NodeRecorder {
 
   @Override
   public void stopped() {
+    if (transport instanceof MicrometerRecorder recorder) {
+      recorder.stopClients();
+    }
     common.stopped();
     pending = 0;
   }

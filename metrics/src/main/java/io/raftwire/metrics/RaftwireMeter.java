@@ -9,10 +9,13 @@ import static io.raftwire.metrics.RaftwireTag.CERTIFICATE;
 import static io.raftwire.metrics.RaftwireTag.CHANNEL;
 import static io.raftwire.metrics.RaftwireTag.CLASS;
 import static io.raftwire.metrics.RaftwireTag.DIRECTION;
+import static io.raftwire.metrics.RaftwireTag.KIND;
 import static io.raftwire.metrics.RaftwireTag.MEMORY;
 import static io.raftwire.metrics.RaftwireTag.OUTCOME;
 import static io.raftwire.metrics.RaftwireTag.PEER;
 import static io.raftwire.metrics.RaftwireTag.REASON;
+import static io.raftwire.metrics.RaftwireTag.RESOURCE;
+import static io.raftwire.metrics.RaftwireTag.STATUS;
 
 import io.micrometer.common.docs.KeyName;
 import io.micrometer.core.instrument.Meter;
@@ -252,6 +255,28 @@ public enum RaftwireMeter implements DocumentedMeter {
       "seconds",
       "The peer's clock minus this member's; absent without a round-trip time",
       PEER),
+  /** Requests at the client port. */
+  CLIENT_REQUESTS(
+      "raftwire.client.requests",
+      COUNTER,
+      "requests",
+      "Commands, queries and watches to which the client port has responded, by status",
+      KIND,
+      STATUS),
+  /** What the client port uses. */
+  CLIENT_USED(
+      "raftwire.client.used",
+      GAUGE,
+      "",
+      "Connections, watches or bytes that the client port currently holds",
+      RESOURCE),
+  /** What the client port may use. */
+  CLIENT_LIMIT(
+      "raftwire.client.limit",
+      GAUGE,
+      "",
+      "Connections, watches or bytes at which the client port refuses more",
+      RESOURCE),
   /** Stalls of the inbound flux. */
   INBOUND_STALLS(
       "raftwire.inbound.stalls",

@@ -22,6 +22,10 @@ public enum RaftwireTag implements KeyName {
   CERTIFICATE("certificate"),
   /** What a request to a group asks for. See {@link io.raftwire.GroupRequest.Kind}. */
   KIND("kind"),
+  /** The status of a response, in lower case. See {@link io.raftwire.GroupResponse.Status}. */
+  STATUS("status"),
+  /** What a client port limits, in lower case. See {@link io.raftwire.ClientPort.Resource}. */
+  RESOURCE("resource"),
   /** The consistency of a read: {@code linearizable}, {@code lease} or {@code stale}. */
   CONSISTENCY("consistency"),
   /**

@@ -78,7 +78,7 @@ class GrafanaDashboardTest {
 
   private static List<String> units(String query) {
     boolean rate = query.contains("rate(") || query.contains("_per_second");
-    if (query.contains("_bytes")) {
+    if (query.contains("_bytes") || query.contains("resource=\"bytes\"")) {
       return List.of(rate ? "Bps" : "bytes");
     }
     if (query.contains("_seconds") && !query.matches("[^/]*_seconds_count[^/]*")) {

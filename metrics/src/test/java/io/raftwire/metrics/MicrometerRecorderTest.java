@@ -17,6 +17,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.buffer.PooledByteBufAllocator;
+import io.raftwire.ClientPort;
 import io.raftwire.DropReason;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
@@ -53,6 +54,7 @@ class MicrometerRecorderTest {
     PeerRecorder peer = recorder.peer(LOCAL, PEER);
     Traffic.reportLanes(peer);
     Traffic.reportAllEvents(peer);
+    recorder.clientLimit(ClientPort.Resource.WATCHES, () -> 1, 2);
     recorder.inboundStallBegan();
     recorder.inboundStalled(Duration.ofMillis(5));
     if (names == MeterNames.RAFTWIRE) {
@@ -100,6 +102,9 @@ class MicrometerRecorderTest {
           meter == RaftwireMeter.BUFFER_MEMORY
               || meter == RaftwireMeter.CERTIFICATE_EXPIRY
               || meter == RaftwireMeter.CERTIFICATE_VALIDITY
+              || meter == RaftwireMeter.CLIENT_LIMIT
+              || meter == RaftwireMeter.CLIENT_REQUESTS
+              || meter == RaftwireMeter.CLIENT_USED
               || meter == RaftwireMeter.CLOCK_DIFFERENCE
               || meter == RaftwireMeter.COMPRESSION_SAVED_BYTES
               || meter == RaftwireMeter.PEER_ROUND_TRIP

@@ -8,8 +8,11 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.raftwire.ClientPort;
 import io.raftwire.ClusterId;
 import io.raftwire.DirectorySnapshotStore;
+import io.raftwire.GroupRequest;
+import io.raftwire.GroupResponse;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
@@ -100,6 +103,8 @@ class PrometheusInteropTest {
 
         Dashboard dashboard = new Dashboard(prometheus);
         dashboard.expand("Members of a node");
+        dashboard.expand("Client port");
+        one.recorder.clientRequest(GroupRequest.Kind.QUERY, GroupResponse.Status.TIMEOUT);
         await("every panel has data, and a single failure is visible")
             .atMost(TIMEOUT)
             .pollInterval(Duration.ofMillis(500))
@@ -108,6 +113,9 @@ class PrometheusInteropTest {
                   one.transport.sendSnapshot(snapshot(), body(200_000)).block(TIMEOUT);
                   assertThat(dashboard.panelsWithoutData()).isEmpty();
                   assertThat(dashboard.nonZeroPanels()).contains("Snapshot failures by reason");
+                  assertThat(dashboard.samples("Client requests by status"))
+                      .extracting(sample -> sample.labels().get("status"))
+                      .containsExactlyInAnyOrder("ok", "timeout");
                   assertThat(dashboard.samples("Last contact with the leader")).hasSize(2);
                 });
         assertRulesAreHealthyAndUseExistingMeters(prometheus);
@@ -377,6 +385,9 @@ class PrometheusInteropTest {
       node.cluster(id, () -> new ClusterStatus(Optional.of(id), 1, 1, members));
       recorder = MicrometerRecorder.builder(registry).build();
       recorder.certificateExpires(Instant.now().plus(Duration.ofHours(20)), Duration.ofDays(1));
+      for (ClientPort.Resource resource : ClientPort.Resource.values()) {
+        recorder.clientLimit(resource, () -> 1, 2); // there is no client port to do this
+      }
       Files.createDirectories(directory);
       RaftHttpTransport next =
           RaftHttpTransport.create(

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.MockClock;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.raftwire.ClientPort;
 import io.raftwire.MemberId;
 import io.raftwire.PeerRecorder;
 import io.raftwire.raft.RaftRole;
@@ -172,6 +173,7 @@ class RaftNodeMetricsTest {
     metrics.clocks(Optional.of(Duration.ZERO), Duration.ZERO);
     metrics.status(LEADER);
     metrics.followerLag(0);
+    metrics.transport().clientLimit(ClientPort.Resource.WATCHES, () -> 1, 2);
 
     String dashboard;
     try (InputStream in =

@@ -14,6 +14,7 @@ const SENT = 'raftwire.sent.wire.bytes';
 const RECEIVED = 'raftwire.received.wire.bytes';
 const SAVED = 'raftwire.compression.saved.bytes';
 const DROPPED = 'raftwire.dropped.messages';
+const REQUESTS = 'raftwire.client.requests';
 const COMMITTED = 'etcd.server.proposals.committed';
 const CHANNELS = ['msgapp', 'message', 'pipeline', 'snapshot', 'probe', 'control', 'forward', 'client'];
 const NON_PEERS = {unknown: 'others', clients: 'clients'};
@@ -186,6 +187,28 @@ function traffic() {
     grid('halves',
       chart('Bytes sent', bytesPerSecond, rates(SENT), {height: 180, stacked: true}),
       chart('Bytes received', bytesPerSecond, rates(RECEIVED), {height: 180, stacked: true})));
+}
+
+function clients() {
+  const use = (resource, title, format) => tile('client-' + resource, title, ({meters}) => {
+    const [used, limit] = ['used', 'limit'].map(name => meters.now('raftwire.client.' + name, {resource}));
+    return {value: format(used), detail: `of ${format(limit)}`, tone: limit !== null && (used >= limit ? 'bad' : used >= 0.8 * limit && 'warn')};
+  });
+  // Every status has counters from the start, so only those that have occurred get a line.
+  const statuses = ({meters}) => [{status: 'ok'}, ...meters.groups([REQUESTS], ['status']).filter(tags => tags.status !== 'ok')]
+    .map(tags => ({label: tags.status, values: meters.rates(REQUESTS, tags)}))
+    .filter((line, i) => i === 0 || line.values.some(rate => rate > 0));
+  return section('Clients', ({meters}) => meters.now(REQUESTS) !== null,
+    grid('halves',
+      grid('quarters',
+        tile('client-requests', 'Requests', ({meters}) => ({
+          value: perSecond(meters.rate(REQUESTS)),
+          detail: `${count(meters.now(REQUESTS) - meters.now(REQUESTS, {status: 'ok'}))} of ${count(meters.now(REQUESTS))} failed`,
+        })),
+        use('connections', 'Connections', count),
+        use('watches', 'Watches', count),
+        use('bytes', 'Pending bytes', bytes)),
+      chart('Requests by status', perSecond, statuses)));
 }
 
 function clusterSection() {
@@ -385,9 +408,9 @@ export function start(extension = {}) {
   const root = make('div', {id: 'dashboard'});
   document.querySelector('main').prepend(notice, root);
   const layouts = {
-    transport: () => [traffic(), clusterSection(), queues(), section('Peers', undefined, grid('wide-narrow', linksTable(extension), timeline()))],
-    node: () => [traffic(), clusterSection(), node(extension), queues()],
-    host: () => [traffic(), clusterSection(), host(extension), queues()],
+    transport: () => [traffic(), clients(), clusterSection(), queues(), section('Peers', undefined, grid('wide-narrow', linksTable(extension), timeline()))],
+    node: () => [traffic(), clients(), clusterSection(), node(extension), queues()],
+    host: () => [traffic(), clients(), clusterSection(), host(extension), queues()],
   };
   const cluster = new Cluster();
   let parts = [];
