@@ -70,7 +70,6 @@ final class MeterSampler {
           "raftwire.node.proposal.duration",
           "raftwire.host.groups",
           "raftwire.host.leaders",
-          "raftwire.host.peer.leaders",
           "raftwire.host.leaderless.groups",
           "raftwire.host.quiescent.groups",
           "raftwire.host.busiest.group",

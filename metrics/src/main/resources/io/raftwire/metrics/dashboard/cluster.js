@@ -8,6 +8,7 @@ import {bytes, bytesPerSecond, count, make, rows, seconds, set} from './dom.js';
 const FRESH_MILLIS = 4000;
 const RATE_SAMPLES = 4;
 const MAX_LINKS = 128;
+const MIN_COLUMN_PIXELS = 76;
 const FLOWING = ['connected', 'saturated'];
 const EXPLANATIONS = {
   'connected': 'The sender is connected to the receiver.',
@@ -152,11 +153,12 @@ export function moveRows({cluster, titleOf}) {
   }));
 }
 
-/** The matrix of who sends how much to whom. */
+/** The matrix of who sends how much to whom. If its columns do not fit, each sender's cells wrap and name their receivers. */
 export function matrix() {
   const [head, body] = [make('tr'), make('tbody')];
+  const element = make('div', {}, make('table', {id: 'matrix'}, make('thead', {}, head), body));
   return {
-    element: make('div', {class: 'scroll', tabindex: 0}, make('table', {id: 'matrix'}, make('thead', {}, head), body)),
+    element,
     show({cluster, titleOf}) {
       rows(head, ['', ...cluster.ids], id => id, () => make('th', {scope: 'col'}), (cell, id) => set(cell, id ? `to ${titleOf(id)}` : ''));
       rows(body, cluster.ids, id => id, () => make('tr'), (row, from) => rows(row, ['', ...cluster.ids], to => to,
@@ -168,10 +170,12 @@ export function matrix() {
           const {state} = link;
           const flows = FLOWING.includes(state);
           cell.dataset.state = state;
+          cell.dataset.to = `to ${titleOf(to)}`;
           cell.title = EXPLANATIONS[state] ?? '';
           set(cell.firstChild, flows ? bytesPerSecond(link.rate) : state);
           set(cell.lastChild, !flows ? '' : [state === 'saturated' && state, seconds(link.rtt), link.saved > 0 && `${bytes(link.saved)} saved`].filter(Boolean).join(', '));
         }));
+      element.classList.toggle('wrapped', element.clientWidth < MIN_COLUMN_PIXELS * (cluster.ids.length + 1));
     },
   };
 }

@@ -347,10 +347,12 @@ function host(extension) {
       number('failed', 'Failed', 'raftwire.host.failed.groups', 'stopped by an error', 'bad'),
       pending()),
     grid('thirds',
-      card('Leaders per host', table('leaders', ['Host', 'Leaders'], '', ({meters, links, titleOf}) => {
-        const peers = new Set([...links.filter(link => link.state !== 'not a peer').map(link => link.filter), ...meters.groups(['raftwire.host.peer.leaders'], ['peer'])].map(({peer}) => peer));
-        const hosts = [['this host', meters.now('raftwire.host.leaders')], ...[...peers].map(peer => [titleOf(peer), meters.now('raftwire.host.peer.leaders', {peer}) ?? 0])];
-        return hosts.map(([key, led]) => ({key, kind: 'bar', share: led / meters.now('raftwire.host.groups'), cells: [key, count(led)]}));
+      card('Leaders per host', table('leaders', ['Host', 'Leaders'], '', ({meters, cluster, titleOf}) => {
+        // This host knows only the leaders of its own groups, so each host's report decides, as in the table of members.
+        const reported = id => cluster.report(id)?.gauges['host.leaders'];
+        const hosts = [['this host', reported(cluster.local) ?? meters.now('raftwire.host.leaders')], ...cluster.ids.filter(id => id !== cluster.local).map(id => [titleOf(id), reported(id)])];
+        const max = Math.max(...hosts.map(([, led]) => led ?? 0));
+        return hosts.map(([key, led]) => ({key, kind: 'bar', share: led / max, cells: [key, count(led)]}));
       }, bar)),
       busiest('Busiest groups: sent', 'send'),
       busiest('Busiest groups: received', 'receive')),

@@ -22,7 +22,10 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.raftwire.ClientPort.Resource;
 import io.raftwire.ClusterId;
+import io.raftwire.GroupRequest.Kind;
+import io.raftwire.GroupResponse.Status;
 import io.raftwire.MemberId;
 import io.raftwire.Payloads;
 import io.raftwire.PeerUrl;
@@ -44,6 +47,7 @@ import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
@@ -62,6 +66,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -72,6 +77,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -405,6 +412,114 @@ class DashboardInteropTest {
         new Page.ScreenshotOptions().setPath(Path.of("target", "two-dead.png")).setFullPage(true));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {6, 12})
+  void theMatrixShowsAllHostsAtAnyWidth(int size) {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    RaftHost<String, String, Discard> first = hostsWithTwelveGroups(size, registry).get(0);
+    // Rates in KiB/s are long enough to wrap, which makes the rows taller.
+    var load =
+        Flux.range(0, 12)
+            .flatMap(group -> first.group(group).propose("x".repeat(10_000)).onErrorComplete())
+            .then(Mono.delay(Duration.ofMillis(500)))
+            .repeat()
+            .subscribe();
+    resources.push(load::dispose);
+    Page page = open(dashboard(registry).serve(0), 1400, ColorScheme.LIGHT);
+    assertThat(page.locator("#matrix td[data-state=connected]")).hasCount(size * (size - 1));
+    for (int from = 1; from <= size; from++) {
+      assertThat(page.locator("#matrix tbody tr").nth(from - 1)).containsText("KiB/s");
+    }
+
+    // An element that is scrolled out of its box still counts as visible for Playwright.
+    String clipped =
+        """
+        () => ['matrix', 'members', 'leaders'].filter(id => {
+          const box = document.getElementById(id).parentElement;
+          return box.scrollHeight > box.clientHeight || id !== 'members' && box.scrollWidth > box.clientWidth
+            || [...box.querySelectorAll('#matrix td')].some(cell => cell.scrollWidth > cell.clientWidth);
+        })\
+        """;
+    for (int width : List.of(1400, 1100, 800, 360)) {
+      page.setViewportSize(width, 844);
+      await()
+          .pollInSameThread()
+          .atMost(SOON)
+          .untilAsserted(
+              () -> {
+                assertThat(page.evaluate(clipped)).as("clipped at %d", width).isEqualTo(List.of());
+                assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(width);
+              });
+      Path file = Path.of("target", size + "-hosts-" + width + ".png");
+      page.screenshot(new Page.ScreenshotOptions().setPath(file).setFullPage(true));
+    }
+  }
+
+  @Test
+  void theLeadersPerHostIncludeGroupsWithoutALocalReplica() {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    List<RaftHost<String, String, Discard>> hosts = hostsWithTwelveGroups(6, registry);
+    Page page = open(dashboard(registry).serve(0), 1400, ColorScheme.LIGHT);
+
+    await()
+        .pollInSameThread()
+        .atMost(SOON)
+        .untilAsserted(
+            () -> {
+              List<Long> led = hosts.stream().map(DashboardInteropTest::leaders).toList();
+              assertThat(led.stream().mapToLong(Long::longValue).sum()).isEqualTo(12);
+              assertThat(page.locator("#members tbody td:nth-child(4)").allTextContents())
+                  .map(role -> role.replaceAll(" of .*", ""))
+                  .isEqualTo(led.stream().map(groups -> "leads " + groups).toList());
+              assertThat(page.locator("#leaders td").allTextContents())
+                  .isEqualTo(led.stream().map(String::valueOf).toList());
+            });
+
+    hosts.get(5).kill().block(SOON);
+    assertThat(page.locator("#leaders tbody tr").last()).hasText("host 6–");
+  }
+
+  private static long leaders(RaftHost<String, String, Discard> host) {
+    return IntStream.range(0, 12)
+        .filter(group -> host.replica(group).filter(node -> node.status().isLeader()).isPresent())
+        .count();
+  }
+
+  /** Each group has three replicas. The first host records in the registry. */
+  private List<RaftHost<String, String, Discard>> hostsWithTwelveGroups(
+      int size, MeterRegistry registry) {
+    List<String> urls =
+        Stream.generate(() -> "http://127.0.0.1:" + Program.freePort()).limit(size).toList();
+    List<RaftHost<String, String, Discard>> hosts = new ArrayList<>();
+    for (int id = 1; id <= size; id++) {
+      RaftHost<String, String, Discard> host =
+          RaftHost.builder(MemberId.of(id), group -> new Discard(), Codec.STRING, Codec.STRING)
+              .directory(directory.resolve("host-" + id))
+              .url(urls.get(id - 1))
+              .initialMembers(String.join(",", urls))
+              .electionTimeout(Duration.ofSeconds(3))
+              .transport(RaftHttpTransport::multiplex)
+              .recorder(RaftwireMetrics.ofHost(id == 1 ? registry : new SimpleMeterRegistry()))
+              .build();
+      resources.push(() -> host.kill().block(SOON));
+      hosts.add(host);
+    }
+    RaftHost<String, String, Discard> first = hosts.get(0);
+    Flux.fromIterable(hosts)
+        .flatMap(RaftHost::start)
+        .then(first.found().retryWhen(AFTER_PAUSE))
+        .thenMany(Flux.range(0, 12))
+        .flatMap(
+            group ->
+                first
+                    .createGroup(
+                        group,
+                        ids(group % size + 1, (group + 1) % size + 1, (group + 2) % size + 1))
+                    .retryWhen(AFTER_PAUSE))
+        .blockLast(SOON.multipliedBy(3));
+    return hosts;
+  }
+
   @Test
   void aHostForwardsTheRequestsOfAClient() {
     MeterRegistry registry = new SimpleMeterRegistry();
@@ -443,6 +558,40 @@ class DashboardInteropTest {
     assertTotals(page, registry);
     page.screenshot(
         new Page.ScreenshotOptions().setPath(Path.of("target", "clients.png")).setFullPage(true));
+  }
+
+  @Test
+  void onlyAMemberWithAClientPortShowsRequestsAndLimits() {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    HostRecorder recorder = RaftwireMetrics.ofHost(registry);
+    Page page = open(dashboard(registry).serve(0), 1400, ColorScheme.LIGHT);
+    assertThat(page.locator("#groups strong")).hasText("0");
+    assertThat(page.locator("#client-requests")).isHidden();
+
+    AtomicLong watches = new AtomicLong(3);
+    recorder.transport().clientLimit(Resource.CONNECTIONS, () -> 900, 1024);
+    recorder.transport().clientLimit(Resource.WATCHES, watches::get, 768);
+    recorder.transport().clientLimit(Resource.BYTES, () -> 2048, 64 << 20);
+    assertThat(page.locator("#client-connections")).hasText("Connections900of 1,024");
+    assertThat(page.locator("#client-connections")).hasAttribute("data-tone", "warn");
+    assertThat(page.locator("#client-watches")).hasText("Watches3of 768");
+    assertThat(page.locator("#client-watches")).hasAttribute("data-tone", "plain");
+    assertThat(page.locator("#client-bytes")).hasText("Pending bytes2 KiBof 64 MiB");
+
+    watches.set(768);
+    recorder.transport().clientRequest(Kind.COMMAND, Status.OK);
+    recorder.transport().clientRequest(Kind.QUERY, Status.OK);
+    recorder.transport().clientRequest(Kind.WATCH, Status.OVERLOADED);
+    assertThat(page.locator("#client-watches")).hasAttribute("data-tone", "bad");
+    assertThat(page.locator("#client-requests span")).hasText("1 of 3 failed");
+    assertThat(page.locator("figure", text("Requests by status")).locator(".legend li"))
+        .containsText(new String[] {"ok: ", "overloaded: "});
+    assertThat(page.locator("figure", text("Requests by status")).locator(".legend li"))
+        .hasCount(2);
+    page.screenshot(new Page.ScreenshotOptions().setPath(Path.of("target", "client-port.png")));
+
+    recorder.stopped();
+    assertThat(page.locator("#client-requests")).isHidden();
   }
 
   private static Set<MemberId> ids(int... hosts) {
