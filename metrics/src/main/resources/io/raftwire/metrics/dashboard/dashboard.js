@@ -14,6 +14,7 @@ const SENT = 'raftwire.sent.wire.bytes';
 const RECEIVED = 'raftwire.received.wire.bytes';
 const SAVED = 'raftwire.compression.saved.bytes';
 const DROPPED = 'raftwire.dropped.messages';
+const REQUESTS = 'raftwire.client.requests';
 const COMMITTED = 'etcd.server.proposals.committed';
 const CHANNELS = ['msgapp', 'message', 'pipeline', 'snapshot', 'probe', 'control', 'forward', 'client'];
 const NON_PEERS = {unknown: 'others', clients: 'clients'};
@@ -188,6 +189,28 @@ function traffic() {
       chart('Bytes received', bytesPerSecond, rates(RECEIVED), {height: 180, stacked: true})));
 }
 
+function clients() {
+  const use = (resource, title, format) => tile('client-' + resource, title, ({meters}) => {
+    const [used, limit] = ['used', 'limit'].map(name => meters.now('raftwire.client.' + name, {resource}));
+    return {value: format(used), detail: `of ${format(limit)}`, tone: limit !== null && (used >= limit ? 'bad' : used >= 0.8 * limit && 'warn')};
+  });
+  // Every status has counters from the start, so only those that have occurred get a line.
+  const statuses = ({meters}) => [{status: 'ok'}, ...meters.groups([REQUESTS], ['status']).filter(tags => tags.status !== 'ok')]
+    .map(tags => ({label: tags.status, values: meters.rates(REQUESTS, tags)}))
+    .filter((line, i) => i === 0 || line.values.some(rate => rate > 0));
+  return section('Clients', ({meters}) => meters.now(REQUESTS) !== null,
+    grid('halves',
+      grid('quarters',
+        tile('client-requests', 'Requests', ({meters}) => ({
+          value: perSecond(meters.rate(REQUESTS)),
+          detail: `${count(meters.now(REQUESTS) - meters.now(REQUESTS, {status: 'ok'}))} of ${count(meters.now(REQUESTS))} failed`,
+        })),
+        use('connections', 'Connections', count),
+        use('watches', 'Watches', count),
+        use('bytes', 'Pending bytes', bytes)),
+      chart('Requests by status', perSecond, statuses)));
+}
+
 function clusterSection() {
   const groups = (id, name, tone, some, none) => {
     const element = make('p', {id});
@@ -324,10 +347,12 @@ function host(extension) {
       number('failed', 'Failed', 'raftwire.host.failed.groups', 'stopped by an error', 'bad'),
       pending()),
     grid('thirds',
-      card('Leaders per host', table('leaders', ['Host', 'Leaders'], '', ({meters, links, titleOf}) => {
-        const peers = new Set([...links.filter(link => link.state !== 'not a peer').map(link => link.filter), ...meters.groups(['raftwire.host.peer.leaders'], ['peer'])].map(({peer}) => peer));
-        const hosts = [['this host', meters.now('raftwire.host.leaders')], ...[...peers].map(peer => [titleOf(peer), meters.now('raftwire.host.peer.leaders', {peer}) ?? 0])];
-        return hosts.map(([key, led]) => ({key, kind: 'bar', share: led / meters.now('raftwire.host.groups'), cells: [key, count(led)]}));
+      card('Leaders per host', table('leaders', ['Host', 'Leaders'], '', ({meters, cluster, titleOf}) => {
+        // This host knows only the leaders of its own groups, so each host's report decides, as in the table of members.
+        const reported = id => cluster.report(id)?.gauges['host.leaders'];
+        const hosts = [['this host', reported(cluster.local) ?? meters.now('raftwire.host.leaders')], ...cluster.ids.filter(id => id !== cluster.local).map(id => [titleOf(id), reported(id)])];
+        const max = Math.max(...hosts.map(([, led]) => led ?? 0));
+        return hosts.map(([key, led]) => ({key, kind: 'bar', share: led / max, cells: [key, count(led)]}));
       }, bar)),
       busiest('Busiest groups: sent', 'send'),
       busiest('Busiest groups: received', 'receive')),
@@ -385,9 +410,9 @@ export function start(extension = {}) {
   const root = make('div', {id: 'dashboard'});
   document.querySelector('main').prepend(notice, root);
   const layouts = {
-    transport: () => [traffic(), clusterSection(), queues(), section('Peers', undefined, grid('wide-narrow', linksTable(extension), timeline()))],
-    node: () => [traffic(), clusterSection(), node(extension), queues()],
-    host: () => [traffic(), clusterSection(), host(extension), queues()],
+    transport: () => [traffic(), clients(), clusterSection(), queues(), section('Peers', undefined, grid('wide-narrow', linksTable(extension), timeline()))],
+    node: () => [traffic(), clients(), clusterSection(), node(extension), queues()],
+    host: () => [traffic(), clients(), clusterSection(), host(extension), queues()],
   };
   const cluster = new Cluster();
   let parts = [];
