@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.bench.node;
 
+import io.raftwire.examples.bench.node.Cluster.Operation;
 import io.raftwire.examples.bench.node.Processes.Measurement;
 import io.raftwire.examples.bench.node.Workspace.Jvm;
 import java.io.IOException;
@@ -11,15 +12,15 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import picocli.CommandLine.Command;
 
-/** Measures the proposals of a client in a process of its own. */
+/** Measures the commands and reads of a client in a process of its own. */
 @Command(
     name = "client",
     description = {
       "Measures the remote clients of Raftwire, SOFAJRaft and Ratis under the same workload.",
       "",
       "Each contender has the process of the node benchmark, and a second one with its client,"
-          + " which sends commands of 128 bytes to the leader. With 1 in flight, Raftwire's local"
-          + " proposal and the round trip of a PING are also measured. A failed command aborts the"
+          + " which sends commands of 128 bytes or linearizable reads to the leader. With 1 command in flight, Raftwire's local"
+          + " proposal and the round trip of a PING are also measured. A failed request aborts the"
           + " run, and so does a member that has not applied as many as were acknowledged. The"
           + " defaults take about four minutes.",
       ""
@@ -47,9 +48,10 @@ public final class ClientCommand extends RoundsCommand {
   }
 
   @Override
-  void after(Processes processes, int concurrency, Measurement remote, boolean counted)
+  void after(Processes processes, Workload workload, Measurement remote, boolean counted)
       throws IOException, InterruptedException {
-    if (processes.library() == Library.RAFTWIRE && concurrency == 1) {
+    if (processes.library() == Library.RAFTWIRE
+        && workload.equals(new Workload(Operation.COMMANDS, 1))) {
       Measurement local = processes.local(MILLIS);
       Measurement ping = processes.ping(MILLIS);
       if (counted) {
@@ -62,7 +64,7 @@ public final class ClientCommand extends RoundsCommand {
   public Integer call() throws IOException, InterruptedException {
     int status = super.call();
     if (!latencies.isEmpty()) {
-      System.out.printf("%nRaftwire with 1 in flight, medians of the rounds' p50:%n%n");
+      System.out.printf("%nRaftwire with 1 command in flight, medians of the rounds' p50:%n%n");
       System.out.println("| | Median | In each round |");
       System.out.println("|---|---|---|");
       print("remote command, ms", Latencies::remote);

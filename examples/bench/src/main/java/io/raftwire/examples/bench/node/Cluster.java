@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -20,17 +21,17 @@ interface Cluster {
   /** Starts the lines of standard output that are responses; libraries and agents print others. */
   String RESPONSE = "response: ";
 
-  /** Returns the leader, if one is ready for proposals. */
-  Optional<Proposer> leader();
+  /** Returns the leader, if one is ready. Each "proposal" to it performs the operation. */
+  Optional<Proposer> leader(Operation operation);
 
   /** Returns the number of commands that each member in this JVM has applied. */
   List<Long> applied();
 
   /** Waits up to a minute for a leader. */
-  default Proposer awaitLeader() throws IOException, InterruptedException {
+  default Proposer awaitLeader(Operation operation) throws IOException, InterruptedException {
     long start = System.nanoTime();
     while (System.nanoTime() - start < TimeUnit.MINUTES.toNanos(1)) {
-      Optional<Proposer> leader = leader();
+      Optional<Proposer> leader = leader(operation);
       if (leader.isPresent()) {
         return leader.get();
       }
@@ -39,10 +40,14 @@ interface Cluster {
     throw new IOException("no leader was elected within a minute");
   }
 
-  /** Responds to {@code load IN_FLIGHT MILLISECONDS}, and to {@code applied}. */
+  /**
+   * Responds to {@code commands IN_FLIGHT MILLISECONDS}, to {@code reads} with the same arguments,
+   * and to {@code applied}.
+   */
   default String respond(String... request) throws IOException, InterruptedException {
     return switch (request[0]) {
-      case "load" -> load(awaitLeader(), request);
+      case "commands" -> load(awaitLeader(Operation.COMMANDS), request);
+      case "reads" -> load(awaitLeader(Operation.READS), request);
       case "applied" -> applied().stream().map(String::valueOf).collect(Collectors.joining(" "));
       default -> throw new IOException("unknown request: " + request[0]);
     };
@@ -70,7 +75,7 @@ interface Cluster {
     try {
       List<Integer> ports = Arrays.stream(args).skip(1).map(Integer::valueOf).toList();
       Cluster cluster = factory.start(Path.of(args[0]), ports);
-      cluster.awaitLeader();
+      cluster.awaitLeader(Operation.COMMANDS);
       System.out.println(RESPONSE + "ready");
       BufferedReader input =
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -81,6 +86,17 @@ interface Cluster {
     } catch (Throwable e) { // the libraries' threads would keep the process alive
       e.printStackTrace(System.err);
       System.exit(1);
+    }
+  }
+
+  /** What a load consists of. A read is linearizable, and returns the count. */
+  enum Operation {
+    COMMANDS,
+    READS;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
     }
   }
 

@@ -64,7 +64,7 @@ final class FailoverCommand implements Callable<Integer> {
                 workspace.directory(),
                 workspace.ports(3),
                 builder -> builder.electionTimeout(ELECTION_TIMEOUT))) {
-      Load load = Load.start(cluster.awaitLeader(), 1, Load.BYTES);
+      Load load = Load.start(cluster.awaitLeader(Cluster.Operation.COMMANDS), 1, Load.BYTES);
       Thread.sleep(warmup * 1000L);
       load.stop();
       for (int trial = 1; trial <= trials; trial++) {
@@ -86,7 +86,7 @@ final class FailoverCommand implements Callable<Integer> {
   private static double pauseMillis(
       RaftwireCluster cluster, Function<RaftNode<?, ?, ?>, Mono<Void>> terminate)
       throws IOException, InterruptedException {
-    cluster.awaitLeader();
+    cluster.awaitLeader(Cluster.Operation.COMMANDS);
     List<RaftNode<ByteString, Long, Counter>> nodes = new ArrayList<>(cluster.nodes());
     nodes.forEach(node -> node.readIndex().block()); // the restarted member has caught up
     RaftNode<ByteString, Long, Counter> leader =
@@ -98,7 +98,7 @@ final class FailoverCommand implements Callable<Integer> {
     Load load = Load.start(RaftwireCluster.proposer(follower), 1, Load.BYTES);
     Thread.sleep(random.nextLong(500, 600)); // anywhere between two ticks
     terminate.apply(leader).block();
-    cluster.awaitLeader();
+    cluster.awaitLeader(Cluster.Operation.COMMANDS);
     Thread.sleep(200);
     Load.Result result = load.stop();
     cluster.restart(leader);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.bench.node;
 
+import io.raftwire.examples.bench.node.Cluster.Operation;
 import io.raftwire.examples.bench.node.Workspace.Jvm;
 import java.io.IOException;
 import java.util.Collections;
@@ -29,13 +30,14 @@ final class Processes {
     return members.library();
   }
 
-  Measurement load(int inFlight, long millis) throws IOException, InterruptedException {
-    return measure(proposer, "load", inFlight, millis);
+  Measurement load(Operation operation, int inFlight, long millis)
+      throws IOException, InterruptedException {
+    return measure(proposer, operation.toString(), inFlight, millis);
   }
 
   /** Proposes one command at a time in the members' own process. */
   Measurement local(long millis) throws IOException, InterruptedException {
-    return measure(members, "load", 1, millis);
+    return measure(members, "commands", 1, millis);
   }
 
   /** Sends one PING at a time from Raftwire's client. */
@@ -50,7 +52,7 @@ final class Processes {
     long[] response = jvm.receive().stream().mapToLong(Long::parseLong).toArray();
     Thread.sleep(SETTLE_MILLIS);
     long count = response[0];
-    acknowledged += request.equals("load") ? count : 0;
+    acknowledged += request.equals("commands") ? count : 0;
     return new Measurement(
         count * 1e9 / response[1],
         response[2] / 1e6,

@@ -9,8 +9,6 @@ import io.raftwire.GroupRequest;
 import io.raftwire.GroupResponse;
 import io.raftwire.PeerUrl;
 import io.raftwire.http.RaftHttpConnector;
-import io.raftwire.raft.client.Codec;
-import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.client.RaftGroup;
 import java.io.IOException;
@@ -23,16 +21,12 @@ final class RaftwireClient implements Cluster {
 
   private final GroupConnector connector = RaftHttpConnector.create();
   private final PeerUrl url;
-  private final RaftGroup<ByteString, Long, Void, Void> group;
+  private final RaftGroup<ByteString, Long, Long, Long> group;
 
   private RaftwireClient(String url) {
     this.url = PeerUrl.parse(url);
     group =
-        RaftClient.builder(Codecs.withoutQueries(Codec.BYTES, Codec.LONG))
-            .urls(url)
-            .connector(connector)
-            .build()
-            .group(0);
+        RaftClient.builder(RaftwireCluster.CODECS).urls(url).connector(connector).build().group(0);
   }
 
   /** Runs the client's process; see {@link Cluster#serve}. */
@@ -42,7 +36,12 @@ final class RaftwireClient implements Cluster {
   }
 
   @Override
-  public Optional<Proposer> leader() {
+  public Optional<Proposer> leader(Operation operation) {
+    if (operation == Operation.READS) {
+      return Optional.of(
+          (unused, onSuccess, onFailure) ->
+              group.read(0L).subscribe(count -> onSuccess.run(), onFailure));
+    }
     return Optional.of(
         (command, onSuccess, onFailure) ->
             group
@@ -55,7 +54,7 @@ final class RaftwireClient implements Cluster {
     return List.of();
   }
 
-  /** Also responds to {@code ping}, which is like {@code load} with a PING for each command. */
+  /** Also responds to {@code ping}, which is like {@code commands} with a PING for each command. */
   @Override
   public String respond(String... request) throws IOException, InterruptedException {
     return request[0].equals("ping")

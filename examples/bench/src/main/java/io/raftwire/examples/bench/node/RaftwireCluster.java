@@ -9,6 +9,8 @@ import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.Codecs;
+import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.StateMachine;
@@ -26,6 +28,9 @@ import reactor.core.publisher.Flux;
 
 /** Raftwire's nodes over HTTP. */
 final class RaftwireCluster implements Cluster, AutoCloseable {
+
+  static final Codecs<ByteString, Long, Long, Long> CODECS =
+      new Codecs<>(Codec.BYTES, Codec.LONG, Codec.LONG, Codec.LONG);
 
   private final Path directory;
   private final Consumer<RaftNodeBuilder<?, ?, ?>> settings;
@@ -71,7 +76,7 @@ final class RaftwireCluster implements Cluster, AutoCloseable {
 
   private RaftNode<ByteString, Long, Counter> build(MemberId id) {
     RaftNodeBuilder<ByteString, Long, Counter> builder =
-        RaftNode.builder(id, new Counter(), Codec.BYTES, Codec.LONG)
+        RaftNode.builder(id, new Counter(), CODECS)
             .directory(directory.resolve("member-" + id))
             .initialMembers(members)
             .transport(RaftHttpTransport.factory());
@@ -95,8 +100,8 @@ final class RaftwireCluster implements Cluster, AutoCloseable {
   }
 
   @Override
-  public Optional<Proposer> leader() {
-    return leaderNode().map(RaftwireCluster::proposer);
+  public Optional<Proposer> leader(Operation operation) {
+    return leaderNode().map(node -> operation == Operation.READS ? reader(node) : proposer(node));
   }
 
   @Override
@@ -113,13 +118,18 @@ final class RaftwireCluster implements Cluster, AutoCloseable {
             .subscribe(count -> onSuccess.run(), onFailure);
   }
 
+  private static Proposer reader(RaftNode<ByteString, Long, Counter> node) {
+    return (unused, onSuccess, onFailure) ->
+        node.read(Counter::count).subscribe(count -> onSuccess.run(), onFailure);
+  }
+
   @Override
   public void close() {
     nodes.forEach(node -> node.stop().block());
   }
 
-  /** Counts the commands. */
-  static final class Counter implements StateMachine<ByteString, Long> {
+  /** Counts the commands. Every query returns the count. */
+  static final class Counter implements StateMachine<ByteString, Long>, Queryable<Long, Long> {
 
     private long count;
 
@@ -130,6 +140,11 @@ final class RaftwireCluster implements Cluster, AutoCloseable {
     @Override
     public Long apply(ByteString command, Context context) {
       return ++count;
+    }
+
+    @Override
+    public Long query(Long unused) {
+      return count;
     }
 
     @Override

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.bench.node;
 
+import io.raftwire.examples.bench.node.Cluster.Operation;
 import io.raftwire.examples.bench.node.Processes.Measurement;
 import io.raftwire.examples.bench.node.Workspace.Jvm;
 import java.io.IOException;
@@ -33,10 +34,17 @@ abstract class RoundsCommand implements Callable<Integer> {
   private Set<Library> contenders = EnumSet.range(Library.RAFTWIRE, Library.RATIS);
 
   @Option(
+      names = "--operations",
+      split = ",",
+      paramLabel = "NAME",
+      description = "What to measure: commands, reads (linearizable), or both. Default: commands")
+  private Set<Operation> operations = EnumSet.of(Operation.COMMANDS);
+
+  @Option(
       names = "--in-flight",
       split = ",",
       paramLabel = "N",
-      description = "Numbers of concurrent proposals. Default: ${DEFAULT-VALUE}")
+      description = "Numbers of concurrent requests. Default: ${DEFAULT-VALUE}")
   private int[] inFlight;
 
   @Option(
@@ -54,7 +62,7 @@ abstract class RoundsCommand implements Callable<Integer> {
   @Option(
       names = "--warmup",
       paramLabel = "N",
-      description = "Warm-up of each contender in seconds. Default: ${DEFAULT-VALUE}")
+      description = "Warm-up of each contender and operation in seconds. Default: ${DEFAULT-VALUE}")
   private int warmup = 24;
 
   @Option(
@@ -70,6 +78,7 @@ abstract class RoundsCommand implements Callable<Integer> {
   private Path directory = Workspace.target();
 
   private final Map<Cell, List<Measurement>> results = new HashMap<>();
+  private final List<Workload> workloads = new ArrayList<>();
 
   RoundsCommand(int... inFlight) {
     this.inFlight = inFlight;
@@ -79,12 +88,14 @@ abstract class RoundsCommand implements Callable<Integer> {
   abstract Processes start(Library library, Workspace workspace) throws IOException;
 
   /** Follows each measurement, also those of the warm-up, which are not {@code counted}. */
-  void after(Processes processes, int concurrency, Measurement result, boolean counted)
+  void after(Processes processes, Workload workload, Measurement result, boolean counted)
       throws IOException, InterruptedException {}
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    inFlight = Arrays.stream(inFlight).distinct().toArray();
+    for (Operation operation : operations) {
+      Arrays.stream(inFlight).distinct().forEach(n -> workloads.add(new Workload(operation, n)));
+    }
     if (contenders.contains(Library.DRAGONBOAT)) {
       throw new IOException("--contenders: dragonboat (expected: raftwire, sofajraft or ratis)");
     }
@@ -97,17 +108,18 @@ abstract class RoundsCommand implements Callable<Integer> {
         running.add(startAndWarmUp(library, workspace));
       }
       for (int round = 1; round <= rounds; round++) {
-        for (int concurrency : inFlight) {
+        for (Workload workload : workloads) {
           for (Processes processes : running) {
-            Measurement measurement = processes.load(concurrency, seconds * 1000L);
+            Measurement measurement =
+                processes.load(workload.operation(), workload.inFlight(), seconds * 1000L);
             System.err.printf(
-                "round %d  %5d in flight  %-9s  %s%n",
-                round, concurrency, processes.library(), measurement);
+                "round %d  %-8s  %5d in flight  %-9s  %s%n",
+                round, workload.operation(), workload.inFlight(), processes.library(), measurement);
             results
                 .computeIfAbsent(
-                    new Cell(concurrency, processes.library()), first -> new ArrayList<>())
+                    new Cell(workload, processes.library()), first -> new ArrayList<>())
                 .add(measurement);
-            after(processes, concurrency, measurement, true);
+            after(processes, workload, measurement, true);
           }
         }
         Collections.rotate(running, -1);
@@ -139,11 +151,12 @@ abstract class RoundsCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     Processes processes = start(library, workspace);
     // Twice, because the code paths of each new concurrency invalidate compiled code.
-    int steps = 2 * inFlight.length;
-    long millis = warmup * 1000L / steps;
+    int steps = 2 * workloads.size();
+    long millis = warmup * 1000L * operations.size() / steps;
     for (int step = 0; step < steps; step++) {
-      int concurrency = inFlight[step % inFlight.length];
-      after(processes, concurrency, processes.load(concurrency, millis), false);
+      Workload workload = workloads.get(step % workloads.size());
+      Measurement measurement = processes.load(workload.operation(), workload.inFlight(), millis);
+      after(processes, workload, measurement, false);
     }
     return processes;
   }
@@ -151,15 +164,16 @@ abstract class RoundsCommand implements Callable<Integer> {
   private void printMedians() {
     System.out.printf("%nMedians of %d rounds:%n%n", rounds);
     System.out.println(
-        "| In flight | Contender | Commands per second | p50 | p99 | CPU per command |");
-    System.out.println("|---|---|---|---|---|---|");
-    for (int concurrency : inFlight) {
+        "| Operation | In flight | Contender | Per second | p50 | p99 | CPU per operation |");
+    System.out.println("|---|---|---|---|---|---|---|");
+    for (Workload workload : workloads) {
       for (Library library : contenders) {
-        Cell cell = new Cell(concurrency, library);
+        Cell cell = new Cell(workload, library);
         System.out.printf(
             Locale.ROOT,
-            "| %,d | %s | %,.0f | %,.2f ms | %,.2f ms | %,.1f µs |%n",
-            concurrency,
+            "| %s | %,d | %s | %,.0f | %,.2f ms | %,.2f ms | %,.1f µs |%n",
+            workload.operation(),
+            workload.inFlight(),
             library,
             median(cell, Measurement::rate),
             median(cell, Measurement::p50Millis),
@@ -172,16 +186,18 @@ abstract class RoundsCommand implements Callable<Integer> {
   private void printRatios() {
     System.out.printf(
         "%nRaftwire divided by the other contender, medians of the rounds' ratios:%n%n");
-    System.out.println("| In flight | Contender | Rate | p50 | p99 | CPU | Rate in each round |");
-    System.out.println("|---|---|---|---|---|---|---|");
-    for (int concurrency : inFlight) {
+    System.out.println(
+        "| Operation | In flight | Contender | Rate | p50 | p99 | CPU | Rate in each round |");
+    System.out.println("|---|---|---|---|---|---|---|---|");
+    for (Workload workload : workloads) {
       for (Library library : contenders) {
         if (library != Library.RAFTWIRE) {
-          Cell cell = new Cell(concurrency, library);
+          Cell cell = new Cell(workload, library);
           System.out.printf(
               Locale.ROOT,
-              "| %,d | %s | %.2f | %.2f | %.2f | %.2f | %s |%n",
-              concurrency,
+              "| %s | %,d | %s | %.2f | %.2f | %.2f | %.2f | %s |%n",
+              workload.operation(),
+              workload.inFlight(),
               library,
               ratios(cell, Measurement::rate).median(),
               ratios(cell, Measurement::p50Millis).median(),
@@ -198,7 +214,7 @@ abstract class RoundsCommand implements Callable<Integer> {
   }
 
   private Samples ratios(Cell other, ToDoubleFunction<Measurement> quantity) {
-    List<Measurement> ours = measurements(new Cell(other.inFlight(), Library.RAFTWIRE));
+    List<Measurement> ours = measurements(new Cell(other.workload(), Library.RAFTWIRE));
     List<Measurement> theirs = measurements(other);
     return new Samples(
         IntStream.range(0, rounds)
@@ -210,5 +226,7 @@ abstract class RoundsCommand implements Callable<Integer> {
     return Objects.requireNonNull(results.get(cell));
   }
 
-  private record Cell(int inFlight, Library library) {}
+  record Workload(Operation operation, int inFlight) {}
+
+  private record Cell(Workload workload, Library library) {}
 }

@@ -18,7 +18,7 @@ class ClientCommandTest {
   @Test
   @Tag("long")
   @Tag("extended")
-  void reportsARemoteRateAndTheRoundTrips(@TempDir Path directory) {
+  void reportsTheRatesOfCommandsAndReadsAndTheRoundTrips(@TempDir Path directory) {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     PrintStream console = System.out;
     System.setOut(new PrintStream(output, true, UTF_8));
@@ -28,6 +28,7 @@ class ClientCommandTest {
           new CommandLine(new ClientCommand())
               .execute(
                   "--contenders=raftwire",
+                  "--operations=commands,reads",
                   "--in-flight=1",
                   "--rounds=1",
                   "--seconds=1",
@@ -40,7 +41,8 @@ class ClientCommandTest {
 
     assertThat(exit).isZero();
     assertThat(output.toString(UTF_8))
-        .containsPattern("\\| 1 \\| raftwire \\| [0-9,]+ \\|")
+        .containsPattern("\\| commands \\| 1 \\| raftwire \\| [1-9][0-9,]* \\|")
+        .containsPattern("\\| reads \\| 1 \\| raftwire \\| [1-9][0-9,]* \\|")
         .contains("| local proposal, ms |", "| PING, ms |");
     assertThat(directory).isEmptyDirectory();
   }

@@ -38,7 +38,15 @@ final class RatisClient implements Cluster {
   }
 
   @Override
-  public Optional<Proposer> leader() {
+  public Optional<Proposer> leader(Operation operation) {
+    if (operation == Operation.READS) {
+      return Optional.of(
+          (unused, onSuccess, onFailure) ->
+              client
+                  .async()
+                  .sendReadOnlyUnordered(Message.EMPTY)
+                  .whenComplete(RatisCluster.callback(onSuccess, onFailure)));
+    }
     return Optional.of(
         (command, onSuccess, onFailure) ->
             client

@@ -85,15 +85,17 @@ final class RatisCluster implements Cluster {
     // Apache Ozone's settings for performance: HDDS-9784 and HDDS-13281.
     RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
+    // The default reads at the leader without confirming its leadership.
+    RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     return properties;
   }
 
   @Override
-  public Optional<Proposer> leader() {
+  public Optional<Proposer> leader(Operation operation) {
     return members.stream()
         .filter(member -> member.getInfo().isLeaderReady())
         .findFirst()
-        .map(submitter::proposer);
+        .map(leader -> submitter.proposer(leader, operation));
   }
 
   @Override
@@ -121,24 +123,28 @@ final class RatisCluster implements Cluster {
     private final Executor thread = Executors.newSingleThreadExecutor();
     private long callId;
 
-    Proposer proposer(RaftServer.Division leader) {
+    Proposer proposer(RaftServer.Division leader, Operation operation) {
       return (command, onSuccess, onFailure) ->
-          thread.execute(() -> submit(leader, command, onSuccess, onFailure));
+          thread.execute(() -> submit(leader, operation, command, onSuccess, onFailure));
     }
 
     private void submit(
         RaftServer.Division leader,
+        Operation operation,
         byte[] command,
         Runnable onSuccess,
         Consumer<Throwable> onFailure) {
+      boolean read = operation == Operation.READS;
       RaftClientRequest request =
           RaftClientRequest.newBuilder()
               .setClientId(clientId)
               .setServerId(leader.getId())
               .setGroupId(leader.getMemberId().getGroupId())
               .setCallId(++callId)
-              .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(command)))
-              .setType(RaftClientRequest.writeRequestType())
+              .setMessage(
+                  read ? Message.EMPTY : Message.valueOf(UnsafeByteOperations.unsafeWrap(command)))
+              .setType(
+                  read ? RaftClientRequest.readRequestType() : RaftClientRequest.writeRequestType())
               .build();
       try {
         // RaftServer's method of this name makes the same call on another thread, and waits for it.
@@ -154,6 +160,11 @@ final class RatisCluster implements Cluster {
   static final class Counter extends BaseStateMachine {
 
     private volatile long count; // one thread writes it
+
+    @Override
+    public CompletableFuture<Message> query(Message unused) {
+      return CompletableFuture.completedFuture(Message.valueOf(Long.toString(count)));
+    }
 
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {

@@ -67,6 +67,6 @@ final class RatisHost extends GroupHost {
 
   @Override
   Cluster.Proposer proposer(int group) {
-    return submitter.proposer(members.get(group));
+    return submitter.proposer(members.get(group), Cluster.Operation.COMMANDS);
   }
 }

@@ -34,28 +34,30 @@ final class SofaJraftClient implements Cluster {
   }
 
   @Override
-  public Optional<Proposer> leader() {
+  public Optional<Proposer> leader(Operation operation) {
     try {
       return routes.refreshLeader(client, SofaJraftCluster.GROUP, TIMEOUT_MILLIS).isOk()
-          ? Optional.of(proposer(routes.selectLeader(SofaJraftCluster.GROUP).getEndpoint()))
+          ? Optional.of(
+              proposer(routes.selectLeader(SofaJraftCluster.GROUP).getEndpoint(), operation))
           : Optional.empty();
     } catch (InterruptedException | TimeoutException e) {
       throw new IllegalStateException(e);
     }
   }
 
-  private Proposer proposer(Endpoint leader) {
+  private Proposer proposer(Endpoint leader, Operation operation) {
     return (command, onSuccess, onFailure) -> {
       InvokeCallback done =
           (response, failure) -> {
-            if (Boolean.TRUE.equals(response)) {
+            if (Boolean.TRUE.equals(response) || response instanceof Long) {
               onSuccess.run();
             } else {
               onFailure.accept(failure != null ? failure : new IOException("" + response));
             }
           };
+      Object request = operation == Operation.READS ? Long.valueOf(0) : command;
       try {
-        client.getRpcClient().invokeAsync(leader, command, done, TIMEOUT_MILLIS);
+        client.getRpcClient().invokeAsync(leader, request, done, TIMEOUT_MILLIS);
       } catch (InterruptedException | RemotingException e) {
         onFailure.accept(e);
       }

@@ -7,13 +7,16 @@ import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftGroupService;
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
+import com.alipay.sofa.jraft.util.BytesUtil;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -21,6 +24,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** SOFAJRaft with its defaults: Bolt, RocksDB, pipelined replication and fsync. */
 final class SofaJraftCluster implements Cluster {
@@ -35,6 +40,7 @@ final class SofaJraftCluster implements Cluster {
       RaftGroupService service = new RaftGroupService(GROUP, peer(port), options);
       Node node = service.start();
       service.getRpcServer().registerProcessor(new Commands(proposer(node)));
+      service.getRpcServer().registerProcessor(new Reads(node));
       nodes.add(node);
     }
   }
@@ -56,6 +62,7 @@ final class SofaJraftCluster implements Cluster {
     options.setRaftMetaUri(home.resolve("meta").toString());
     options.setElectionTimeoutMs(1000);
     options.getRaftOptions().setSync(true);
+    options.getRaftOptions().setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe); // the default
     return options;
   }
 
@@ -67,13 +74,39 @@ final class SofaJraftCluster implements Cluster {
   }
 
   @Override
-  public Optional<Proposer> leader() {
-    return nodes.stream().filter(Node::isLeader).findFirst().map(SofaJraftCluster::proposer);
+  public Optional<Proposer> leader(Operation operation) {
+    return nodes.stream()
+        .filter(Node::isLeader)
+        .findFirst()
+        .map(node -> operation == Operation.READS ? reader(node) : proposer(node));
   }
 
   @Override
   public List<Long> applied() {
-    return nodes.stream().map(node -> ((Counter) node.getOptions().getFsm()).count).toList();
+    return nodes.stream().map(SofaJraftCluster::count).toList();
+  }
+
+  private static long count(Node node) {
+    return ((Counter) node.getOptions().getFsm()).count;
+  }
+
+  private static Proposer reader(Node node) {
+    return (unused, onSuccess, onFailure) -> read(node, count -> onSuccess.run(), onFailure);
+  }
+
+  private static void read(Node node, LongConsumer onSuccess, Consumer<Throwable> onFailure) {
+    node.readIndex(
+        BytesUtil.EMPTY_BYTES,
+        new ReadIndexClosure() {
+          @Override
+          public void run(Status status, long index, byte[] context) {
+            if (status.isOk()) {
+              onSuccess.accept(count(node));
+            } else {
+              onFailure.accept(new IOException(status.toString()));
+            }
+          }
+        });
   }
 
   static Proposer proposer(Node node) {
@@ -104,6 +137,20 @@ final class SofaJraftCluster implements Cluster {
     @Override
     public String interest() {
       return byte[].class.getName();
+    }
+  }
+
+  /** Serves the client's reads. The response is the count, or the text of the failure. */
+  private record Reads(Node node) implements RpcProcessor<Long> {
+
+    @Override
+    public void handleRequest(RpcContext context, Long unused) {
+      read(node, context::sendResponse, failure -> context.sendResponse(failure.toString()));
+    }
+
+    @Override
+    public String interest() {
+      return Long.class.getName();
     }
   }
 
