@@ -2,10 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.shards;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
-import java.util.Objects;
+import java.nio.charset.StandardCharsets;
 
 /** What the hosts and their clients share: the requests, their codecs and the ports. */
 final class Api {
@@ -13,15 +17,33 @@ final class Api {
   /** The command, whose result is the counter's new value. */
   record Add(String key, long amount) {
     Add {
-      // The codec refuses such a command, before it could fail in apply and stop the shard.
-      Objects.requireNonNull(key, "key: missing (expected: a string)");
+      // Jackson would write it as a name in the snapshot, and refuse to read it.
+      if (!StandardCharsets.UTF_8.newEncoder().canEncode(key)) {
+        throw new IllegalArgumentException("key: has a lone surrogate (expected: valid Unicode)");
+      }
     }
   }
 
   /** The query, whose result is the counter's value. */
   record Get(String key) {}
 
-  private static final ObjectMapper JSON = new ObjectMapper();
+  // A client's key becomes a name in the snapshot, which Jackson limits by default.
+  private static final JsonFactory ANY_NAMES =
+      JsonFactory.builder()
+          .streamReadConstraints(
+              StreamReadConstraints.builder().maxNameLength(Integer.MAX_VALUE).build())
+          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES) // fails if too many collide
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .build();
+
+  // The codec refuses an incomplete command, before it could fail in apply and stop the shard.
+  private static final ObjectMapper JSON =
+      new ObjectMapper(ANY_NAMES)
+          .enable(
+              DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
+              DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES,
+              DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+              DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
   static final Codecs<Add, Long, Get, Long> CODECS =
       new Codecs<>(json(Add.class), json(Long.class), json(Get.class), json(Long.class));

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the sample as a user would. */
 class ShardsTest {
@@ -40,10 +43,29 @@ class ShardsTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path directory;
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"amount": 1}                         | Missing creator property 'key'
+          {"key": null, "amount": 1}            | Null value for creator property 'key'
+          {"key": "a"}                          | Missing creator property 'amount'
+          {"key": "a", "amount": null}          | amount
+          {"key": "a", "key": "b", "amount": 1} | Duplicate field 'key'
+          {"key": "a", "amount": 1} {}          | Trailing token
+          {"key": "\\uD800", "amount": 1}       | lone surrogate
+          """)
+  void anInvalidCommandCannotBeDecoded(String json, String message) {
+    assertThatThrownBy(() -> Api.CODECS.commands().decode(ByteString.copyFromUtf8(json)))
+        .hasMessageContaining(message);
+  }
+
   @Test
-  void aCommandWithoutAKeyCannotBeDecoded() {
-    assertThatThrownBy(() -> Api.CODECS.commands().decode(ByteString.copyFromUtf8("{}")))
-        .hasMessageContaining("key: missing");
+  void aSnapshotRestoresALongKey() throws IOException {
+    var state = new Shard.State(Map.of("k".repeat(60_000), 1L));
+    var codec = Api.json(Shard.State.class);
+    assertThat(codec.decode(codec.encode(state))).isEqualTo(state);
   }
 
   @Test
