@@ -114,7 +114,10 @@ abstract class StarterTest {
             0);
     Codec<Sample> codec = JsonCodecs.of(Sample.class);
     assertEquals(json, codec.encode(sample).toStringUtf8());
-    assertEquals(sample, codec.decode(ByteString.copyFromUtf8(json.replace("\"count\":0,", ""))));
+    assertEquals(sample, codec.decode(ByteString.copyFromUtf8(json)));
+    assertThrows(
+        Exception.class,
+        () -> codec.decode(ByteString.copyFromUtf8(json.replace("\"count\":0,", ""))));
     assertThrows(
         Exception.class, () -> codec.decode(ByteString.copyFromUtf8(json.replace("count", "new"))));
   }

@@ -62,10 +62,10 @@ final class Clients implements DisposableBean {
     }
     Codecs<?, ?, ?, ?> codecs =
         new Codecs<>(
-            BeanCodecs.of(beans, type, 0),
-            BeanCodecs.of(beans, type, 1),
-            BeanCodecs.of(beans, type, 2),
-            BeanCodecs.of(beans, type, 3));
+            BeanCodecs.ofRequest(beans, type, 0),
+            BeanCodecs.ofResult(beans, type, 1),
+            BeanCodecs.ofRequest(beans, type, 2),
+            BeanCodecs.ofResult(beans, type, 3));
     return clients.computeIfAbsent(type.toString(), key -> build(codecs));
   }
 

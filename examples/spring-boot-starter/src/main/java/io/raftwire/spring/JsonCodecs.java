@@ -2,24 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.spring;
 
-import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
-import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.springframework.util.ClassUtils;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.StreamWriteFeature;
-import tools.jackson.core.json.JsonWriteFeature;
-import tools.jackson.core.util.JsonGeneratorDelegate;
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.MapperFeature;
-import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.cfg.EnumFeature;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.module.SimpleModule;
 
 /**
  * The default codecs of commands, queries and their results, also for use in a simulation or a test
@@ -37,117 +27,113 @@ import tools.jackson.databind.module.SimpleModule;
  */
 public final class JsonCodecs {
 
-  private JsonCodecs() {}
+  /** An escaped surrogate, or an escaped backslash, which does not start another escape. */
+  private static final Pattern ESCAPE =
+      Pattern.compile("\\\\(?:u([dD][89a-fA-F]\\p{XDigit}{2})|\\\\)");
 
-  /** Returns the thread-safe codec of a class. */
-  public static <T> Codec<T> of(Class<T> type) {
-    return ofType(type, /* sorted= */ true);
+  /** What a codec is for. */
+  enum Use {
+    /** A command or a query, which an untrusted client may have written. */
+    REQUEST(64),
+    /** What the application has written itself. */
+    RESULT(1000),
+    /** Like a result, but not sorted, which would lose the order of a LinkedHashMap. */
+    STATE(1000);
+
+    final int maxDepth;
+
+    Use(int maxDepth) {
+      this.maxDepth = maxDepth;
+    }
+
+    /** Returns Jackson's default limit for a request, and none for what the application writes. */
+    int maxLength(int ofRequest) {
+      return this == REQUEST ? ofRequest : Integer.MAX_VALUE;
+    }
   }
 
-  static <T> Codec<T> ofType(Type type, boolean sorted) {
+  private JsonCodecs() {}
+
+  /**
+   * Returns the thread-safe codec of a command or a query. <b>It refuses a missing or null field,
+   * and a null element, unless that is declared optional:</b> as an {@link Optional}, with an
+   * annotation named {@code Nullable}, with {@code @JsonProperty(isRequired = FALSE)}, or with a
+   * {@code @JsonSetter(nulls = ...)} other than {@code FAIL}.
+   *
+   * <p>It also refuses what a snapshot might not restore: more than 64 levels of nesting, a number
+   * that is not finite or has more than 1,000 digits before or after its decimal point, and a value
+   * that changes when it is written and read back.
+   */
+  public static <T> Codec<T> of(Class<T> type) {
+    return ofType(type, Use.REQUEST);
+  }
+
+  /**
+   * Returns the thread-safe codec of a result or a snapshot, which the application writes itself.
+   * It writes the same JSON as {@link #of}, but reads nulls, and names, strings and numbers of any
+   * length. Do not use it for what a client sends.
+   */
+  public static <T> Codec<T> lenient(Class<T> type) {
+    return ofType(type, Use.RESULT);
+  }
+
+  static <T> Codec<T> ofType(Type type, Use use) {
     ClassLoader loader = JsonCodecs.class.getClassLoader();
     if (ClassUtils.isPresent("tools.jackson.databind.ObjectMapper", loader)) {
-      return Jackson3.codec(type, sorted);
+      return Jackson3.codec(type, use);
     }
     if (ClassUtils.isPresent("com.fasterxml.jackson.databind.ObjectMapper", loader)) {
-      return Jackson2.codec(type, sorted);
+      return Jackson2.codec(type, use);
     }
     throw new InvalidSetupException(
         "There is no codec for " + type.getTypeName() + ", and Jackson is not on the class path.",
         "Add spring-boot-starter-json, or define a bean Codec<" + type.getTypeName() + ">.");
   }
 
-  static final class Jackson3 {
-    private Jackson3() {}
-
-    static <T> Codec<T> codec(Type type, boolean sorted) {
-      var mapper =
-          JsonMapper.builder()
-              .findAndAddModules()
-              .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-              // A field without a getter would otherwise be left out of the command, unnoticed.
-              .changeDefaultVisibility(visible -> visible.withFieldVisibility(Visibility.ANY))
-              .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
-              // A HashSet of enums would iterate differently on each member.
-              .addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class))
-              // Double.toString has changed in Java 19.
-              .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
-              .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
-              .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-              .disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING)
-              .disable(EnumFeature.READ_ENUMS_USING_TO_STRING)
-              .build();
-      var writer = mapper.writerFor(mapper.constructType(type));
-      var reader = mapper.readerFor(mapper.constructType(type));
-      return Codec.<T>ofArrays(
-          value -> sorted ? encode(writer, value) : writer.writeValueAsBytes(value),
-          reader::readValue);
-    }
-
-    private static byte[] encode(ObjectWriter writer, Object value) {
-      CanonicalJson json = new CanonicalJson();
-      try (JsonGenerator generator =
-          new JsonGeneratorDelegate(writer.createGenerator(json), false) {
-            @Override
-            public JsonGenerator writeStartArray(Object array, int size) {
-              super.writeStartArray(array, size);
-              if (array instanceof Set) {
-                flush();
-                json.markSet();
-              }
-              return this;
-            }
-          }) {
-        writer.writeValue(generator, value);
-      }
-      return json.sorted();
-    }
+  /**
+   * Returns JSON with its surrogates unescaped. Jackson writes a lone one in a map's key as an
+   * escape, but refuses to read that.
+   */
+  static String text(ByteString json) {
+    return ESCAPE
+        .matcher(json.toStringUtf8())
+        .replaceAll(
+            escape ->
+                escape.group(1) == null
+                    ? "$0"
+                    : Character.toString(Integer.parseInt(escape.group(1), 16)));
   }
 
-  static final class Jackson2 {
-    private Jackson2() {}
+  /** Adds the checks of a whole request to a codec whose mapper checks each object. */
+  static <T> Codec<T> strict(Codec<T> json) {
+    return Codec.of(
+        json::encode,
+        bytes -> {
+          if (!bytes.isValidUtf8()) {
+            throw new IOException("invalid bytes (expected: UTF-8)");
+          }
+          try {
+            T value = json.decode(bytes);
+            RequestFields.checkValue("request", value, null);
+            checkRoundTrip(json, json.encode(value), bytes);
+            return value;
+          } catch (RuntimeException e) {
+            throw new IOException(e.getMessage(), e);
+          }
+        });
+  }
 
-    static <T> Codec<T> codec(Type type, boolean sorted) {
-      var mapper =
-          com.fasterxml.jackson.databind.json.JsonMapper.builder()
-              .findAndAddModules()
-              .addModule(
-                  new com.fasterxml.jackson.databind.module.SimpleModule()
-                      .addAbstractTypeMapping(Set.class, LinkedHashSet.class))
-              .visibility(PropertyAccessor.FIELD, Visibility.ANY)
-              // A client could otherwise commit a command at which a member with Jackson 3 stops.
-              .enable(com.fasterxml.jackson.databind.DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-              .enable(com.fasterxml.jackson.core.StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
-              .disable(
-                  com.fasterxml.jackson.databind.SerializationFeature.FAIL_ON_EMPTY_BEANS,
-                  com.fasterxml.jackson.databind.SerializationFeature.WRITE_DATES_AS_TIMESTAMPS,
-                  com.fasterxml.jackson.databind.SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
-              .build();
-      var writer = mapper.writerFor(mapper.constructType(type));
-      var reader = mapper.readerFor(mapper.constructType(type));
-      return Codec.<T>ofArrays(
-          value -> sorted ? encode(writer, value) : writer.writeValueAsBytes(value),
-          reader::readValue);
-    }
-
-    private static byte[] encode(com.fasterxml.jackson.databind.ObjectWriter writer, Object value)
-        throws IOException {
-      CanonicalJson json = new CanonicalJson();
-      try (var generator =
-          new com.fasterxml.jackson.core.util.JsonGeneratorDelegate(
-              writer.createGenerator(json), false) {
-            @Override
-            public void writeStartArray(Object array, int size) throws IOException {
-              super.writeStartArray(array, size);
-              if (array instanceof Set) {
-                flush();
-                json.markSet();
-              }
-            }
-          }) {
-        writer.writeValue(generator, value);
+  private static <T> void checkRoundTrip(Codec<T> json, ByteString written, ByteString received)
+      throws IOException {
+    String problem = "the request cannot be written and read back as it is";
+    try {
+      // The first case is that of the log's entries, which this codec has written.
+      if (written.equals(received) || written.equals(json.encode(json.decode(written)))) {
+        return;
       }
-      return json.sorted();
+    } catch (IOException | RuntimeException e) {
+      throw new IOException(problem + ": " + e.getMessage(), e);
     }
+    throw new IOException(problem);
   }
 }

@@ -59,8 +59,7 @@ final class StateCodec<T> implements Codec<T> {
 
   StateCodec(ResolvableType type) {
     checkType("state", type, new HashSet<>());
-    // Sorting would lose the order of a LinkedHashMap.
-    json = JsonCodecs.ofType(BeanCodecs.resolve(type).getType(), /* sorted= */ false);
+    json = JsonCodecs.ofType(BeanCodecs.resolve(type).getType(), JsonCodecs.Use.STATE);
   }
 
   @Override
@@ -93,7 +92,7 @@ final class StateCodec<T> implements Codec<T> {
       Stream.of(type.getGenerics()).forEach(element -> checkType(path + "[]", element, seen));
     } else if (!raw.isEnum() && seen.add(type.toString())) {
       try {
-        var unused = JsonCodecs.of(raw).decode(ByteString.copyFromUtf8("{}"));
+        var unused = JsonCodecs.lenient(raw).decode(ByteString.copyFromUtf8("{}"));
       } catch (IOException | RuntimeException e) {
         // Jackson 2 and 3 both have this class. Other errors only concern the missing values.
         if (e.getClass().getSimpleName().equals("InvalidDefinitionException")) {

@@ -48,14 +48,17 @@ final class StateMachineBean {
   /** Returns the codecs, which include those of queries if the state machines are queryable. */
   <C, R> Codecs<C, R, ?, ?> codecs() {
     ResolvableType machine = as(StateMachine.class, "command");
-    Codec<C> commands = BeanCodecs.of(beans, machine, 0);
-    Codec<R> results = BeanCodecs.of(beans, machine, 1);
+    Codec<C> commands = BeanCodecs.ofRequest(beans, machine, 0);
+    Codec<R> results = BeanCodecs.ofResult(beans, machine, 1);
     if (!is(Queryable.class)) {
       return Codecs.withoutQueries(commands, results);
     }
     ResolvableType queryable = as(Queryable.class, "query");
     return new Codecs<>(
-        commands, results, BeanCodecs.of(beans, queryable, 0), BeanCodecs.of(beans, queryable, 1));
+        commands,
+        results,
+        BeanCodecs.ofRequest(beans, queryable, 0),
+        BeanCodecs.ofResult(beans, queryable, 1));
   }
 
   private ResolvableType as(Class<?> type, String request) {

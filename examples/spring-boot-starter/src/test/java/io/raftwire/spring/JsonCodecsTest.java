@@ -127,8 +127,8 @@ class JsonCodecsTest {
 
   private static <T> Codec<T> codec(int jackson, Type type) {
     return jackson == 2
-        ? JsonCodecs.Jackson2.codec(type, true)
-        : JsonCodecs.Jackson3.codec(type, true);
+        ? Jackson2.codec(type, JsonCodecs.Use.REQUEST)
+        : Jackson3.codec(type, JsonCodecs.Use.REQUEST);
   }
 
   @SafeVarargs

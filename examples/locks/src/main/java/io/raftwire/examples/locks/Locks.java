@@ -27,7 +27,7 @@ import org.springframework.stereotype.Component;
 @Component
 class Locks implements StateMachine<Command, Lock> {
 
-  private static final Codec<Lock[]> SNAPSHOT = JsonCodecs.of(Lock[].class);
+  private static final Codec<Lock[]> SNAPSHOT = JsonCodecs.lenient(Lock[].class);
 
   private final Map<String, Lock> byName = new HashMap<>();
   // Without the token, the set would keep only one of two locks with the same expiry.
