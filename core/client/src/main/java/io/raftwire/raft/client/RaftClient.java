@@ -7,7 +7,6 @@ import io.raftwire.GroupConnector;
 import io.raftwire.GroupRequest;
 import io.raftwire.GroupResponse;
 import io.raftwire.GroupResponse.Status;
-import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.internal.TransportThreads;
@@ -16,13 +15,14 @@ import io.raftwire.raft.client.internal.DefaultRaftGroup;
 import io.raftwire.raft.client.internal.Router;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -64,7 +64,6 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
   private final ClientSession session;
   private final Disposable refresh;
   private final Mono<Void> closing;
-  private volatile GroupResponse.Cluster cluster = new GroupResponse.Cluster(0, Map.of());
 
   private RaftClient(Builder<C, R, Q, V> builder, PeerUrls urls, GroupConnector connector) {
     this.codecs = builder.codecs;
@@ -147,30 +146,47 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
   /** The cluster as the router sees it. */
   private final class Hosts implements Router.Destinations {
 
+    private volatile GroupResponse.Cluster cluster = new GroupResponse.Cluster(0, Map.of());
+    // The URLs in the order of preference, for each leader that may be dialled, and under 0.
+    private volatile Map<Long, List<PeerUrl>> routes = Map.of(0L, seeds);
+
     @Override
     public List<PeerUrl> urls(GroupRequest request, long leader) {
-      Map<MemberId, PeerUrl> known = cluster.urls();
-      List<PeerUrl> urls = new ArrayList<>(1 + seeds.size() + known.size());
-      PeerUrl first = known.get(MemberId.of(leader));
-      if (first != null && learnable.test(first)) {
-        urls.add(first);
-      }
-      urls.addAll(seeds);
-      known.values().stream().filter(learnable).forEach(urls::add);
-      return urls;
+      Map<Long, List<PeerUrl>> known = routes;
+      List<PeerUrl> urls = known.get(leader);
+      return urls != null ? urls : Objects.requireNonNull(known.get(0L));
     }
 
     @Override
     public Flux<GroupResponse> send(PeerUrl url, GroupRequest request) {
       // Any address, also a configured one, may have been given to another cluster.
-      return connector.exchange(url, request.asAttempt(cluster.id())).doOnNext(this::learn);
+      Flux<GroupResponse> responses = connector.exchange(url, request.asAttempt(cluster.id()));
+      return request.kind() == GroupRequest.Kind.PING || request.kind() == GroupRequest.Kind.LOCATE
+          ? responses.doOnNext(this::learn)
+          : responses;
     }
 
-    private void learn(GroupResponse response) {
+    private synchronized void learn(GroupResponse response) {
       GroupResponse.Cluster described = response.cluster();
-      if (described != null && isNews(cluster, described)) {
-        cluster = described;
+      if (described == null || !isNews(cluster, described)) {
+        return;
       }
+      cluster = described;
+      List<PeerUrl> all =
+          Stream.concat(seeds.stream(), described.urls().values().stream().filter(learnable))
+              .distinct()
+              .toList();
+      Map<Long, List<PeerUrl>> next = new HashMap<>(Map.of(0L, all));
+      described
+          .urls()
+          .forEach(
+              (id, url) -> {
+                if (all.contains(url)) {
+                  next.put(
+                      id.value(), Stream.concat(Stream.of(url), all.stream()).distinct().toList());
+                }
+              });
+      routes = next;
     }
 
     // A host that is losing its links names fewer hosts, and may be the next one to fail.

@@ -20,7 +20,6 @@ import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.client.RequestIdReusedException;
 import io.raftwire.raft.client.UnknownGroupException;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +78,11 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
   @Override
   public Mono<V> read(ReadConsistency consistency, Q query) {
     String name =
-        Objects.requireNonNull(consistency, "consistency").name().toLowerCase(Locale.ROOT);
+        switch (Objects.requireNonNull(consistency, "consistency")) {
+          case LINEARIZABLE -> "";
+          case LEASE -> "lease";
+          case STALE -> "stale";
+        };
     return exchange(Kind.QUERY, codecs.queries(), Objects.requireNonNull(query, "query"), name, "")
         .single()
         .publishOn(results)

@@ -167,13 +167,11 @@ final class GroupAccess {
         () -> {
           if (host.running.isDraining()) {
             return Flux.just(ReplicaService.failure(host.notRunning()));
-          } else if (request.retried() && isServedLocally(request)) {
-            // The sender has a router of its own.
-            return serveLocally(request);
           } else if (directory.knows(request.group())) {
+            // A sender that retries has a router of its own.
+            boolean direct = request.retried() && isServedLocally(request);
             // The group may be deleted while the request waits.
-            return router
-                .exchange(request)
+            return (direct ? serveLocally(request) : router.exchange(request))
                 .map(one -> one.isOk() || one.indeterminate() ? one : unlessUnknown(request, one));
           }
           // Another host may have created the group just now.

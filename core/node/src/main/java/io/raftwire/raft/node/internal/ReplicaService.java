@@ -26,6 +26,7 @@ import io.raftwire.raft.node.internal.apply.SessionExpiredException;
 import io.raftwire.raft.node.internal.proposal.EncodedCommand;
 import io.raftwire.raft.node.internal.support.CodecQueue;
 import io.raftwire.raft.node.internal.support.Digests;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -67,7 +68,7 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
                 .formatted(noun(request), request.body().size(), maxBodyBytes));
       }
       consistency(request);
-      int idBytes = ByteString.copyFromUtf8(request.requestId()).size();
+      int idBytes = request.requestId().getBytes(StandardCharsets.UTF_8).length;
       if (idBytes > SessionCommand.MAX_REQUEST_ID_BYTES) {
         throw new IllegalArgumentException(
             "requestId: %d bytes (expected: 1 to %d)"
@@ -90,18 +91,23 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
     if (!accepts(status, request)) {
       return Flux.just(notReady(status));
     }
-    Flux<GroupResponse> responses =
-        switch (request.kind()) {
-          case PING, LOCATE -> Flux.just(located(GroupResponse.ok(null)));
-          case COMMAND -> respond(command(request));
-          case QUERY ->
-              respond(
-                  decodeQuery(replica.spec.codecs(), request)
-                      .flatMap(query -> replica.read(consistency(request), true, query)));
-          case CLOSE -> respond(close(Objects.requireNonNull(request.session()).id()));
-          case WATCH -> decodeQuery(replica.spec.codecs(), request).flatMapMany(this::watch);
-        };
-    return responses.onErrorResume(e -> Mono.just(failure(e)));
+    return switch (request.kind()) {
+      case PING, LOCATE -> Flux.just(located(NO_RESULT));
+      case COMMAND -> respond(command(request));
+      // It is decoded where it runs, which saves a hand-off.
+      case QUERY ->
+          respond(
+              replica.read(
+                  consistency(request),
+                  /* direct= */ true,
+                  machine -> decodeQuery(replica.spec.codecs(), request).apply(machine)));
+      case CLOSE -> respond(close(Objects.requireNonNull(request.session()).id()));
+      case WATCH ->
+          codecs
+              .call(() -> decodeQuery(replica.spec.codecs(), request))
+              .flatMapMany(this::watch)
+              .onErrorResume(e -> Mono.just(failure(e)));
+    };
   }
 
   private Flux<GroupResponse> respond(Mono<GroupResponse> response) {
@@ -207,11 +213,11 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
     };
   }
 
-  private <Q, V extends @Nullable Object> Mono<Function<S, GroupResponse>> decodeQuery(
+  private <Q, V extends @Nullable Object> Function<S, GroupResponse> decodeQuery(
       Codecs<C, R, Q, V> types, GroupRequest request) {
-    return codecs
-        .call(() -> decode(request, () -> decode(types.queries(), request)))
-        .map(query -> machine -> run(machine, query, types.values(), request.kind()));
+    Q query = decode(request, () -> decode(types.queries(), request));
+    Kind kind = request.kind();
+    return machine -> run(machine, query, types.values(), kind);
   }
 
   @SuppressWarnings("unchecked") // The builder has required the interface for these codecs.

@@ -362,14 +362,14 @@ public final class Applier<C, R extends @Nullable Object> {
     done.tryEmitEmpty();
   }
 
-  /** Runs a query between two commands. */
-  public <T> void read(Request<T> request, Supplier<? extends @Nullable T> query) {
-    reads.add(request, query);
+  /** Runs a request's query between two commands. */
+  public void read(Request<?> request) {
+    reads.add(request);
     executor.wake();
   }
 
   public void findResult(Request<OutcomeRecord> request, ByteString requestId, ByteString digest) {
-    read(request, () -> sessions.find(requestId, digest).toRecord().build());
+    read(request.withQuery(() -> sessions.find(requestId, digest).toRecord().build()));
   }
 
   /** Resolves the commands that the sessions know; the others have not been applied so far. */

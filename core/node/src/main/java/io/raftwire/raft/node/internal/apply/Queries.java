@@ -9,8 +9,6 @@ import io.raftwire.raft.node.internal.support.Request;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The queries that wait for the apply thread. They run in slices of limited time, so that they
@@ -22,20 +20,8 @@ final class Queries {
   // The fastest of these slices gives the rate, so that one slow query or pause refuses nothing.
   private static final int MEASURED_SLICES = 4;
 
-  private record Query<T>(Request<T> request, Supplier<? extends @Nullable T> function) {
-    void run() {
-      try {
-        request.complete(function.get());
-      } catch (Throwable e) {
-        request.fail(e);
-      }
-      // The flag would close the next file that the state machine writes.
-      Isolation.clearInterrupt();
-    }
-  }
-
   private final NodeContext node;
-  private final Deque<Query<?>> queue = new ConcurrentLinkedDeque<>();
+  private final Deque<Request<?>> queue = new ConcurrentLinkedDeque<>();
 
   // Accessed on the apply thread. They cover the latest slices that have left queries waiting.
   private int slices;
@@ -46,13 +32,13 @@ final class Queries {
   }
 
   /** Queues a query. From any thread. */
-  <T> void add(Request<T> request, Supplier<? extends @Nullable T> function) {
-    queue.add(new Query<>(request, function));
+  void add(Request<?> query) {
+    queue.add(query);
   }
 
   /** Discards the queries that have timed out or were cancelled. From any thread. */
   void purge() {
-    queue.removeIf(query -> query.request().isDone());
+    queue.removeIf(Request::isDone);
   }
 
   void clear() {
@@ -72,10 +58,12 @@ final class Queries {
     long start = node.now();
     long elapsed = 0;
     int count = 0;
-    Query<?> next;
+    Request<?> next;
     for (int left = queue.size(); left > 0 && elapsed < nanos; left--) {
-      if (proceeds.getAsBoolean() && (next = queue.poll()) != null && !next.request().isDone()) {
-        next.run();
+      if (proceeds.getAsBoolean() && (next = queue.poll()) != null && !next.isDone()) {
+        next.runQuery();
+        // The flag would close the next file that the state machine writes.
+        Isolation.clearInterrupt();
         count++;
         elapsed = node.now() - start;
       }
@@ -92,17 +80,16 @@ final class Queries {
   }
 
   private void refuseBeyond(long capacity) {
-    Query<?> last;
+    Request<?> last;
     for (long excess = queue.size() - capacity;
         excess > 0 && (last = queue.pollLast()) != null;
         excess--) {
-      last.request()
-          .fail(
-              new RequestException(
-                  RequestException.Reason.OVERLOADED,
-                  false,
-                  "queries arrive faster than the state machine runs them; limit their concurrency",
-                  null));
+      last.fail(
+          new RequestException(
+              RequestException.Reason.OVERLOADED,
+              false,
+              "queries arrive faster than the state machine runs them; limit their concurrency",
+              null));
     }
   }
 }

@@ -44,6 +44,7 @@ public final class Volume {
   private static final Logger log = LoggerFactory.getLogger(Volume.class);
   private static final String BALLAST = "raft.ballast";
   private static final int MAX_BALLAST_BYTES = 2 << 20;
+  private static final long MAX_MEASUREMENT_AGE_NANOS = 100_000_000;
 
   private final HostConfig config;
   private final Path ballast;
@@ -60,6 +61,7 @@ public final class Volume {
 
   // Accessed on the log's thread, and before that by the thread that opens the directory.
   private long ballastBytes;
+  private long measuredAt;
   private boolean keepsBallast;
   private boolean wasShort;
 
@@ -101,9 +103,14 @@ public final class Volume {
     keepsBallast = true;
   }
 
-  /** Measures the volume, adjusts the ballast, and logs a change. */
+  /** Measures the volume unless that was done just now, adjusts the ballast, and logs a change. */
   void update() throws IOException {
-    measure();
+    // A measurement for each batch costs a sixth of the rate. The log's own writes count without
+    // it.
+    long interval = Math.min(MAX_MEASUREMENT_AGE_NANOS, config.heartbeatInterval().toNanos());
+    if (isShort() || config.environment().nanoTime() - measuredAt >= interval) {
+      measure();
+    }
     // One half stays for the restart, because another process may take whatever is released.
     if (ballastBytes > fullBallastBytes() / 2) {
       releaseBallastIfFull();
@@ -121,6 +128,7 @@ public final class Volume {
   }
 
   private void measure() throws IOException {
+    measuredAt = config.environment().nanoTime();
     FreeSpace.Measurement now = FreeSpace.measure(config.directory());
     if (now.totalBytes() > 0) {
       reserveBytes = now.reserveBytes();

@@ -204,15 +204,16 @@ public final class Mailbox
 
   /** Like {@link #request}, for one without effects, which is forgotten when it is cancelled. */
   private <T> Mono<T> query(Action<T> action) {
-    return query(false, action);
+    return query(false, () -> null, action);
   }
 
-  private <T> Mono<T> query(boolean direct, Action<T> action) {
+  private <T> Mono<T> query(
+      boolean direct, Supplier<? extends @Nullable T> query, Action<T> action) {
     return Mono.create(
         sink -> {
           Request<T> request = requests.admit(new Request.SinkReceiver<>(sink, direct), 0);
           if (request != null) {
-            sink.onCancel(request::abandon);
+            sink.onCancel(request.withQuery(query)::abandon);
             submit(request, true, action);
           }
         });
@@ -308,7 +309,7 @@ public final class Mailbox
   /** Runs a query, given whether its result is {@linkplain Request.Receiver#isDirect direct}. */
   public <T> Mono<T> read(
       ReadConsistency consistency, boolean direct, Supplier<? extends @Nullable T> query) {
-    return query(direct, (running, request) -> running.read(request, consistency, query));
+    return query(direct, query, (running, request) -> running.read(request, consistency));
   }
 
   public Mono<Long> readIndex() {

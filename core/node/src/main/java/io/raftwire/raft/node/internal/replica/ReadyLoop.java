@@ -87,7 +87,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -830,9 +829,8 @@ final class ReadyLoop {
     proposals.add(request, change);
   }
 
-  <T> void read(
-      Request<T> request, ReadConsistency consistency, Supplier<? extends @Nullable T> query) {
-    reads.add(request, consistency, index -> applier.read(request, query));
+  void read(Request<?> request, ReadConsistency consistency) {
+    reads.add(request, consistency, index -> applier.read(request));
   }
 
   void readIndex(Request<Long> request) {

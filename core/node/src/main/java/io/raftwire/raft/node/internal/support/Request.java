@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.support;
 
 import io.raftwire.raft.client.RequestException;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.MonoSink;
 
@@ -50,7 +51,9 @@ public final class Request<T> implements Runnable {
     }
   }
 
-  private final Receiver<T> receiver;
+  // An abandoned request stays in queues until a tick. It must not retain a client's bytes there.
+  private volatile Receiver<T> receiver;
+  private volatile Supplier<? extends @Nullable T> query = () -> null;
   private final Executor results;
   private final MemoryBudget.@Nullable Share budget;
   private final long bytes;
@@ -75,6 +78,21 @@ public final class Request<T> implements Runnable {
 
   public Receiver<T> receiver() {
     return receiver;
+  }
+
+  /** Sets what a read runs on the apply thread, and returns this request. */
+  public Request<T> withQuery(Supplier<? extends @Nullable T> function) {
+    query = function;
+    return this;
+  }
+
+  /** Completes with the result of the query, or with what it throws. */
+  public void runQuery() {
+    try {
+      complete(query.get());
+    } catch (Throwable e) {
+      fail(e);
+    }
   }
 
   public long deadline() {
@@ -117,6 +135,8 @@ public final class Request<T> implements Runnable {
   public void abandon() {
     if (markDone()) {
       release();
+      receiver = (none, cause) -> {};
+      query = () -> null;
     }
   }
 
