@@ -34,6 +34,9 @@ public record GroupSpan(Map<String, String> headers, ContextView context, Consum
    */
   public static GroupService around(
       TransportRecorder recorder, PeerChannel channel, Direction direction, GroupService service) {
+    if (recorder.equals(TransportRecorder.noop())) {
+      return service;
+    }
     return request ->
         Flux.deferContextual(
             context -> {

@@ -144,6 +144,10 @@ final class Leader implements Role {
     }
   }
 
+  void sendCommitNotices() {
+    progress.forEachPeer(replicator::sendCommitNotice);
+  }
+
   // Thesis, section 6.2.
   private void checkQuorum() {
     if (progress.isQuorumActive()) {

@@ -349,6 +349,16 @@ public final class RawNode {
     stepFrom(0, Message.newBuilder().setType(MessageType.MsgForgetLeader));
   }
 
+  /**
+   * Sends the commit index now to the members that have its entry, if it is waiting for a later
+   * message; see {@link RaftConfig#piggyback()}. Does nothing unless this node is the leader.
+   */
+  public void sendCommitNotices() {
+    if (core.config().piggyback() && core.role() instanceof Leader leader) {
+      leader.sendCommitNotices();
+    }
+  }
+
   /** Reports that messages to a member have probably been lost. */
   public void reportUnreachable(long member) {
     stepFrom(member, Message.newBuilder().setType(MessageType.MsgUnreachable));

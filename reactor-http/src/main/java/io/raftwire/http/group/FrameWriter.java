@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.group;
 
+import io.raftwire.internal.Wakeups;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -39,6 +40,7 @@ final class FrameWriter {
   private final Source source;
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final Runnable turn = this::turn;
+  private final Runnable schedule = this::schedule;
   private ByteString rest = ByteString.EMPTY;
   private boolean blocked;
   private boolean stopped;
@@ -53,7 +55,13 @@ final class FrameWriter {
 
   /** Writes in the event loop's next turn, so that frames share a chunk. From any thread. */
   void wake() {
-    if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
+    if (!scheduled.get()) {
+      Wakeups.wake(schedule);
+    }
+  }
+
+  private void schedule() {
+    if (scheduled.compareAndSet(false, true)) {
       try {
         channel.eventLoop().execute(turn);
       } catch (RejectedExecutionException e) {

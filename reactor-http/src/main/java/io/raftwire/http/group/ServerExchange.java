@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.group;
 
+import io.raftwire.internal.Wakeups;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
@@ -136,7 +137,7 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
 
   private void read(ByteBuf part) {
     silentTicks = 0;
-    reader.read(part);
+    Wakeups.batch(() -> reader.read(part));
     if (queued() > MAX_QUEUED) {
       writer.drain();
     }

@@ -21,7 +21,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 
 /**
- * A request to a group and its responses, on a connection of their own. A connection that breaks
+ * A request to a group and its responses, on a connection of their own, which allows more
+ * orders of events than a shared exchange does. A connection that breaks
  * loses everything after that point. The sender gets an error soon, or only from a keepalive. A
  * request may arrive long after its sender has given it up, and so after a later copy.
  */
@@ -146,7 +147,7 @@ final class Exchange {
     loop.after(
         loop.between(0, 2 * network.settings.electionTimeout),
         () -> {
-          if (!closed && sender.alive() && !sink.isCancelled() && server.running.getAsBoolean()) {
+          if (!closed && sender.alive() && !sink.isCancelled() && isAlive(server)) {
             poll(server);
             return;
           }
@@ -156,6 +157,11 @@ final class Exchange {
           closed = true;
           server.process.run(serving::dispose);
         });
+  }
+
+  // A paused process and a cut link send no keepalives.
+  private boolean isAlive(Server server) {
+    return server.running.getAsBoolean() && !server.process.paused() && !back.blocked;
   }
 
   private void respond(Runnable signal) {

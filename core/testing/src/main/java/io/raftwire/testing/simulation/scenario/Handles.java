@@ -64,7 +64,7 @@ final class Handles {
     this.loop = cluster.loop;
     this.history = group.history;
     this.workload = workload;
-    this.churn = cluster.settings.retainedRequestIds < 8 && loop.chance(0.7) ? 0.7 : 0.05;
+    this.churn = loop.chance(0.4) ? 0.7 : 0.05;
   }
 
   /** Sends a request from any caller. The group must have been created. */

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.apply;
 
+import io.raftwire.internal.Wakeups;
 import com.google.protobuf.ByteString;
 import io.raftwire.RaftwireException;
 import io.raftwire.internal.CorruptedDataException;
@@ -496,7 +497,7 @@ public final class Applier<C, R extends @Nullable Object> {
   private void work() {
     if (!reads.isEmpty()) {
       reading = true;
-      reads.runSlice(SLICE_NANOS, this::beforeRead);
+      Wakeups.batch(() -> reads.runSlice(SLICE_NANOS, this::beforeRead));
       reading = false;
       if (!reads.isEmpty() && !halted) {
         executor.wake();
@@ -565,7 +566,7 @@ public final class Applier<C, R extends @Nullable Object> {
     machine.flush();
     reached(index);
     progress.incrementAndGet();
-    afterFlush.forEach(Runnable::run);
+    Wakeups.batch(() -> afterFlush.forEach(Runnable::run));
     afterFlush.clear();
     return true;
   }
@@ -591,6 +592,7 @@ public final class Applier<C, R extends @Nullable Object> {
   // A command since the leader's decision may have removed the deadline.
   private void fire(Entry entry) throws Exception {
     time.advance(Timestamps.read(entry.getData()));
+    node.probe("CALLER_TIMED_OUT", sessions.callers().nextExpiryMillis() <= time.applied().toEpochMilli());
     sessions.callers().expire(time.applied().toEpochMilli());
     if (entry.getIndex() <= storedIndex) {
       node.probe("DEADLINE_IN_STORE", true);
@@ -632,6 +634,7 @@ public final class Applier<C, R extends @Nullable Object> {
       node.probe("STREAM_FENCED", earlier.kind() == OutcomeRecord.Kind.FENCED);
       node.probe("SESSION_EVICTED", earlier.kind() == OutcomeRecord.Kind.EXPIRED);
       node.probe("CALLER_EVICTED", earlier.kind() == OutcomeRecord.Kind.CALLER_EXPIRED);
+      node.probe("CALLER_CLOSED", envelope != null && envelope.caller() != null && envelope.caller().closes());
       node.probe("PREDECESSOR_MISSING", earlier.kind() == OutcomeRecord.Kind.SKIPPED);
       node.probe("RESULT_EVICTED", earlier.kind() == OutcomeRecord.Kind.UNAVAILABLE);
       if (local != null) {

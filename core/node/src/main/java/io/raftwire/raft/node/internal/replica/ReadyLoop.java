@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.replica;
 
+import io.raftwire.raft.node.internal.replication.CommitNotices;
+import io.raftwire.internal.Wakeups;
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
@@ -139,6 +141,7 @@ final class ReadyLoop {
   private final GroupLog storage;
   private final Consumer<Throwable> onFailure;
   private final Executor raftThread;
+  private final CommitNotices notices;
   // Called before a request can complete that implies a new leader or new members.
   private final Consumer<NodeStatus> onStatus;
   private final LogAppender appender;
@@ -189,6 +192,7 @@ final class ReadyLoop {
     catchUp = new CatchUp(node, shared.reader(), state, peers, storage, raftThread, onFailure);
     state.raft.paceBacklogs(catchUp);
     long earlierPromise = parts.restarted() ? writer.directory().promiseNanos() : 0;
+    notices = new CommitNotices(node, state, raftThread, clusterMode.isNative() && !node.settings().piggyback() && !Boolean.getBoolean("nopiggy"));
     lease = new Lease(node, clusterMode.promiseNanos(node.settings()), state, earlierPromise);
     elections = new ElectionPacer(node, state);
     timekeeper =
@@ -279,7 +283,7 @@ final class ReadyLoop {
             .maxInflightBytes(
                 Math.max(node.settings().batchBytes(), node.settings().groupBytes() / 2))
             .stepDownOnRemoval(true)
-            .piggyback(node.settings().piggyback())
+            .piggyback(clusterMode.isNative() && (node.settings().piggyback() || !Boolean.getBoolean("nopiggy")))
             .mayLead(node.priority() > 0)
             .listener(this::onEvent);
     return clusterMode.configure(config).build();
@@ -427,6 +431,8 @@ final class ReadyLoop {
     contact.received(message, extension, now);
     if (type == MessageType.MsgVoteResp) {
       elections.voteReceived(message);
+    } else if (type == MessageType.MsgAppResp) {
+      notices.progressed();
     }
     boolean accepted =
         lease.admit(message, extension, now)
@@ -595,7 +601,9 @@ final class ReadyLoop {
       reads.retry();
       leadership.leaderPublished();
     }
-    ready.readStates().forEach(reads::confirmed);
+    if (!ready.readStates().isEmpty()) {
+      Wakeups.batch(() -> ready.readStates().forEach(reads::confirmed));
+    }
     for (Message message : ready.messages()) {
       if (message.getType() != MessageType.MsgVote) {
         send(message);
@@ -606,6 +614,7 @@ final class ReadyLoop {
     }
     if (!ready.committedEntries().isEmpty()) {
       dispatch(ready.committedEntries());
+      notices.progressed();
     }
     requestVotes(ready.messages());
   }

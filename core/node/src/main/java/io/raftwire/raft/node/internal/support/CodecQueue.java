@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.support;
 
+import io.raftwire.internal.Wakeups;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -30,7 +31,7 @@ public final class CodecQueue {
   /** Creates a queue, given a clock in nanoseconds and the handler of a subscriber's exception. */
   public CodecQueue(Executor pool, LongSupplier clock, Consumer<Throwable> onError) {
     this.clock = clock;
-    this.executor = new SerialExecutor(pool, this::runSlice, onError);
+    this.executor = new SerialExecutor(pool, () -> Wakeups.batch(this::runSlice), onError);
   }
 
   /** Returns the result of some work, like {@link Blocking#call}. */

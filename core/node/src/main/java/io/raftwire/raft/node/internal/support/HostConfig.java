@@ -26,7 +26,7 @@ import reactor.core.scheduler.Scheduler;
  * @param routine the log level of what all groups may log at the same time
  * @param routineLines limits those lines, where their level is not DEBUG
  * @param groupBytes the maximum of one group for each use of the memory
- * @param piggyback whether the commit index may wait for the next append
+ * @param piggyback whether the commit index may wait for the next heartbeat, and not only briefly
  * @param clock the source of the replicated time, or null for the environment's clocks
  */
 public record HostConfig(

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.support;
 
+import io.raftwire.internal.Wakeups;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -24,6 +25,7 @@ public final class SerialExecutor implements Executor {
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final Runnable drain = this::drain;
+  private final Runnable start = this::start;
   // A wake-up is a flag, because tasks would accumulate while the thread hangs.
   private volatile boolean woken;
 
@@ -52,7 +54,13 @@ public final class SerialExecutor implements Executor {
   }
 
   private void schedule() {
-    if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
+    if (!scheduled.get()) {
+      Wakeups.wake(start);
+    }
+  }
+
+  private void start() {
+    if (scheduled.compareAndSet(false, true)) {
       worker.execute(drain);
     }
   }

@@ -1,0 +1,290 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node;
+
+import static io.raftwire.raft.node.ClusterFixture.assertFails;
+import static io.raftwire.raft.node.ClusterFixture.await;
+import static io.raftwire.raft.node.ClusterFixture.get;
+import static io.raftwire.raft.node.RaftGroupTest.CODECS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.ClientPort;
+import io.raftwire.GroupRequest;
+import io.raftwire.GroupRequest.Kind;
+import io.raftwire.GroupRequest.Session;
+import io.raftwire.GroupResponse;
+import io.raftwire.GroupResponse.Status;
+import io.raftwire.GroupService;
+import io.raftwire.PeerUrl;
+import io.raftwire.raft.client.AccessDeniedException;
+import io.raftwire.raft.client.RaftClient;
+import io.raftwire.raft.client.RaftGroup;
+import io.raftwire.raft.client.RequestIdReusedException;
+import io.raftwire.raft.node.spi.NodeRecorder;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.test.StepVerifier;
+
+/** What a client can and cannot do to group 0. Host 1 has its replica, and host 2 forwards. */
+class PrincipalsTest extends HostFixture {
+
+  private static final Duration WAIT = Duration.ofSeconds(60);
+  private static final long INTERNAL = 1_000_000;
+
+  private final Map<Long, ClientPort.Services> ports = new ConcurrentHashMap<>();
+  private final List<RaftClient<?, ?, ?, ?>> clients = new CopyOnWriteArrayList<>();
+  private final AtomicLong millis = new AtomicLong(1_000_000);
+  private ClientPort.Authorizer authorizer =
+      (principal, group, kind, request) -> !principal.equals("eve") && (Long) request != INTERNAL;
+  private int retainedRequestIds = 100_000;
+  private long memoryBytes = 64 << 20;
+
+  @AfterEach
+  void closeClients() {
+    clients.forEach(RaftClient::close);
+  }
+
+  private void startTwo() {
+    settings =
+        builder ->
+            builder
+                .retainedRequestIds(retainedRequestIds)
+                .memoryBytes(memoryBytes)
+                .clock(() -> Instant.ofEpochMilli(millis.get()))
+                .clientPort(
+                    context -> {
+                      ports.put(context.id().value(), context.services());
+                      PeerUrl url = PeerUrl.parse(clientUrl((int) context.id().value()));
+                      return Mono.just(new ClientPort.Listener(url, Mono.empty()));
+                    });
+    start(1, 2);
+    create(1, 1);
+  }
+
+  private GroupService service(String principal, int host) {
+    return ports.get((long) host).of(principal, authorizer);
+  }
+
+  private RaftClient<Long, Long, Long, Long> client(GroupService service) {
+    RaftClient<Long, Long, Long, Long> client =
+        RaftClient.builder(CODECS)
+            .urls("http://balancer:1")
+            .discovery(false)
+            .connector((url, request) -> service.exchange(request))
+            .requestTimeout(WAIT)
+            .build();
+    clients.add(client);
+    return client;
+  }
+
+  private RaftGroup<Long, Long, Long, Long> group(String principal, int host) {
+    return client(service(principal, host)).group(0);
+  }
+
+  private static GroupRequest request(Kind kind, long number) {
+    return GroupRequest.of(kind, 0, ByteString.copyFrom(ByteBuffer.allocate(8).putLong(0, number)));
+  }
+
+  private GroupResponse call(String principal, GroupRequest request) {
+    return get(service(principal, 1).exchange(request).single());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void theAuthorizerSeesARequestBeforeTheLog(int host) {
+    startTwo();
+
+    assertFails(group("alice", host).propose(INTERNAL)).isInstanceOf(AccessDeniedException.class);
+    assertFails(group("eve", host).propose(1L)).isInstanceOf(AccessDeniedException.class);
+    assertFails(group("eve", host).read(1L)).isInstanceOf(AccessDeniedException.class);
+    assertFails(group("eve", host).watch(1L).next()).isInstanceOf(AccessDeniedException.class);
+    assertThat(sum(1, 0).applyCalls).isZero();
+    assertThat(get(group("alice", host).propose(1L))).isEqualTo(1);
+    assertThat(get(host(host).group(0).propose(INTERNAL))).isEqualTo(INTERNAL + 1);
+  }
+
+  @Test
+  void anAuthorizerThatThrowsDenies() {
+    authorizer =
+        (principal, group, kind, request) -> {
+          throw new AssertionError("secret");
+        };
+    startTwo();
+
+    assertFails(group("alice", 1).propose(1L))
+        .isInstanceOf(AccessDeniedException.class)
+        .hasMessageNotContaining("secret");
+  }
+
+  @Test
+  void aRequestIdBelongsToItsPrincipalAndItsCommand() {
+    startTwo();
+
+    assertThat(get(group("alice", 1).propose("key", 5L))).isEqualTo(5);
+    assertThat(get(group("bob", 2).propose("key", 5L))).isEqualTo(10);
+    assertThat(get(group("", 2).propose("key", 5L))).isEqualTo(15);
+    assertThat(get(group("alice", 2).propose("key", 5L))).isEqualTo(5);
+    assertFails(group("alice", 2).propose("key", 7L)).isInstanceOf(RequestIdReusedException.class);
+    // That is how the ids of principals start.
+    assertFails(group("", 1).propose("\0key", 5L)).isInstanceOf(IllegalArgumentException.class);
+    assertThat(read(1, 0)).isEqualTo(15);
+  }
+
+  @Test
+  void aSessionBelongsToItsPrincipalAndOnlyThatOneCanCloseIt() {
+    startTwo();
+    Session first = new Session(1, 1, 1, 0);
+    GroupRequest command = request(Kind.COMMAND, 5).withSession(first);
+    GroupRequest close = request(Kind.CLOSE, 0).withSession(first);
+
+    GroupResponse result = call("alice", command);
+    assertThat(call("bob", command).body()).isNotEqualTo(result.body());
+    GroupResponse closed = get(service("eve", 1).exchange(close).repeat(20).last());
+    assertThat(closed.index()).as("the log after eve's requests").isLessThan(result.index() + 20);
+    assertThat(call("alice", command).body()).isEqualTo(result.body());
+    assertThat(read(1, 0)).isEqualTo(10);
+  }
+
+  @Test
+  void closingAClientReleasesItsOutcomesAndFiltersItsLateCommands() {
+    startTwo();
+    List<GroupRequest> sent = new CopyOnWriteArrayList<>();
+    RaftClient<Long, Long, Long, Long> client =
+        client(
+            request -> {
+              sent.add(request);
+              return service("alice", 2).exchange(request);
+            });
+    get(client.group(0).propose(5L));
+    GroupRequest copy = sent.stream().filter(one -> one.kind() == Kind.COMMAND).findAny().orElseThrow();
+    assertThat(call("alice", copy).isOk()).isTrue();
+
+    get(client.closeGracefully());
+
+    assertThat(call("alice", copy).status()).isEqualTo(Status.RESULT_UNAVAILABLE);
+    assertThat(read(1, 0)).isEqualTo(5);
+  }
+
+  @Test
+  void aSessionExpiresByTheReplicatedTimeWithoutAFurtherCommand() {
+    startTwo();
+    GroupRequest command = request(Kind.COMMAND, 5).withSession(new Session(1, 1, 1, 0));
+    call("alice", command);
+    millis.addAndGet(Session.TIMEOUT.toMillis() - 1);
+    long index = call("alice", command).index();
+
+    millis.addAndGet(2000);
+    await(() -> node(1, 0).status().appliedIndex() > index);
+
+    assertThat(call("alice", command).status()).isEqualTo(Status.SESSION_EXPIRED);
+    assertThat(read(1, 0)).isEqualTo(5);
+  }
+
+  @Test
+  void retainedRequestIdsDoesNotLimitTheClients() {
+    retainedRequestIds = 1;
+    startTwo();
+
+    get(
+        Flux.range(0, 50)
+            .map(each -> group("alice", 1))
+            .flatMap(group -> Flux.range(0, 5).concatMap(each -> group.propose(1L)))
+            .then());
+
+    assertThat(read(1, 0)).isEqualTo(250);
+    assertThat(count(NodeRecorder.Event.SESSION_EXPIRED)).isZero();
+  }
+
+  @Test
+  @Tag("long")
+  void theRequestIdsOfClientsStayWithinTheirMemory() {
+    memoryBytes = 1 << 20;
+    startTwo();
+    RaftGroup<Long, Long, Long, Long> group = group("alice", 1);
+    get(Flux.range(0, 3000).flatMap(id -> group.propose("key-" + id, 1L), 16).then());
+
+    get(group.propose("key-2100", 1L));
+    assertThat(read(1, 0)).isEqualTo(3000);
+    get(group.propose("key-0", 1L));
+    assertThat(read(1, 0)).isEqualTo(3001);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aStalledWatchHoldsNoValueAndThenGetsTheLatest(int host) {
+    AtomicInteger queries = new AtomicInteger();
+    machines =
+        group ->
+            new Sum() {
+              @Override
+              public Long query(Long divisor) {
+                queries.addAndGet(divisor == 1 ? 1 : 0);
+                return super.query(divisor);
+              }
+            };
+    startTwo();
+
+    StepVerifier.create(service("alice", host).exchange(request(Kind.WATCH, 1)), 1)
+        .expectNextCount(1)
+        .then(() -> List.of(2L, 2L, 2L).forEach(number -> add(1, 0, number)))
+        // The pass that gives another watch its value would also have run the stalled one.
+        .then(
+            () -> {
+              CompletableFuture<Long> other =
+                  group("bob", 1).watch(2L).doOnNext(half -> node(1, 0).propose(half == 3 ? 2L : 0L).subscribe()).filter(half -> half == 4).next().toFuture();
+              assertThat(other.join()).isEqualTo(4);
+              assertThat(queries).hasValue(1);
+            })
+        .thenRequest(1)
+        .expectNextMatches(value -> value.body().equals(request(Kind.WATCH, 8).body()))
+        .thenCancel()
+        .verify(WAIT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aClientLearnsThatAGroupHasFailedAndNothingAboutTheHosts(int host) {
+    startTwo();
+    sum(1, 0).beforeApply =
+        () -> {
+          throw new IllegalStateException("cannot read " + directory(1));
+        };
+
+    for (int i = 0; i < 2; i++) {
+      GroupResponse failure =
+          get(service("alice", host).exchange(request(Kind.COMMAND, 1).asAttempt(0)).single());
+      assertThat(failure.message())
+          .contains("has failed")
+          .doesNotContain(root.toString(), "host-1", ":2380", "raftwire-admin");
+      await(() -> host(1).replica(0).isEmpty());
+    }
+  }
+
+  @Test
+  void anInvalidRequestIsRefusedBeforeItIsForwarded() {
+    startTwo();
+    AtomicInteger forwarded = new AtomicInteger();
+    forwards = (request, responses) -> responses.doOnSubscribe(any -> forwarded.incrementAndGet());
+    ByteString one = request(Kind.QUERY, 1).body();
+    GroupRequest invalid = new GroupRequest(Kind.QUERY, 0, one, "%".repeat(4000), "", null, 0, true, Map.of());
+
+    assertThat(get(service("alice", 2).exchange(invalid).single()).status()).isEqualTo(Status.INVALID);
+    assertThat(forwarded).hasValue(0);
+  }
+}
