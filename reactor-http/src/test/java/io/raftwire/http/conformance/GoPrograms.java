@@ -69,7 +69,7 @@ final class GoPrograms {
     return binary;
   }
 
-  private static RuntimeException missing(String what) {
+  static RuntimeException missing(String what) {
     if (System.getenv("CI") != null) {
       fail("missing, and CI skips nothing: " + what);
     }
@@ -77,7 +77,7 @@ final class GoPrograms {
     return abort("missing " + what);
   }
 
-  private static Path onPath(String program) {
+  static Path onPath(String program) {
     for (String directory : System.getenv("PATH").split(":", -1)) {
       Path file = Path.of(directory, program);
       if (Files.isExecutable(file)) {

@@ -138,7 +138,8 @@ final class BuilderDefaults {
         String name = component.group(2);
         String property = kebabCase(name);
         if (nested) {
-          defaults.put(parent + "." + property, NONE);
+          defaults.put(
+              parent + "." + property, Objects.requireNonNullElse(component.group(1), NONE));
         } else if (settings.contains("required(\"" + property + "\"")) {
           defaults.put(property, REQUIRED);
         } else {

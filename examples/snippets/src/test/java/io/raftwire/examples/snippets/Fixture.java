@@ -25,7 +25,7 @@ import io.raftwire.raft.node.SimpleStateMachine;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raftpb.Message;
 import java.nio.file.Path;
-import java.util.Set;
+import java.util.Map;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -55,7 +55,8 @@ abstract class Fixture {
   Path certificate;
   Path privateKey;
   Path ca;
-  Set<String> writers;
+  Map<String, String> principalsByToken;
+  String token;
 
   Sum stateMachine;
   Codec<Long> commandCodec;
@@ -68,6 +69,9 @@ abstract class Fixture {
 
   EtcdCluster cluster;
   ByteString key;
+
+  /** A user's command that only the application itself may propose. */
+  record Credit(String account, long amount) {}
 
   /** A user's own Raft implementation. */
   interface Engine {
