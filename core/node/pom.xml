@@ -54,7 +54,10 @@
             <artifactId>pitest-maven</artifactId>
             <configuration>
               <targetClasses>
+                <param>io.raftwire.raft.node.internal.apply.CallerSessions*</param>
+                <param>io.raftwire.raft.node.internal.apply.Queries</param>
                 <param>io.raftwire.raft.node.internal.apply.ReplicatedTime*</param>
+                <param>io.raftwire.raft.node.internal.apply.ResultCache*</param>
                 <param>io.raftwire.raft.node.internal.apply.SessionCommand*</param>
                 <param>io.raftwire.raft.node.internal.apply.Sessions*</param>
                 <param>io.raftwire.raft.node.internal.apply.Watches*</param>

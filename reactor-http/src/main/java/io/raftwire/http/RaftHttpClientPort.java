@@ -13,6 +13,7 @@ import io.raftwire.TransportRecorder;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.exchange.Quota;
 import io.raftwire.http.exchange.ReceiveBudget;
+import io.raftwire.http.group.FloodLimiter;
 import io.raftwire.http.group.Gate;
 import io.raftwire.http.group.GroupHandler;
 import io.raftwire.http.server.Endpoint;
@@ -145,6 +146,7 @@ public final class RaftHttpClientPort implements ClientPort {
             new Quota(maxConnections),
             new Quota(maxWatches),
             new Quota(memoryBytes > 0 ? memoryBytes : Gate.defaultBytes(context.maxBodyBytes())),
+            new FloodLimiter(),
             context.maxBodyBytes(),
             config.recorder(),
             timeout);

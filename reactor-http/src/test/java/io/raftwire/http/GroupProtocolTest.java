@@ -468,6 +468,54 @@ class GroupProtocolTest {
   }
 
   @Test
+  void aFrameIsChargedOnlyAsItArrives() throws IOException {
+    bind(RaftHttpClientPort.builder(ANY_PORT).memoryBytes(MAX_BODY).timeout(Duration.ofHours(1)));
+    try (RawClient client = RawClient.connect(url.port())) {
+      client.write(
+          ("POST /exchange HTTP/1.1\r\nHost: a\r\n" + FRAMES + "Content-Length: 9999999\r\n\r\n")
+              .getBytes(UTF_8));
+      client
+          .write(HexFormat.of().parseHex("000f0000" + "13" + "0000000000000001"))
+          .write(new byte[20_000]);
+      await().atMost(WAIT).until(() -> served.used.get(ClientPort.Resource.BYTES).getAsLong() > 0);
+
+      assertThat(call(request(Kind.QUERY, "x".repeat(MAX_BODY / 4))).isOk()).isTrue();
+    }
+  }
+
+  @Test
+  void oneExchangeCannotOpenSessionsAtAnyRate() {
+    Flux<Status> statuses =
+        Flux.range(1, 1000)
+            .map(
+                id -> request(Kind.COMMAND, "c").withSession(new GroupRequest.Session(id, 1, 1, 0)))
+            .flatMap(command -> connector.exchange(url, command), 1000)
+            .map(GroupResponse::status);
+
+    assertThat(statuses.distinct().collectList().block(WAIT))
+        .containsOnly(Status.OK, Status.HOST_OVERLOADED);
+  }
+
+  @Test
+  void withoutDuplexTheResponseBeginsAfterTheRequest() throws IOException {
+    CompletableFuture<Boolean> subscribed = new CompletableFuture<>();
+    service = any -> Flux.just(ok("r")).doOnComplete(() -> subscribed.complete(true));
+    String head =
+        "POST /exchange HTTP/1.1\r\nHost: a\r\nRaftwire-Duplex: false\r\n"
+            + FRAMES
+            + "Content-Length: 55\r\n\r\n";
+    try (RawClient client = RawClient.connect(url.port())) {
+      client.write(head.getBytes(UTF_8));
+      client.write(
+          HexFormat.of().parseHex("0000001d" + "13" + "0000000000000001" + "00".repeat(29)));
+      assertThat(subscribed.join()).isTrue();
+      assertThat(served.sums).doesNotContainKey("CLIENT SEND");
+
+      assertThat(client.write(new byte[13]).response().body()).endsWith("r");
+    }
+  }
+
+  @Test
   void aResultBeyondTheBudgetIsAFinalRefusal() {
     bind(RaftHttpClientPort.builder(ANY_PORT).memoryBytes(100_000));
     service = any -> Flux.just(ok("x".repeat(200_000)));

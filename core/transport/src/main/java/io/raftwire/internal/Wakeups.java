@@ -17,13 +17,12 @@ public final class Wakeups {
 
   // A list of the JDK, so that a thread does not keep this class's loader. Null outside of a batch.
   private static final ThreadLocal<List<Runnable>> POSTPONED = new ThreadLocal<>();
-  static final boolean OFF = Boolean.getBoolean("nobatch");
 
   private Wakeups() {}
 
   /** Runs work on the calling thread, and then the wake-ups that it has caused. */
   public static void batch(Runnable work) {
-    if (OFF || POSTPONED.get() != null) {
+    if (POSTPONED.get() != null) {
       work.run();
       return;
     }
@@ -37,7 +36,9 @@ public final class Wakeups {
     }
   }
 
-  /** Runs a wake-up now, or once at the end of the calling thread's batch. It must be idempotent. */
+  /**
+   * Runs a wake-up now, or once at the end of the calling thread's batch. It must be idempotent.
+   */
   public static void wake(Runnable wakeup) {
     List<Runnable> postponed = POSTPONED.get();
     if (postponed == null || postponed.size() == MAX_POSTPONED) {

@@ -157,6 +157,9 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
   private Mono<Void> begin(HttpClientRequest head, NettyOutbound out, Channel channel) {
     HttpHeaders headers = head.requestHeaders().remove(HttpHeaderNames.USER_AGENT);
     headers.set(HttpHeaderNames.CONTENT_TYPE, Frames.MEDIA_TYPE);
+    if (!settings.duplex()) {
+      headers.set(GroupProtocol.DUPLEX, "false");
+    }
     authorization = settings.authorization().get();
     if (authorization != null) {
       headers.set(HttpHeaderNames.AUTHORIZATION, authorization);
@@ -229,15 +232,15 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
     age++;
     FrameWriter open = writer;
     int blockedTicks = open == null ? 0 : open.tick();
-    // A proxy that buffers sends nothing until it has the whole request.
-    silentTicks = uploading ? blockedTicks / 4 : silentTicks + 1;
-    if (silentTicks > settings.silentTicks()) {
-      long millis = settings.silentTicks() * Frames.KEEPALIVE_INTERVAL.toMillis();
+    silentTicks = uploading ? blockedTicks : silentTicks + 1;
+    // The response of a single request begins only once a proxy has passed all of that on.
+    long limit = settings.silentTicks() * (settings.duplex() || responded ? 1 : 4);
+    if (silentTicks > limit) {
+      long millis = limit * Frames.KEEPALIVE_INTERVAL.toMillis();
       String advice =
           responded || !settings.duplex()
               ? ""
-              : "; behind a proxy that buffers requests, turn that off (nginx: proxy_request_buffering"
-                  + " off), or set duplex(false) on the connector";
+              : "; behind a proxy that buffers requests, such as nginx, set duplex(false) on the connector";
       close(new RaftwireException("no response or keepalive for " + millis + " ms" + advice));
     } else if (retireIfIdle()) {
       close(new RaftwireException("the exchange is idle"));

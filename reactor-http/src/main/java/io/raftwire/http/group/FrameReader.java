@@ -25,7 +25,7 @@ final class FrameReader {
 
   private final Listener listener;
   private final ByteBuffer header = ByteBuffer.allocate(Frames.HEADER_BYTES);
-  private final GrowingArray payload = new GrowingArray();
+  private GrowingArray payload = new GrowingArray();
   private int type;
   private long id;
   private long missing;
@@ -63,6 +63,17 @@ final class FrameReader {
         }
       }
     }
+  }
+
+  /** Returns the bytes that are allocated for an incomplete frame. */
+  int heldBytes() {
+    return payload.capacity();
+  }
+
+  /** Skips the rest of an incomplete frame. */
+  void skip() {
+    accepted = false;
+    payload = new GrowingArray();
   }
 
   /** Returns whether the last frame is complete. */

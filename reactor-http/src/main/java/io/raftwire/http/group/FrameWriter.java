@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.group;
 
-import io.raftwire.internal.Wakeups;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.DefaultHttpContent;
+import io.raftwire.internal.Wakeups;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;

@@ -41,6 +41,7 @@ public record Gate(
     Quota connections,
     Quota watches,
     Quota bytes,
+    FloodLimiter floods,
     long maxBodyBytes,
     TransportRecorder recorder,
     Duration timeout) {
@@ -163,6 +164,11 @@ public record Gate(
           // The event loop has shut down, which closed the connection.
         }
       }
+    }
+
+    /** Returns how long the connection is not read after a flood; 0 once it was authorized. */
+    long restAfter(long workNanos) {
+      return connection.isTransferred() ? 0 : floods.restAfter(principal, workNanos);
     }
 
     /** Moves the connection from the listener's limit to the gate's. On its event loop. */

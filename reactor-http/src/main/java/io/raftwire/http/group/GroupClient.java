@@ -91,10 +91,12 @@ public final class GroupClient implements GroupConnector {
       sink.onDispose(
           () -> pending.computeIfPresent(group, (key, held) -> held == 1 ? null : held - 1));
       if (count > MAX_PENDING_PER_GROUP) {
+        // A host forwards for many clients, which may find the capacity at another one.
+        Status full = endpoint == Endpoint.FORWARD ? Status.HOST_OVERLOADED : Status.OVERLOADED;
         String problem =
             "%d requests to group %d are pending; retry later"
                 .formatted(MAX_PENDING_PER_GROUP, group);
-        sink.next(GroupResponse.failure(Status.OVERLOADED, false, problem)).complete();
+        sink.next(GroupResponse.failure(full, false, problem)).complete();
         return;
       }
     }

@@ -92,7 +92,8 @@ public final class GroupHandler implements Endpoint.Handler {
       // It must neither displace a connection of Raft, nor be displaced by idle ones.
       caller.protect();
     }
-    return new ServerExchange(gate, caller, authorization).run(request, response);
+    return new ServerExchange(gate, caller, authorization, endpoint == Endpoint.FORWARD)
+        .run(request, response);
   }
 
   private Mono<Void> single(

@@ -41,6 +41,11 @@ final class GroupProtocol {
   /** With the value "no", nginx passes each part of a response on at once. */
   static final String NO_BUFFERING = "X-Accel-Buffering";
 
+  /**
+   * With the value "false", the response of an exchange begins only after its request has ended.
+   */
+  static final String DUPLEX = "Raftwire-Duplex";
+
   private static final String REQUEST_ID = "Idempotency-Key";
   private static final String SESSION = "Raftwire-Session";
   private static final String CLUSTER = "Raftwire-Cluster";

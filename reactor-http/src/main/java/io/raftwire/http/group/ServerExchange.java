@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.group;
 
-import io.raftwire.internal.Wakeups;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.raftwire.GroupRequest;
 import io.raftwire.GroupRequest.Kind;
@@ -17,7 +17,9 @@ import io.raftwire.http.codec.CorruptStreamException;
 import io.raftwire.http.exchange.LateSignals;
 import io.raftwire.http.exchange.ReceiveBudget;
 import io.raftwire.http.server.LingeringClose;
+import io.raftwire.internal.Wakeups;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,7 +41,7 @@ import reactor.util.context.Context;
 
 /**
  * Serves the frames of one HTTP request, and writes the responses in the order in which they are
- * ready. A request is charged to the gate's budget from its header until its last response is
+ * ready. A request is charged to the gate's budget from its first byte until its last response is
  * written. A watch requests a value only when the client has asked for it and the previous one is
  * written, so a stalled watch holds none.
  *
@@ -57,16 +59,29 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
   // Refusals are not charged, so a client that leaves more of them unread is disconnected.
   private static final int MAX_QUEUED_REFUSALS = 256;
   private static final int MIN_TICKS = 5;
+  // More frames in one part of the body are a flood.
+  private static final int FLOOD_FRAMES = 32;
+  // A frame that is charged to the budget must grow by this much to count as progress.
+  private static final int MIN_PROGRESS_BYTES = 2048;
+  // A client has one session. With a new one for each command, it would displace those of others.
+  private static final int MAX_SESSIONS_PER_TICK = 64;
 
   private final Gate gate;
   private final Gate.Caller caller;
+  private final boolean forwarded;
   private final Channel channel;
   private final FrameReader reader = new FrameReader(this);
   private final FrameWriter writer;
   private final Map<Long, Call> calls = new HashMap<>();
   private final Sinks.Empty<Void> finished = Sinks.empty();
+  private final Set<Long> recentSessions = new HashSet<>();
   private @Nullable String authorization;
+  private @Nullable Call arriving;
   private @Nullable Call writing;
+  private boolean responding;
+  private boolean resting;
+  private int frames;
+  private int progressBytes;
   private boolean valueIsNext;
   private boolean bodyComplete;
   private boolean reading = true;
@@ -78,7 +93,8 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
   private final Set<Call> values = new LinkedHashSet<>();
   private long charged;
 
-  ServerExchange(Gate gate, Gate.Caller caller, @Nullable String authorization) {
+  ServerExchange(Gate gate, Gate.Caller caller, @Nullable String authorization, boolean forwarded) {
+    this.forwarded = forwarded;
     this.gate = gate;
     this.caller = caller;
     this.authorization = authorization;
@@ -89,27 +105,37 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
   /** Completes once the request's body has ended, and all its requests have their responses. */
   Mono<Void> run(HttpServerRequest request, HttpServerResponse response) {
     caller.connection.exempt();
+    // Each connection gets one read per turn of the event loop, however much it sends.
+    channel
+        .config()
+        .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
+        .maxMessagesPerRead(1);
+    Mono<Void> head =
+        response
+            .header(HttpHeaderNames.CONTENT_TYPE, Frames.MEDIA_TYPE)
+            .header(GroupProtocol.STATUS, Status.OK.name())
+            .header(GroupProtocol.NO_BUFFERING, "no")
+            .then()
+            .doOnSuccess(sent -> beginResponse());
+    Mono<Void> body = request.receive().doOnNext(this::read).doOnComplete(this::endBody).then();
+    // Once a response has begun, nginx may stop passing the request on.
+    boolean duplex = !request.requestHeaders().contains(GroupProtocol.DUPLEX, "false", true);
     long interval = Frames.KEEPALIVE_INTERVAL.toNanos();
-    Mono<Void> frames =
-        request.receive().doOnNext(this::read).doOnComplete(this::endBody).then(finished.asMono());
-    return response
-        .header(HttpHeaderNames.CONTENT_TYPE, Frames.MEDIA_TYPE)
-        .header(GroupProtocol.STATUS, Status.OK.name())
-        .header(GroupProtocol.NO_BUFFERING, "no")
-        .sendHeaders()
-        .then()
-        .then(
-            Mono.<Void, Future<?>>using(
-                () ->
-                    channel
-                        .eventLoop()
-                        .scheduleWithFixedDelay(
-                            this::tick, interval, interval, TimeUnit.NANOSECONDS),
-                ticks -> frames,
-                this::release))
-        // The status is sent already, so only the missing last chunk can report the failure.
+    return Mono.<Void, Future<?>>using(
+            () ->
+                channel
+                    .eventLoop()
+                    .scheduleWithFixedDelay(this::tick, interval, interval, TimeUnit.NANOSECONDS),
+            ticks -> (duplex ? head.then(body) : body.then(head)).then(finished.asMono()),
+            this::release)
+        // The status may be sent already, so only the missing last chunk can report the failure.
         .onErrorResume(
             cause -> Mono.fromRunnable(() -> abort(cause.toString())).then(Mono.never()));
+  }
+
+  private void beginResponse() {
+    responding = true;
+    writer.wake();
   }
 
   private void abort(String why) {
@@ -128,21 +154,52 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
     silentTicks = reading && !bodyComplete ? silentTicks + 1 : 0;
     if (silentTicks > Math.max(MIN_TICKS, 2 * ticksPerTimeout)) {
       abort("the client is silent");
-    } else if (writer.tick() > Math.max(MIN_TICKS, 12 * ticksPerTimeout)) {
+    } else if (responding && writer.tick() > Math.max(MIN_TICKS, 12 * ticksPerTimeout)) {
       abort("the client does not read");
     }
+    recentSessions.clear();
   }
 
   // ---- reading
 
   private void read(ByteBuf part) {
-    silentTicks = 0;
+    long start = System.nanoTime();
+    frames = 0;
+    progressBytes += part.readableBytes();
     Wakeups.batch(() -> reader.read(part));
+    if (arriving != null && !arriving.admit(reader.heldBytes())) {
+      reader.skip();
+      arriving = null;
+    }
+    if (reader.heldBytes() <= ReceiveBudget.FREE_BYTES || progressBytes >= MIN_PROGRESS_BYTES) {
+      silentTicks = 0;
+      progressBytes = 0;
+    }
+    long rest = frames > FLOOD_FRAMES ? caller.restAfter(System.nanoTime() - start) : 0;
+    if (rest > 0) {
+      resting = true;
+      updateReading();
+      channel.eventLoop().schedule(this::endRest, rest, TimeUnit.NANOSECONDS);
+    }
     if (queued() > MAX_QUEUED) {
       writer.drain();
     }
     if (refusals > MAX_QUEUED_REFUSALS) {
       throw new CorruptStreamException(refusals + " unread refusals");
+    }
+  }
+
+  private void endRest() {
+    resting = false;
+    updateReading();
+  }
+
+  private void updateReading() {
+    boolean congested = writer.isBlocked() && queued() > MAX_QUEUED;
+    boolean pauses = congested || (resting && !caller.connection.isTransferred());
+    if (reading == pauses) {
+      reading = !pauses;
+      channel.config().setAutoRead(reading);
     }
   }
 
@@ -155,12 +212,14 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
       throw new CorruptStreamException("the last frame is truncated");
     }
     bodyComplete = true;
+    endRest();
     List.copyOf(calls.values()).forEach(Call::requestIfWanted);
     writer.wake();
   }
 
   @Override
   public boolean accept(int type, long id, long length) {
+    frames++;
     Kind kind = Frames.kind(type);
     if (kind == null) {
       boolean empty = type == Frames.KEEPALIVE || type == Frames.NEXT || type == Frames.CANCEL;
@@ -174,11 +233,13 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
       throw new CorruptStreamException("a second request with the id " + id);
     } else if (length > gate.maxBodyBytes() + Frames.MAX_HEAD_BYTES) {
       String problem = "request: %d bytes (expected: a body of at most %d bytes)";
-      return call.refuse(
+      call.refuse(
           GroupResponse.failure(
               Status.TOO_LARGE, false, problem.formatted(length, gate.maxBodyBytes())));
+      return false;
     }
-    return call.admit(REQUEST_BYTES + length) || call.refuse(gate.noMemory(length, false));
+    arriving = call;
+    return true;
   }
 
   @Override
@@ -194,7 +255,10 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
       call.wanted = true;
       call.requestIfWanted();
     } else {
-      call.start(payload);
+      arriving = null;
+      if (call.admit(payload.length)) {
+        call.start(payload);
+      }
     }
   }
 
@@ -205,7 +269,7 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
     if (writing != null) {
       writing.written();
     }
-    Call call = writing = poll();
+    Call call = writing = responding ? poll() : null;
     return call == null ? null : call.write(out);
   }
 
@@ -222,25 +286,32 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
 
   @Override
   public void paused(boolean idle) {
-    boolean congested = writer.isBlocked() && queued() > MAX_QUEUED;
-    if (reading == congested) {
-      reading = !congested;
-      channel.config().setAutoRead(reading);
-    }
-    if (idle && bodyComplete && calls.isEmpty()) {
+    updateReading();
+    if (idle && responding && bodyComplete && calls.isEmpty()) {
       finished.tryEmitEmpty();
     }
   }
 
-  /** Charges bytes. A few always fit, so that a client at a full port can still make progress. */
+  /**
+   * Charges bytes. The first few are free, so that a client at a full port still makes progress.
+   */
   private synchronized boolean charge(long bytes) {
-    if (bytes <= 0 || charged + bytes <= ReceiveBudget.FREE_BYTES) {
-      gate.bytes().add(caller.owner, bytes);
-    } else if (!gate.bytes().tryAdd(caller.owner, bytes)) {
+    long free = ReceiveBudget.FREE_BYTES;
+    long more = Math.max(free, charged + bytes) - Math.max(free, charged);
+    if (more < 0) {
+      gate.bytes().add(caller.owner, more);
+    } else if (more > 0 && !gate.bytes().tryAdd(caller.owner, more)) {
       return false;
     }
     charged += bytes;
     return true;
+  }
+
+  private boolean isAdmitted(GroupRequest.Session session) {
+    // A host forwards the sessions of all its clients.
+    return forwarded
+        || recentSessions.contains(session.id())
+        || (recentSessions.size() < MAX_SESSIONS_PER_TICK && recentSessions.add(session.id()));
   }
 
   /** One request. */
@@ -266,19 +337,27 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
       this.kind = kind;
     }
 
-    boolean admit(long bytes) {
+    /** Sets the charge for the part of the frame that has arrived, or else refuses the request. */
+    boolean admit(int frameBytes) {
+      boolean fits;
       synchronized (ServerExchange.this) {
-        requestBytes = charge(bytes) ? bytes : 0;
-        return requestBytes > 0;
+        long bytes = (long) REQUEST_BYTES + frameBytes;
+        fits = charge(bytes - requestBytes);
+        if (!fits) {
+          charge(-requestBytes);
+        }
+        requestBytes = fits ? bytes : 0;
       }
+      if (!fits) {
+        refuse(gate.noMemory(frameBytes, false));
+      }
+      return fits;
     }
 
-    /** Responds without reading the request, and returns false. */
-    boolean refuse(GroupResponse refusal) {
+    private void refuse(GroupResponse refusal) {
       refused = true;
       refusals++;
       hookOnNext(refusal);
-      return false;
     }
 
     void start(byte[] payload) {
@@ -289,7 +368,14 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
         hookOnNext(GroupResponse.failure(Status.INVALID, false, String.valueOf(e.getMessage())));
         return;
       }
-      caller.exchange(request, authorization).subscribe(this);
+      GroupRequest.Session session = request.session();
+      if (session != null && !isAdmitted(session)) {
+        hookOnNext(
+            GroupResponse.failure(
+                Status.HOST_OVERLOADED, false, "too many sessions on one connection"));
+      } else {
+        caller.exchange(request, authorization).subscribe(this);
+      }
     }
 
     @Override

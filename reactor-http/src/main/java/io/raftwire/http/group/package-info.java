@@ -3,6 +3,11 @@
 /**
  * The requests of applications to groups: one protocol, one handler and one client, for the client
  * port and for the forwarding between hosts. The module's README specifies the protocol.
+ *
+ * <pre>
+ * GroupClient ─▶ ClientExchange ══ frames ══▶ GroupHandler ─▶ ServerExchange ─▶ Gate ─▶ service
+ *                curl ── a single request ──▶ GroupHandler ───────────────────▶ Gate ─▶ service
+ * </pre>
  */
 @NullMarked
 package io.raftwire.http.group;

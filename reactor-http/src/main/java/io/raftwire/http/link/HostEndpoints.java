@@ -17,6 +17,7 @@ import io.raftwire.TransportRecorder;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.exchange.PeerHeaders;
 import io.raftwire.http.exchange.Quota;
+import io.raftwire.http.group.FloodLimiter;
 import io.raftwire.http.group.Gate;
 import io.raftwire.http.group.GroupHandler;
 import io.raftwire.http.server.Endpoint;
@@ -76,6 +77,7 @@ public final class HostEndpoints {
                 new Quota(Math.max(config.maxConnections(), Gate.defaultMaxConnections())),
                 new Quota(Gate.defaultMaxWatches()),
                 new Quota(Gate.defaultBytes(config.maxMessageBytes())),
+                new FloodLimiter(),
                 config.maxMessageBytes(),
                 TransportRecorder.noop(),
                 config.linkTimeout()),

@@ -136,6 +136,9 @@ class ArchitectureTest {
   void noOtherThreadTouchesASocket() {
     noClasses()
         .that(not(assignableTo(ChannelHandler.class)))
+        // It writes the endless body of an exchange, on the connection's event loop.
+        .and()
+        .doNotHaveSimpleName("FrameWriter")
         .should()
         .callMethodWhere(
             target(nameMatching("read|write|flush|writeAndFlush"))
@@ -226,7 +229,7 @@ class ArchitectureTest {
             "RaftHttpTransport",
             "RaftHttpClientPort",
             "RaftHttpConnector",
-            "Authorizer",
+            "Authenticator",
             "Builder",
             "Builder");
   }

@@ -31,7 +31,8 @@ class DiscoveryTest {
     "http://given:1,  http://leader:1,  false, http://given:1",
     "http://given:1,  http://silent:1,  true,  http://given:1"
   })
-  void theConfigurationWinsOverDiscovery(String given, String advertised, boolean discovery, String used) {
+  void theConfigurationWinsOverDiscovery(
+      String given, String advertised, boolean discovery, String used) {
     var cluster = new GroupResponse.Cluster(9, Map.of(MemberId.of(1), PeerUrl.parse(advertised)));
     List<String> commands = new ArrayList<>();
     List<String> dialled = new ArrayList<>();
@@ -55,6 +56,7 @@ class DiscoveryTest {
     }
 
     assertThat(commands).containsExactly(used);
-    assertThat(dialled.contains(advertised)).isEqualTo(used.equals(advertised) || advertised.contains("silent"));
+    assertThat(dialled.contains(advertised))
+        .isEqualTo(used.equals(advertised) || advertised.contains("silent"));
   }
 }

@@ -172,7 +172,8 @@ class PrincipalsTest extends HostFixture {
               return service("alice", 2).exchange(request);
             });
     get(client.group(0).propose(5L));
-    GroupRequest copy = sent.stream().filter(one -> one.kind() == Kind.COMMAND).findAny().orElseThrow();
+    GroupRequest copy =
+        sent.stream().filter(one -> one.kind() == Kind.COMMAND).findAny().orElseThrow();
     assertThat(call("alice", copy).isOk()).isTrue();
 
     get(client.closeGracefully());
@@ -247,7 +248,12 @@ class PrincipalsTest extends HostFixture {
         .then(
             () -> {
               CompletableFuture<Long> other =
-                  group("bob", 1).watch(2L).doOnNext(half -> node(1, 0).propose(half == 3 ? 2L : 0L).subscribe()).filter(half -> half == 4).next().toFuture();
+                  group("bob", 1)
+                      .watch(2L)
+                      .doOnNext(half -> node(1, 0).propose(half == 3 ? 2L : 0L).subscribe())
+                      .filter(half -> half == 4)
+                      .next()
+                      .toFuture();
               assertThat(other.join()).isEqualTo(4);
               assertThat(queries).hasValue(1);
             })
@@ -282,9 +288,11 @@ class PrincipalsTest extends HostFixture {
     AtomicInteger forwarded = new AtomicInteger();
     forwards = (request, responses) -> responses.doOnSubscribe(any -> forwarded.incrementAndGet());
     ByteString one = request(Kind.QUERY, 1).body();
-    GroupRequest invalid = new GroupRequest(Kind.QUERY, 0, one, "%".repeat(4000), "", null, 0, true, Map.of());
+    GroupRequest invalid =
+        new GroupRequest(Kind.QUERY, 0, one, "%".repeat(4000), "", null, 0, true, Map.of());
 
-    assertThat(get(service("alice", 2).exchange(invalid).single()).status()).isEqualTo(Status.INVALID);
+    assertThat(get(service("alice", 2).exchange(invalid).single()).status())
+        .isEqualTo(Status.INVALID);
     assertThat(forwarded).hasValue(0);
   }
 }

@@ -233,11 +233,22 @@ public final class Router implements GroupService {
       } else if (running == null) {
         proceed();
       } else if (running.to.isCutOffAfter(running.startedAt + pingNanos)) {
-        running.dispose();
-        conclude(running, GroupResponse.failure(Status.NO_LEADER, true, "is cut off or stopping"));
+        abandon(running);
       } else if (now - running.startedAt >= pingNanos) {
         running.to.ping(pingNanos);
       }
+    }
+
+    private void abandon(Attempt running) {
+      synchronized (this) {
+        // The next attempt's first value could overtake the one that is being emitted.
+        if (running.emitting) {
+          return;
+        }
+        running.abandoned = true;
+      }
+      running.dispose();
+      conclude(running, GroupResponse.failure(Status.NO_LEADER, true, "is cut off or stopping"));
     }
 
     /** Starts an attempt if there is none, and one is due. */
@@ -313,13 +324,15 @@ public final class Router implements GroupService {
       }
       boolean more;
       synchronized (this) {
-        if (attempt != from) {
+        if (attempt != from || from.abandoned) {
           return;
         }
+        from.emitting = true;
         watching = true;
         more = demand == Long.MAX_VALUE || --demand > 0;
       }
       sink.next(response);
+      from.emitting = false;
       if (more) {
         from.request(1);
       }
@@ -452,6 +465,8 @@ public final class Router implements GroupService {
     // The processes that were tried before, in this round.
     final List<Endpoint> excluded;
     final long startedAt = now();
+    volatile boolean emitting;
+    volatile boolean abandoned;
 
     Attempt(Call call, Endpoint to, List<Endpoint> excluded) {
       this.call = call;

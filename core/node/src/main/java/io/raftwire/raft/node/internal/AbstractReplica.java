@@ -33,6 +33,7 @@ import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
@@ -215,11 +216,17 @@ abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMac
 
   /** Runs a query after each change while there is demand, and signals on the apply thread. */
   final <T> Flux<T> watchDirectly(Function<? super S, ? extends T> query) {
-    Flux<T> values =
-        Flux.create(
-            sink -> lifecycle.applier.watches().add(sink, () -> query.apply(machine)),
-            FluxSink.OverflowStrategy.LATEST);
-    return raft.readIndex().thenMany(values);
+    return Flux.create(
+        sink -> {
+          Supplier<@Nullable Void> start =
+              () -> {
+                lifecycle.applier.watches().add(sink, () -> query.apply(machine));
+                return null;
+              };
+          sink.onCancel(
+              raft.read(ReadConsistency.LINEARIZABLE, true, start).subscribe(null, sink::error));
+        },
+        FluxSink.OverflowStrategy.LATEST);
   }
 
   @Override

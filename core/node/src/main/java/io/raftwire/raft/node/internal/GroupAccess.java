@@ -12,12 +12,14 @@ import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.internal.ClientSession;
 import io.raftwire.raft.client.internal.Router;
 import io.raftwire.raft.node.NodeStatus;
+import io.raftwire.raft.node.internal.apply.SessionCommand.Caller;
 import io.raftwire.raft.node.internal.support.CodecQueue;
 import io.raftwire.raft.node.internal.support.HostConfig;
 import io.raftwire.raft.node.internal.support.SupervisedEnvironment;
 import io.raftwire.raft.node.spi.Environment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +69,7 @@ final class GroupAccess {
 
   // Groups share a few queues, so that a slow codec delays only some of the others.
   private static final int CODEC_QUEUES = 16;
+  private static final int MAX_REFRESHES = 1024;
 
   private final Host host;
   private final HostConfig config;
@@ -75,6 +78,7 @@ final class GroupAccess {
   private final Router router;
   private final ClientSession session;
   private final List<CodecQueue> codecQueues;
+  private final Semaphore refreshes = new Semaphore(MAX_REFRESHES);
 
   GroupAccess(Host host, Directory directory) {
     this.host = host;
@@ -85,7 +89,9 @@ final class GroupAccess {
     SupervisedEnvironment environment = config.environment();
     RandomGenerator random = () -> environment.random().nextLong();
     router = new Router(new Replicas(), timers, random, config.requestTimeout());
-    session = new ClientSession(random.nextLong(), this::route, timers, config.requestTimeout());
+    session =
+        new ClientSession(
+            Caller.sessionOf(0, random.nextLong()), this::route, timers, config.requestTimeout());
     codecQueues =
         Stream.generate(
                 () ->
@@ -174,9 +180,12 @@ final class GroupAccess {
             return (direct ? serveLocally(request) : router.exchange(request))
                 .map(one -> one.isOk() || one.indeterminate() ? one : unlessUnknown(request, one));
           }
+          // Requests to unknown groups must not use up the memory of the catalog's own requests.
+          if (!refreshes.tryAcquire()) {
+            return refuse(Status.HOST_OVERLOADED, "too many requests to unknown groups");
+          }
           // Another host may have created the group just now.
-          return directory
-              .refresh()
+          return Mono.using(() -> refreshes, held -> directory.refresh(), Semaphore::release)
               .thenMany(
                   Flux.defer(
                       () ->

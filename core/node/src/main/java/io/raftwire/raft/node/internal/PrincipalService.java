@@ -10,6 +10,7 @@ import io.raftwire.GroupRequest.Session;
 import io.raftwire.GroupResponse;
 import io.raftwire.GroupResponse.Status;
 import io.raftwire.GroupService;
+import io.raftwire.raft.node.internal.apply.SessionCommand.Caller;
 import io.raftwire.raft.node.internal.support.Digests;
 import java.util.Base64;
 import java.util.regex.Pattern;
@@ -22,12 +23,8 @@ import reactor.core.publisher.Flux;
  * What separates one principal at the client port from the groups. A request is validated, is
  * authorized, and gets the principal's own request id and session. A failure loses what it says
  * about the hosts' files and peer URLs. Methods may be called from any thread.
- *
- * @param principal empty for all anonymous clients, which share the request ids of the hosts
  */
-record PrincipalService(
-    String principal, ClientPort.@Nullable Authorizer authorizer, Host host, GroupAccess access)
-    implements GroupService {
+final class PrincipalService implements GroupService {
 
   private static final Logger log = LoggerFactory.getLogger(ClientPort.class);
 
@@ -37,6 +34,24 @@ record PrincipalService(
   // The causes of a replica's or a connection's failure quote paths, addresses and commands.
   private static final Pattern CAUSE = Pattern.compile("(?s)(has failed|cannot connect): .*");
   private static final Pattern PATH_OR_URL = Pattern.compile("(?<!\\S)[^\\s/\\\\]*+[/\\\\]\\S*");
+
+  private record SessionId(long given, long scoped) {}
+
+  private final String principal;
+  private final ClientPort.@Nullable Authorizer authorizer;
+  private final Host host;
+  private final GroupAccess access;
+  // A connection usually has one session, and a digest for each command would cost a few per cent.
+  private volatile @Nullable SessionId lastSession;
+
+  /** Creates the service. The principal is empty for all anonymous clients. */
+  PrincipalService(
+      String principal, ClientPort.@Nullable Authorizer authorizer, Host host, GroupAccess access) {
+    this.principal = principal;
+    this.authorizer = authorizer;
+    this.host = host;
+    this.access = access;
+  }
 
   @Override
   public Flux<GroupResponse> exchange(GroupRequest request) {
@@ -92,17 +107,29 @@ record PrincipalService(
   private GroupRequest scoped(GroupRequest request) {
     Session session = request.session();
     GroupRequest scoped = request;
-    // An anonymous client must not be able to name a principal's session either.
     if (session != null) {
-      long id = digest(Long.toString(session.id())).asReadOnlyByteBuffer().getLong();
+      long id = scoped(session.id());
       scoped =
           scoped.withSession(
               new Session(id, session.sequence(), session.floor(), session.issuedAt()));
     }
+    // Anonymous clients share the request ids of the application.
     return principal.isEmpty() || request.requestId().isEmpty()
         ? scoped
         : scoped.withRequestId(
             SCOPED + Base64.getEncoder().encodeToString(digest(request.requestId()).toByteArray()));
+  }
+
+  // An anonymous client must not be able to name the session of a principal or a host either.
+  private long scoped(long session) {
+    SessionId last = lastSession;
+    if (last == null || last.given() != session) {
+      int owner = 1 + Math.floorMod(digest("").asReadOnlyByteBuffer().getInt(), Caller.OWNERS - 1);
+      long random = digest(Long.toString(session)).asReadOnlyByteBuffer().getLong();
+      last = new SessionId(session, Caller.sessionOf(owner, random));
+      lastSession = last;
+    }
+    return last.scoped();
   }
 
   private ByteString digest(String id) {

@@ -172,7 +172,9 @@ public final class RunSettings {
           if (!loop.chance(lowLimits)) {
             return Integer.MAX_VALUE;
           }
-          int value = loop.pick(List.of(1, 2, 3, 8)) * (name.endsWith("bytes") || name.endsWith("millis") ? 100 : 1);
+          int value =
+              loop.pick(List.of(1, 2, 3, 8))
+                  * (name.endsWith("bytes") || name.endsWith("millis") ? 100 : 1);
           loop.count(Statistic.LIMIT_LOWERED);
           loop.note("the limit of " + name + " is " + value);
           return value;

@@ -21,10 +21,10 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 
 /**
- * A request to a group and its responses, on a connection of their own, which allows more
- * orders of events than a shared exchange does. A connection that breaks
- * loses everything after that point. The sender gets an error soon, or only from a keepalive. A
- * request may arrive long after its sender has given it up, and so after a later copy.
+ * A request to a group and its responses, on a connection of their own, which allows more orders of
+ * events than a shared exchange does. A connection that breaks loses everything after that point.
+ * The sender gets an error soon, or only from a keepalive. A request may arrive long after its
+ * sender has given it up, and so after a later copy.
  */
 final class Exchange {
 

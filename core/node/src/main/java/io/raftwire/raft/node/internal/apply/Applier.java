@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.apply;
 
-import io.raftwire.internal.Wakeups;
 import com.google.protobuf.ByteString;
 import io.raftwire.RaftwireException;
 import io.raftwire.internal.CorruptedDataException;
 import io.raftwire.internal.DurableFiles;
+import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.node.DurableStateMachine;
@@ -592,7 +592,8 @@ public final class Applier<C, R extends @Nullable Object> {
   // A command since the leader's decision may have removed the deadline.
   private void fire(Entry entry) throws Exception {
     time.advance(Timestamps.read(entry.getData()));
-    node.probe("CALLER_TIMED_OUT", sessions.callers().nextExpiryMillis() <= time.applied().toEpochMilli());
+    node.probe(
+        "CALLER_TIMED_OUT", sessions.callers().nextExpiryMillis() <= time.applied().toEpochMilli());
     sessions.callers().expire(time.applied().toEpochMilli());
     if (entry.getIndex() <= storedIndex) {
       node.probe("DEADLINE_IN_STORE", true);
@@ -634,7 +635,9 @@ public final class Applier<C, R extends @Nullable Object> {
       node.probe("STREAM_FENCED", earlier.kind() == OutcomeRecord.Kind.FENCED);
       node.probe("SESSION_EVICTED", earlier.kind() == OutcomeRecord.Kind.EXPIRED);
       node.probe("CALLER_EVICTED", earlier.kind() == OutcomeRecord.Kind.CALLER_EXPIRED);
-      node.probe("CALLER_CLOSED", envelope != null && envelope.caller() != null && envelope.caller().closes());
+      node.probe(
+          "CALLER_CLOSED",
+          envelope != null && envelope.caller() != null && envelope.caller().closes());
       node.probe("PREDECESSOR_MISSING", earlier.kind() == OutcomeRecord.Kind.SKIPPED);
       node.probe("RESULT_EVICTED", earlier.kind() == OutcomeRecord.Kind.UNAVAILABLE);
       if (local != null) {

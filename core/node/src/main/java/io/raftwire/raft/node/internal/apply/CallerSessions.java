@@ -10,7 +10,11 @@ import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SessionRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
 import io.raftwire.raft.node.internal.support.SequenceMap;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -21,48 +25,72 @@ import org.jspecify.annotations.Nullable;
  * the log, whose entries carry the time and the {@link SessionCommand.Limits}. Accessed on the
  * apply thread.
  *
- * <p>Beyond the limit of outcomes, the group's oldest one is dropped, and its session's floor rises
- * above it. Beyond the limit of sessions, the least recently used one is evicted. An entry adds at
- * most one of each, so no caller can displace what the latest entries of the others have stored.
+ * <p>Beyond the limit of outcomes, the group's oldest one is dropped, and only a bit still filters
+ * its command. Beyond the limit of sessions, the {@linkplain Caller#owner owner} that has the most
+ * loses its least recently used one. So no principal can displace the sessions of another one.
  */
 final class CallerSessions {
+
+  // A command that this many successors have overtaken counts as applied, with a lost outcome.
+  private static final int MAX_DROPPED = 8192;
 
   private static final Outcome EXPIRED =
       Outcome.of(OutcomeRecord.Kind.CALLER_EXPIRED, ByteString.EMPTY);
 
   private static final class Session {
-    final long id;
     // A command that was issued earlier may have been applied in an evicted session with this id.
     final long minIssuedAt;
     final SequenceMap<Applied> outcomes = new SequenceMap<>();
+    // The applied commands whose outcomes were dropped, counted from the floor.
+    BitSet dropped = new BitSet(0);
     long floor;
     long lastUsed;
     long expiresMillis;
 
-    Session(long id, long minIssuedAt) {
-      this.id = id;
+    Session(long minIssuedAt) {
       this.minIssuedAt = minIssuedAt;
+    }
+  }
+
+  /** The sessions of one owner, which has at least one. */
+  private static final class Owner {
+    // In the order of their last use. A lookup on one member must not change it.
+    final Map<Long, Session> sessions = new LinkedHashMap<>();
+    // The last index at which one of its evicted sessions was used.
+    long evictedThrough;
+
+    Owner(long evictedThrough) {
+      this.evictedThrough = evictedThrough;
+    }
+
+    Map.Entry<Long, Session> oldest() {
+      return sessions.entrySet().iterator().next();
     }
   }
 
   private record Applied(Session session, long sequence, long index, ResultCache.Stored stored) {}
 
   private final ResultCache results;
-  // In the order of their last use. A lookup on one member must not change it.
-  private final Map<Long, Session> sessions = new LinkedHashMap<>();
+  // Sorted, so that all members choose the same one among equals.
+  private final Map<Integer, Owner> owners = new TreeMap<>();
   private final SequenceMap<Applied> byIndex = new SequenceMap<>();
+  // That of the owners that have no session.
   private long evictedThrough;
+  private int sessionCount;
 
   CallerSessions(ResultCache results, SnapshotHeader header) {
     this.results = results;
     evictedThrough = header.getClientsEvictedThrough();
+    header.getOwnersEvictedThroughMap().forEach((tag, index) -> owners.put(tag, new Owner(index)));
     Map<Long, Applied> sorted = new TreeMap<>();
     for (SessionRecord stored : header.getClientsList()) {
-      Session session = new Session(stored.getId(), stored.getMinIssuedAt());
+      Session session = new Session(stored.getMinIssuedAt());
       session.floor = stored.getFloor();
       session.lastUsed = stored.getLastUsed();
       session.expiresMillis = stored.getExpiresMillis();
-      sessions.put(session.id, session);
+      session.dropped = BitSet.valueOf(stored.getDropped().toByteArray());
+      owner(stored.getId()).sessions.put(stored.getId(), session);
+      sessionCount++;
       for (OutcomeRecord one : stored.getOutcomesList()) {
         sorted.put(
             one.getIndex(), add(session, one.getSequence(), one.getIndex(), Outcome.of(one)));
@@ -71,12 +99,26 @@ final class CallerSessions {
     sorted.forEach(byIndex::put);
   }
 
+  private Owner owner(long id) {
+    return owners.computeIfAbsent(Caller.owner(id), tag -> new Owner(evictedThrough));
+  }
+
+  private @Nullable Session session(long id) {
+    Owner owner = owners.get(Caller.owner(id));
+    return owner == null ? null : owner.sessions.get(id);
+  }
+
   /** Returns the outcome that a command gets instead of being applied, or null if it is new. */
   @Nullable Outcome find(GroupRequest.Session number) {
-    Session session = sessions.get(number.id());
+    Session session = session(number.id());
     if (session == null) {
-      return number.issuedAt() < evictedThrough ? EXPIRED : null;
-    } else if (number.sequence() < session.floor) {
+      Owner owner = owners.get(Caller.owner(number.id()));
+      return number.issuedAt() < (owner == null ? evictedThrough : owner.evictedThrough)
+          ? EXPIRED
+          : null;
+    }
+    long offset = number.sequence() - session.floor;
+    if (offset < 0 || (offset < MAX_DROPPED && session.dropped.get((int) offset))) {
       return Outcome.UNAVAILABLE;
     }
     Applied earlier = session.outcomes.get(number.sequence());
@@ -89,21 +131,26 @@ final class CallerSessions {
   /** Stores the outcome of a new command, given the index and the time of its entry. */
   void record(Caller caller, long index, long millis, Outcome outcome) {
     GroupRequest.Session number = caller.number();
-    Session session = sessions.remove(number.id());
+    Owner owner = owner(number.id());
+    Session session = owner.sessions.remove(number.id());
     if (session == null) {
-      session = new Session(number.id(), evictedThrough);
+      session = new Session(owner.evictedThrough);
+      sessionCount++;
     }
-    sessions.put(session.id, session);
+    owner.sessions.put(number.id(), session);
     session.lastUsed = index;
     session.expiresMillis = millis + caller.limits().timeoutMillis();
     raiseFloor(session, number.floor());
     byIndex.put(index, add(session, number.sequence(), index, outcome));
     while (byIndex.size() > caller.limits().outcomes()) {
-      Applied oldest = Objects.requireNonNull(byIndex.get(byIndex.firstKey()));
-      raiseFloor(oldest.session(), oldest.sequence() + 1);
+      drop(Objects.requireNonNull(byIndex.get(byIndex.firstKey())));
     }
-    while (sessions.size() > caller.limits().sessions()) {
-      evictOldest();
+    while (sessionCount > caller.limits().sessions()) {
+      evictOldest(
+          Collections.max(
+              owners.values(),
+              Comparator.<Owner>comparingInt(one -> one.sessions.size())
+                  .thenComparingLong(one -> -one.oldest().getValue().lastUsed)));
     }
   }
 
@@ -113,13 +160,32 @@ final class CallerSessions {
     return applied;
   }
 
+  private void remove(Applied applied) {
+    applied.session().outcomes.remove(applied.sequence());
+    byIndex.remove(applied.index());
+    results.release(applied.stored());
+  }
+
+  // To raise the floor above the command would also filter the earlier ones that are still in
+  // flight.
+  private void drop(Applied applied) {
+    Session session = applied.session();
+    remove(applied);
+    raiseFloor(session, applied.sequence() - MAX_DROPPED + 1);
+    session.dropped.set((int) (applied.sequence() - session.floor));
+  }
+
   private void raiseFloor(Session session, long floor) {
-    session.floor = Math.max(session.floor, floor);
+    if (floor <= session.floor) {
+      return;
+    } else if (!session.dropped.isEmpty()) {
+      session.dropped =
+          session.dropped.get((int) Math.min(MAX_DROPPED, floor - session.floor), MAX_DROPPED);
+    }
+    session.floor = floor;
     SequenceMap<Applied> outcomes = session.outcomes;
-    while (!outcomes.isEmpty() && outcomes.firstKey() < session.floor) {
-      Applied dropped = Objects.requireNonNull(outcomes.remove(outcomes.firstKey()));
-      byIndex.remove(dropped.index());
-      results.release(dropped.stored());
+    while (!outcomes.isEmpty() && outcomes.firstKey() < floor) {
+      remove(Objects.requireNonNull(outcomes.get(outcomes.firstKey())));
     }
   }
 
@@ -128,42 +194,49 @@ final class CallerSessions {
    * expires, because its eviction would expire the first commands of all new sessions in flight.
    */
   void close(long id) {
-    Session session = sessions.get(id);
+    Session session = session(id);
     if (session != null) {
       raiseFloor(session, Long.MAX_VALUE);
     }
   }
 
   boolean isOpen(long id) {
-    Session session = sessions.get(id);
+    Session session = session(id);
     return session != null && session.floor != Long.MAX_VALUE;
   }
 
-  /** Returns when the least recently used session expires, or {@link Long#MAX_VALUE}. */
+  /** Returns when the next session expires, or {@link Long#MAX_VALUE}. */
   long nextExpiryMillis() {
-    return sessions.isEmpty() ? Long.MAX_VALUE : oldest().expiresMillis;
+    long next = Long.MAX_VALUE;
+    for (Owner owner : owners.values()) {
+      next = Math.min(next, owner.oldest().getValue().expiresMillis);
+    }
+    return next;
   }
 
   /** Evicts the sessions that have expired by a replicated time. */
   void expire(long millis) {
-    while (!sessions.isEmpty() && oldest().expiresMillis <= millis) {
-      evictOldest();
+    for (Owner owner : List.copyOf(owners.values())) {
+      while (!owner.sessions.isEmpty() && owner.oldest().getValue().expiresMillis <= millis) {
+        evictOldest(owner);
+      }
     }
   }
 
-  private Session oldest() {
-    return sessions.values().iterator().next();
-  }
-
-  private void evictOldest() {
-    Session evicted = oldest();
+  private void evictOldest(Owner owner) {
+    long id = owner.oldest().getKey();
+    Session evicted = Objects.requireNonNull(owner.sessions.remove(id));
+    sessionCount--;
     raiseFloor(evicted, Long.MAX_VALUE);
-    sessions.remove(evicted.id);
-    evictedThrough = Math.max(evictedThrough, evicted.lastUsed);
+    owner.evictedThrough = Math.max(owner.evictedThrough, evicted.lastUsed);
+    if (owner.sessions.isEmpty()) {
+      owners.remove(Caller.owner(id));
+      evictedThrough = Math.max(evictedThrough, owner.evictedThrough);
+    }
   }
 
   int sessionCount() {
-    return sessions.size();
+    return sessionCount;
   }
 
   int outcomeCount() {
@@ -172,19 +245,25 @@ final class CallerSessions {
 
   void capture(SnapshotHeader.Builder header) {
     header.setClientsEvictedThrough(evictedThrough);
-    for (Session session : sessions.values()) {
-      SessionRecord.Builder stored =
-          SessionRecord.newBuilder()
-              .setId(session.id)
-              .setFloor(session.floor)
-              .setLastUsed(session.lastUsed)
-              .setMinIssuedAt(session.minIssuedAt)
-              .setExpiresMillis(session.expiresMillis);
-      session.outcomes.forEach(
-          (one, sequence) ->
-              stored.addOutcomes(
-                  one.stored().outcome.toRecord().setSequence(sequence).setIndex(one.index())));
-      header.addClients(stored);
-    }
+    owners.forEach(
+        (tag, owner) -> {
+          header.putOwnersEvictedThrough(tag, owner.evictedThrough);
+          owner.sessions.forEach((id, session) -> header.addClients(toRecord(session).setId(id)));
+        });
+  }
+
+  private static SessionRecord.Builder toRecord(Session session) {
+    SessionRecord.Builder stored =
+        SessionRecord.newBuilder()
+            .setFloor(session.floor)
+            .setLastUsed(session.lastUsed)
+            .setMinIssuedAt(session.minIssuedAt)
+            .setExpiresMillis(session.expiresMillis)
+            .setDropped(ByteString.copyFrom(session.dropped.toByteArray()));
+    session.outcomes.forEach(
+        (one, sequence) ->
+            stored.addOutcomes(
+                one.stored().outcome.toRecord().setSequence(sequence).setIndex(one.index())));
+    return stored;
   }
 }

@@ -48,6 +48,19 @@ public record SessionCommand(
    */
   public record Caller(Session number, Limits limits) {
 
+    /** The number of owners. Owner 0 is the hosts, and principals may share one of the others. */
+    public static final int OWNERS = 256;
+
+    /** Returns the owner of a session, which is the first byte of its id. */
+    static int owner(long session) {
+      return (int) (session >>> 56);
+    }
+
+    /** Returns the id of an owner's session, given a random number. */
+    public static long sessionOf(int owner, long random) {
+      return (long) owner << 56 | random >>> 8;
+    }
+
     /** Returns the caller of an entry without a command, which closes a session. */
     public static Caller closing(long session, Limits limits) {
       return new Caller(new Session(session, Long.MAX_VALUE, Long.MAX_VALUE, 0), limits);

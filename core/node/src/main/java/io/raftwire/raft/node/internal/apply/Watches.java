@@ -12,9 +12,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +67,6 @@ public final class Watches {
   // Guarded by this. The order is fixed, so that a simulation can be repeated.
   private final Set<Watch<?>> watches = new LinkedHashSet<>();
   private @Nullable RequestException closed;
-  // The watches that await their first value, which they get without a rest.
-  private final Queue<Watch<?>> added = new ConcurrentLinkedQueue<>();
   private volatile boolean resting;
   // Counts the changes of the state. Written on the apply thread.
   private volatile long version;
@@ -90,7 +86,8 @@ public final class Watches {
   }
 
   /**
-   * Emits the value of a query now, and its changes until the sink is disposed of. From any thread.
+   * Emits the value of a query now, and its changes until the sink is disposed of. Called within a
+   * query, so that new watches share the slices and the limit of the {@link Queries}.
    */
   public <T> void add(FluxSink<T> sink, Supplier<? extends T> query) {
     Watch<T> watch = new Watch<>(sink, query);
@@ -100,10 +97,12 @@ public final class Watches {
       watches.add(watch);
     }
     sink.onDispose(() -> remove(watch));
-    if (refusal == null) {
+    if (sink.isCancelled()) {
+      // A concurrent cancellation may have missed the callback.
+      remove(watch);
+    } else if (refusal == null) {
+      watch.run();
       sink.onRequest(count -> resume(watch));
-      added.add(watch);
-      applyThread.wake();
     } else {
       sink.error(refusal);
     }
@@ -137,16 +136,6 @@ public final class Watches {
 
   /** Runs a slice of the queries, if any are due. Called between two commands. */
   void run() {
-    if (!added.isEmpty()) {
-      long end = node.now() + SLICE_NANOS;
-      do {
-        added.remove().run();
-      } while (!added.isEmpty() && node.now() - end < 0);
-      if (!added.isEmpty()) {
-        // Thousands of new watches must not delay the commands until all have their values.
-        applyThread.wake();
-      }
-    }
     if (!resting && due && !pass.hasNext()) {
       due = false;
       pass = all().iterator();

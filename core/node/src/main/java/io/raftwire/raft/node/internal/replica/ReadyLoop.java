@@ -2,13 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.replica;
 
-import io.raftwire.raft.node.internal.replication.CommitNotices;
-import io.raftwire.internal.Wakeups;
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
 import io.raftwire.internal.LogLimiter;
+import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.ConfChanges;
 import io.raftwire.raft.PeerProgress;
 import io.raftwire.raft.RaftConfig;
@@ -56,6 +55,7 @@ import io.raftwire.raft.node.internal.read.LeaderContact;
 import io.raftwire.raft.node.internal.read.Lease;
 import io.raftwire.raft.node.internal.read.Reads;
 import io.raftwire.raft.node.internal.replication.CatchUp;
+import io.raftwire.raft.node.internal.replication.CommitNotices;
 import io.raftwire.raft.node.internal.replication.Divergence;
 import io.raftwire.raft.node.internal.replication.LogAppender;
 import io.raftwire.raft.node.internal.replication.LogReads;
@@ -192,7 +192,9 @@ final class ReadyLoop {
     catchUp = new CatchUp(node, shared.reader(), state, peers, storage, raftThread, onFailure);
     state.raft.paceBacklogs(catchUp);
     long earlierPromise = parts.restarted() ? writer.directory().promiseNanos() : 0;
-    notices = new CommitNotices(node, state, raftThread, clusterMode.isNative() && !node.settings().piggyback() && !Boolean.getBoolean("nopiggy"));
+    notices =
+        new CommitNotices(
+            node, state, raftThread, clusterMode.isNative() && !node.settings().piggyback());
     lease = new Lease(node, clusterMode.promiseNanos(node.settings()), state, earlierPromise);
     elections = new ElectionPacer(node, state);
     timekeeper =
@@ -283,7 +285,7 @@ final class ReadyLoop {
             .maxInflightBytes(
                 Math.max(node.settings().batchBytes(), node.settings().groupBytes() / 2))
             .stepDownOnRemoval(true)
-            .piggyback(clusterMode.isNative() && (node.settings().piggyback() || !Boolean.getBoolean("nopiggy")))
+            .piggyback(clusterMode.isNative())
             .mayLead(node.priority() > 0)
             .listener(this::onEvent);
     return clusterMode.configure(config).build();

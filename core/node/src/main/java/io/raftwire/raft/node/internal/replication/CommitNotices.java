@@ -37,7 +37,8 @@ public final class CommitNotices {
       scheduled = true;
       long lastIndex = state.raft.lastIndex();
       node.scheduler(Environment.Pool.RAFT)
-          .schedule(() -> raftThread.execute(() -> send(lastIndex)), DELAY_MILLIS, TimeUnit.MILLISECONDS);
+          .schedule(
+              () -> raftThread.execute(() -> send(lastIndex)), DELAY_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 

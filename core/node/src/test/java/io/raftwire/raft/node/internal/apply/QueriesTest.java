@@ -30,7 +30,8 @@ class QueriesTest {
     "what fits is not refused,            54,  50,   50, 4, 4,   0",
     "one slow query refuses none,         200, 3000, 1,  8, 71,  0"
   })
-  void slices(String name, int count, long firstMillis, long millis, int slices, int run, int excess) {
+  void slices(
+      String name, int count, long firstMillis, long millis, int slices, int run, int excess) {
     for (int i = 0; i < count; i++) {
       int number = i;
       Request<Integer> request =

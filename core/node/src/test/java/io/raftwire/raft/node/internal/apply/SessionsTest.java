@@ -71,7 +71,11 @@ class SessionsTest {
           a renewed caller stays filtered    | 99 | 1.1 caller=7.1.1.0, 1.2 caller=8.1.1.0, 1.3 caller=9.1.1.0, 1.4 caller=7.2.1.3, 1.5 caller=7.1.1.0 | new new new new CALLER_EXPIRED
           an eviction spares the others      | 99 | 1.1 caller=7.1.1.0, 1.2 caller=8.1.1.0, 1.3 caller=9.1.1.0, 1.4 caller=8.2.2.0 | new new new new
           the least recently used one goes   | 99 | 1.1 caller=7.1.1.0, 1.2 caller=8.1.1.0, 1.3 caller=7.2.2.0, 1.4 caller=9.1.1.0, 1.5 caller=7.2.2.0, 1.6 caller=8.1.1.0 | new new new new 3 CALLER_EXPIRED
-          the group's oldest outcome goes    | 99 | 1.1 caller=7.2.1.0, 1.2 caller=8.1.1.0, 1.3 caller=7.3.1.0, 1.4 caller=7.4.1.0, 1.5 caller=7.2.1.0, 1.6 caller=7.1.1.0, 1.7 caller=8.1.1.0, 1.8 caller=7.3.1.0 | new new new new UNAVAILABLE UNAVAILABLE 2 3
+          the group's oldest outcome goes    | 99 | 1.1 caller=7.2.1.0, 1.2 caller=8.1.1.0, 1.3 caller=7.3.1.0, 1.4 caller=7.4.1.0, 1.5 caller=7.2.1.0, 1.6 caller=8.1.1.0, 1.7 caller=7.3.1.0 | new new new new UNAVAILABLE 2 3
+          an overtaken command is still new  | 99 | 1.1 caller=7.3.1.0, 1.2 caller=7.4.1.0, 1.3 caller=7.5.1.0, 1.4 caller=7.6.2.0, 1.5 caller=7.2.2.0, 1.6 caller=7.7.3.0, 1.7 caller=7.3.3.0, 1.8 caller=7.4.3.0 | new new new new new new UNAVAILABLE UNAVAILABLE
+          unless 8,192 have overtaken it     | 99 | 1.1 caller=7.8193.1.0, 1.2 caller=8.1.1.0, 1.3 caller=8.2.1.0, 1.4 caller=8.3.1.0, 1.5 caller=7.1.1.0, 1.6 caller=7.2.1.0, 1.7 caller=7.8193.1.0 | new new new new UNAVAILABLE new UNAVAILABLE
+          an owner displaces only its own    | 99 | 1.1 caller=7.1.1.0, 1.2 caller=-1.1.1.9, 1.3 caller=-2.1.1.9, 1.4 caller=-3.1.1.9, 1.5 caller=7.1.1.0, 1.6 caller=-1.1.1.1, 1.7 caller=8.1.1.0 | new new new new 1 CALLER_EXPIRED new
+          an owner's eviction outlives it    | 99 | 1.1 caller=-1.1.1.0, 0.0 time=99, 1.2 caller=-1.1.1.0, 1.3 caller=-2.1.1.1, 1.4 caller=-1.1.1.0 | new 0 CALLER_EXPIRED new CALLER_EXPIRED
           a closed session filters all       | 99 | 1.1 caller=7.1.1.0, 1.2 close=7, 1.3 caller=7.1.1.0, 1.4 caller=7.2.2.9 | new NULL UNAVAILABLE UNAVAILABLE
           a close expires no other caller    | 99 | 1.1 caller=7.1.1.0, 1.2 close=7, 1.3 close=9, 1.4 caller=8.1.1.0, 1.5 caller=9.1.1.0 | new NULL NULL new new
           a session expires by the time      | 99 | 1.1 caller=7.1.1.0, 0.0 time=10, 1.2 caller=7.1.1.0, 0.0 time=11, 1.3 caller=7.1.1.0 | new 1 1 0 CALLER_EXPIRED

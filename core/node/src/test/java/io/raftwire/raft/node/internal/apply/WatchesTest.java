@@ -42,7 +42,7 @@ class WatchesTest {
           """
           only changes are emitted        | add a, set 1, set 1, set 2                     | a=0 / a=1 / a / a=2
           quick queries share a turn      | add a b, set 1                                 | a=0 b=0 / a=1 b=1
-          slow ones let commands pass     | cost 1, add a b                                | a=0 / b=0
+          slow ones let commands pass     | add a b, cost 1, set 1, 9                      | a=0 b=0 / a=1 / b=1
           they rest nine times as long    | add a b, cost 1, set 1, 8, add c, 1            | a=0 b=0 / a=1 / c=1 / b=1
           but at most for a tick          | add a b, cost 50, set 1, 100                   | a=0 b=0 / a=1 / b=1
           a change in a pass is not lost  | add a b, cost 1, set 1, set 2, cost 0, 9       | a=0 b=0 / a=1 / b=2 / a=2 b
