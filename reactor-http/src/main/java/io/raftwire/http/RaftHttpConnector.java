@@ -99,7 +99,7 @@ public final class RaftHttpConnector implements GroupConnector {
   public static final class Builder {
     private @Nullable PeerTls tls;
     private @Nullable LoopResources loops;
-    private Supplier<@Nullable String> authorization = () -> null;
+    private Supplier<? extends @Nullable String> authorization = () -> null;
     private boolean duplex = true;
     private TransportRecorder recorder = TransportRecorder.noop();
 
@@ -116,7 +116,7 @@ public final class RaftHttpConnector implements GroupConnector {
      * loop, and must not block. If it throws, the request is not sent.
      */
     public Builder authorization(Supplier<String> authorization) {
-      this.authorization = Objects.requireNonNull(authorization, "authorization")::get;
+      this.authorization = Objects.requireNonNull(authorization, "authorization");
       return this;
     }
 

@@ -69,7 +69,10 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
    * @param silentTicks for how many keepalive intervals the server may be silent
    */
   record Settings(
-      String path, boolean duplex, Supplier<@Nullable String> authorization, long silentTicks) {}
+      String path,
+      boolean duplex,
+      Supplier<? extends @Nullable String> authorization,
+      long silentTicks) {}
 
   private final Settings settings;
   private final FrameReader reader = new FrameReader(this);

@@ -45,7 +45,7 @@ public final class GroupClient implements GroupConnector {
       PeerRecorder unknown,
       Function<PeerUrl, PeerRecorder> recorders,
       Consumer<HttpHeaders> identify,
-      Supplier<@Nullable String> authorization) {}
+      Supplier<? extends @Nullable String> authorization) {}
 
   private final Endpoint endpoint;
   private final Sender sender;
