@@ -153,7 +153,7 @@ final class Frames {
       return new GroupRequest(
           kind,
           group,
-          rest(in),
+          rest(payload, in),
           consistency,
           requestId,
           session,
@@ -185,16 +185,15 @@ final class Frames {
         readMap(in).forEach((member, url) -> urls.put(MemberId.parse(member), PeerUrl.parse(url)));
         cluster = new Cluster(id, urls);
       }
-      ByteString body = (flags & HAS_BODY) == 0 ? null : rest(in);
+      ByteString body = (flags & HAS_BODY) == 0 ? null : rest(payload, in);
       return new GroupResponse(status, (flags & INDETERMINATE) != 0, body, index, leader, cluster);
     } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
       throw new IllegalArgumentException("response: truncated, or with an unknown status", e);
     }
   }
 
-  private static ByteString rest(ByteBuffer in) {
-    return UnsafeByteOperations.unsafeWrap(
-        in.array(), in.position(), in.capacity() - in.position());
+  private static ByteString rest(byte[] payload, ByteBuffer in) {
+    return UnsafeByteOperations.unsafeWrap(payload, in.position(), payload.length - in.position());
   }
 
   private static String readText(ByteBuffer in) {
@@ -204,8 +203,7 @@ final class Frames {
     } else if (length == 0) {
       return "";
     }
-    ByteString text = UnsafeByteOperations.unsafeWrap(in.array(), in.position(), length);
-    in.position(in.position() + length);
+    ByteString text = ByteString.copyFrom(in, length);
     // With replacement characters, different request ids would be the same one.
     if (!text.isValidUtf8()) {
       throw new IllegalArgumentException("text: malformed (expected: UTF-8)");

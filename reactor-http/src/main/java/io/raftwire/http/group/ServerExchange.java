@@ -269,8 +269,8 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
     if (writing != null) {
       writing.written();
     }
-    Call call = writing = responding ? poll() : null;
-    return call == null ? null : call.write(out);
+    writing = responding ? poll() : null;
+    return writing == null ? null : writing.write(out);
   }
 
   private synchronized @Nullable Call poll() {
