@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The announced length is untrusted, so memory is allocated as data arrives.
  */
-public final class PartReader {
+final class PartReader {
 
   /** The largest array that every JVM can allocate; no protobuf message is longer. */
   private static final int MAX_BYTES = Integer.MAX_VALUE - 8;
@@ -21,7 +21,7 @@ public final class PartReader {
   private final GrowingArray partial = new GrowingArray();
 
   /** Creates a reader that is at the start of a part. */
-  public PartReader() {}
+  PartReader() {}
 
   /** Returns whether nothing has been read since the last complete part. */
   boolean atStart() {
@@ -54,7 +54,7 @@ public final class PartReader {
    * @return an exactly sized array owned by the caller, or null if it is still incomplete
    * @throws CorruptStreamException if the length is over the limit
    */
-  public byte @Nullable [] bytes(ByteBuf in, String name, long limit) {
+  byte @Nullable [] bytes(ByteBuf in, String name, long limit) {
     if (!hasNumber(in)) {
       return null;
     }

@@ -19,6 +19,7 @@ import io.raftwire.GroupResponse.Cluster;
 import io.raftwire.http.exchange.Failures;
 import io.raftwire.http.server.Refusal;
 import java.net.URLDecoder;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -242,23 +243,15 @@ final class GroupProtocol {
 
   /** Returns a value or a failure as a line. In JSON, a line break is only white space. */
   static ByteBuf line(GroupResponse response) {
-    String prefix = response.isOk() ? "" : "error: " + response.status() + ": ";
-    ByteBuf line = join(prefix.getBytes(UTF_8), response, new byte[] {'\n'});
-    for (int i = 0; i < line.writerIndex() - 1; i++) {
-      if (line.getByte(i) == '\n' || line.getByte(i) == '\r') {
-        line.setByte(i, ' ');
-      }
-    }
-    return line;
-  }
-
-  // Unpooled: Reactor Netty does not release a buffer that it cannot send on a closed connection.
-  private static ByteBuf join(byte[] head, GroupResponse response, byte[] tail) {
+    byte[] prefix = (response.isOk() ? "" : "error: " + response.status() + ": ").getBytes(UTF_8);
     ByteString body = Objects.requireNonNullElse(response.body(), ByteString.EMPTY);
-    return Unpooled.wrappedBuffer(new byte[head.length + body.size() + tail.length])
-        .clear()
-        .writeBytes(head)
-        .writeBytes(body.asReadOnlyByteBuffer())
-        .writeBytes(tail);
+    byte[] line = Arrays.copyOf(prefix, prefix.length + body.size() + 1);
+    body.copyTo(line, prefix.length);
+    for (int i = prefix.length; i < line.length; i++) {
+      line[i] = line[i] == '\n' || line[i] == '\r' ? (byte) ' ' : line[i];
+    }
+    line[line.length - 1] = '\n';
+    // Unpooled: Reactor Netty does not release a buffer that it cannot send on a closed connection.
+    return Unpooled.wrappedBuffer(line);
   }
 }

@@ -197,7 +197,6 @@ class ProxyInteropTest {
   }
 
   // This test and the next one use a connector, because a client would hide a broken exchange.
-  // nginx passes a large command only if it fits into the socket's buffer, as it does on loopback.
   @ParameterizedTest
   @EnumSource(names = {"HAPROXY", "NGINX"})
   void largeCommandsPass(Proxy proxy) {
