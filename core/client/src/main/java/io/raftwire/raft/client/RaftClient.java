@@ -114,13 +114,19 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
   // The client refuses within subscribe if it is closed, full or denied. A subscriber that retries
   // would then spin on its thread, which may be the event loop that has to drain the queue.
   private Flux<GroupResponse> exchange(GroupRequest request) {
-    return session
-        .exchange(request)
-        .concatMap(
-            one -> isRefusal(one.status()) ? Mono.just(one).publishOn(timers) : Mono.just(one), 0);
+    Flux<GroupResponse> responses = session.exchange(request);
+    if (request.kind() == GroupRequest.Kind.WATCH) {
+      return responses.switchOnFirst(
+          (first, all) -> isRefusal(first.get()) ? all.publishOn(timers) : all);
+    }
+    return responses
+        .single()
+        .flatMap(one -> isRefusal(one) ? Mono.just(one).publishOn(timers) : Mono.just(one))
+        .flux();
   }
 
-  private static boolean isRefusal(Status status) {
+  private static boolean isRefusal(@Nullable GroupResponse response) {
+    Status status = response == null ? Status.OK : response.status();
     return status == Status.OVERLOADED
         || status == Status.NOT_RUNNING
         || status == Status.FORBIDDEN;
