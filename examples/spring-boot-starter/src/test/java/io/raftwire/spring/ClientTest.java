@@ -7,6 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
+import io.raftwire.ClientPort;
+import io.raftwire.GroupResponse;
+import io.raftwire.MemberId;
+import io.raftwire.TransportRecorder;
+import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.raft.client.RaftClient;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -19,6 +24,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import reactor.core.publisher.Flux;
 
 /** An application that has only the client's properties. */
 @Tag("long")
@@ -77,8 +83,15 @@ class ClientTest {
     List<Observation.Context> observed = new CopyOnWriteArrayList<>();
     ObservationRegistry registry = ObservationRegistry.create();
     registry.observationConfig().observationHandler(observed::add);
+    // A client sends a request, and so starts a span, only once a URL has responded.
+    ClientPort.Services services =
+        (principal, authorizer) -> any -> Flux.just(GroupResponse.ok(null));
+    ClientPort.Listener port =
+        RaftHttpClientPort.at("http://127.0.0.1:0")
+            .bind(new ClientPort.Context(MemberId.of(1), services, TransportRecorder.noop(), 1024))
+            .block();
     application
-        .withPropertyValues("raftwire.client.urls=http://127.0.0.1:1", "raftwire.observations=true")
+        .withPropertyValues("raftwire.client.urls=" + port.url(), "raftwire.observations=true")
         .withBean(ObservationRegistry.class, () -> registry)
         .withBean(Users.class)
         .run(
@@ -87,6 +100,7 @@ class ClientTest {
               group.propose(1L).onErrorComplete().subscribe();
               Fixtures.eventually().until(() -> !observed.isEmpty());
             });
+    port.close().block();
   }
 
   @Test

@@ -17,8 +17,8 @@ import io.raftwire.RaftwireException;
 import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.tls.PeerTls;
+import io.raftwire.raft.client.AccessDeniedException;
 import io.raftwire.raft.client.RaftClient;
-import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.admin.RaftAdmin;
 import java.nio.file.Path;
@@ -40,6 +40,7 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.pem.PemSslStore;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import reactor.core.publisher.Mono;
 
 @Tag("long")
 @Timeout(180)
@@ -158,10 +159,15 @@ class SslBundleTest {
                   .run(
                       context -> {
                         var group = context.getBean(User.class).client().group(0);
-                        assertThatThrownBy(group.propose(1L)::block)
-                            .isInstanceOf(RequestException.class);
+                        // On a slow machine, a request may time out before the handshake fails.
+                        assertThatThrownBy(group.propose(1L).retryWhen(AFTER_PAUSE)::block)
+                            .isInstanceOf(AccessDeniedException.class);
                         bundles.updateBundle("anonymous", bundle(own));
-                        assertThat(group.propose(5L).retryWhen(AFTER_PAUSE).block()).isEqualTo(5);
+                        Mono<Long> command = group.propose(5L).retryWhen(AFTER_PAUSE);
+                        // The client remembers the denial until its next handshake.
+                        Fixtures.eventually()
+                            .ignoreException(AccessDeniedException.class)
+                            .until(() -> command.block() == 5);
                       });
               application
                   .withPropertyValues(

@@ -37,7 +37,8 @@ class RaftHostPlannerTest extends HostFixture {
     start(4, 5, 6);
 
     awaitCounts(6, 6, 6, 6, 6, 6);
-    assertThat(host(1).placements().values())
+    // The catalog of another host may lag behind that of host 6, which has shown the counts.
+    assertThat(host(6).placements().values())
         .allSatisfy(
             group ->
                 assertThat(group.voters().stream().map(host(1).zones()::get))

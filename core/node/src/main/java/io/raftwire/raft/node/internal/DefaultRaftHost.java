@@ -200,7 +200,8 @@ public final class DefaultRaftHost implements Host.Groups {
         .cluster(() -> Objects.requireNonNull(store.identity(Catalog.GROUP)).cluster());
     return router
         .start(access::serveHost)
-        .then(host.openClientPort(access, config.recorder().transport()));
+        .then(
+            host.openClientPort(PrincipalService.all(host, access), config.recorder().transport()));
   }
 
   private boolean claim() throws IOException {

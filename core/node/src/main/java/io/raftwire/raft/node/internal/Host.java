@@ -264,7 +264,7 @@ final class Host implements Service {
   }
 
   /** Opens the client port, if there is one. It is closed after the last replica. */
-  Mono<Void> openClientPort(GroupAccess access, TransportRecorder recorder) {
+  Mono<Void> openClientPort(ClientPort.Services services, TransportRecorder recorder) {
     ClientPort port = config.clientPort();
     if (port == null) {
       return Mono.empty();
@@ -275,7 +275,7 @@ final class Host implements Service {
                 recorder,
                 PeerChannel.CLIENT,
                 Direction.RECEIVE,
-                new PrincipalService(principal, authorizer, this, access));
+                services.of(principal, authorizer));
     return Mono.defer(
         () -> {
           var context =

@@ -44,8 +44,12 @@ final class PrincipalService implements GroupService {
   // A connection usually has one session, and a digest for each command would cost a few per cent.
   private volatile @Nullable SessionId lastSession;
 
-  /** Creates the service. The principal is empty for all anonymous clients. */
-  PrincipalService(
+  /** Returns the services of a host's client port. */
+  static ClientPort.Services all(Host host, GroupAccess access) {
+    return (principal, authorizer) -> new PrincipalService(principal, authorizer, host, access);
+  }
+
+  private PrincipalService(
       String principal, ClientPort.@Nullable Authorizer authorizer, Host host, GroupAccess access) {
     this.principal = principal;
     this.authorizer = authorizer;

@@ -106,7 +106,9 @@ public final class SingleGroupHost<C, R extends @Nullable Object, S extends Stat
         // The replica's termination fails the start, once the directory is closed.
         .onErrorResume(e -> Mono.never())
         // The port needs the id, which is unknown until the replica has read or generated it.
-        .then(host.openClientPort(access, spec.node().recorder().transport()));
+        .then(
+            host.openClientPort(
+                PrincipalService.all(host, access), spec.node().recorder().transport()));
   }
 
   // The replica has stopped its transport.

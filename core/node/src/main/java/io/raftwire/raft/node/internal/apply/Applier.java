@@ -378,7 +378,7 @@ public final class Applier<C, R extends @Nullable Object> {
     submit(
         () -> {
           for (LocalCommand sent : commands) {
-            Sessions.Outcome outcome = sent.findIn(sessions);
+            Outcome outcome = sent.findIn(sessions);
             node.probe("OUTCOME_IN_SNAPSHOT", outcome != null);
             if (outcome != null) {
               complete(sent, outcome);
@@ -629,7 +629,7 @@ public final class Applier<C, R extends @Nullable Object> {
     SessionCommand envelope = item.envelope();
     LocalCommand local = item.local();
     long millis = time.applied().toEpochMilli();
-    Sessions.Outcome earlier =
+    Outcome earlier =
         envelope == null ? null : sessions.findDuplicate(envelope, index, millis, node.recorder());
     if (earlier != null) {
       node.probe("STREAM_FENCED", earlier.kind() == OutcomeRecord.Kind.FENCED);
@@ -645,7 +645,7 @@ public final class Applier<C, R extends @Nullable Object> {
       }
       return;
     }
-    Sessions.Outcome outcome = Sessions.Outcome.UNAVAILABLE;
+    Outcome outcome = Outcome.UNAVAILABLE;
     Skips skipped = Objects.requireNonNull(skips);
     if (skipped.contains(item.entry())) {
       // No local proposal waits for it, because the replica has been restarted since it failed.
@@ -654,7 +654,7 @@ public final class Applier<C, R extends @Nullable Object> {
               + index
               + ", at which the state machine failed";
       log.warn("{}: {}", node, message);
-      outcome = Sessions.Outcome.rejected(message);
+      outcome = Outcome.rejected(message);
       skippedIndex = index;
     } else if (index <= storedIndex) {
       node.probe("COMMAND_IN_STORE", true);
@@ -677,7 +677,7 @@ public final class Applier<C, R extends @Nullable Object> {
           afterFlush.add(() -> local.applied(result, null));
         }
       } catch (CommandRejectedException rejection) {
-        outcome = Sessions.Outcome.rejected(String.valueOf(rejection.getMessage()));
+        outcome = Outcome.rejected(String.valueOf(rejection.getMessage()));
         if (local != null) {
           afterFlush.add(() -> local.applied(null, rejection));
         }
@@ -690,20 +690,19 @@ public final class Applier<C, R extends @Nullable Object> {
     }
   }
 
-  private Sessions.Outcome encode(R result) {
+  private Outcome encode(R result) {
     if (result == null) {
-      return Sessions.Outcome.of(OutcomeRecord.Kind.NULL, ByteString.EMPTY);
+      return Outcome.of(OutcomeRecord.Kind.NULL, ByteString.EMPTY);
     }
     try {
-      return Sessions.Outcome.of(
-          OutcomeRecord.Kind.VALUE, Objects.requireNonNull(results.encode(result)));
+      return Outcome.of(OutcomeRecord.Kind.VALUE, Objects.requireNonNull(results.encode(result)));
     } catch (Throwable e) {
       resultEncoding.log(e);
-      return Sessions.Outcome.UNAVAILABLE;
+      return Outcome.UNAVAILABLE;
     }
   }
 
-  private void complete(LocalCommand local, Sessions.Outcome earlier) {
+  private void complete(LocalCommand local, Outcome earlier) {
     try {
       switch (earlier.kind()) {
         case SKIPPED -> local.skip();

@@ -5,7 +5,6 @@ package io.raftwire.raft.node.internal.apply;
 import com.google.protobuf.ByteString;
 import io.raftwire.GroupRequest;
 import io.raftwire.raft.node.internal.apply.SessionCommand.Caller;
-import io.raftwire.raft.node.internal.apply.Sessions.Outcome;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SessionRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public interface LocalCommand {
 
   /** Returns the outcome that the sessions store for the command, or null if they have none. */
-  Sessions.@Nullable Outcome findIn(Sessions sessions);
+  @Nullable Outcome findIn(Sessions sessions);
 
   /** Notes that the state machine has returned a result, or has rejected the command. */
   void applied(@Nullable Object result, @Nullable Throwable rejection);

@@ -3,7 +3,6 @@
 package io.raftwire.raft.node.internal.apply;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.raft.node.internal.apply.Sessions.Outcome;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import java.util.function.LongSupplier;
 

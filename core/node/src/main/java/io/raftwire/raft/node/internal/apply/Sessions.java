@@ -4,10 +4,6 @@ package io.raftwire.raft.node.internal.apply;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.RaftwireException;
-import io.raftwire.raft.client.Codec;
-import io.raftwire.raft.client.CommandRejectedException;
-import io.raftwire.raft.client.RequestException;
-import io.raftwire.raft.client.RequestIdReusedException;
 import io.raftwire.raft.node.internal.apply.ResultCache.Stored;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SessionRecord;
@@ -25,7 +21,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,90 +38,6 @@ public final class Sessions {
   private static final int MAX_SESSIONS = 8192;
   // Members that never advance their floors could otherwise fill the memory of all replicas.
   private static final int MAX_OUTCOMES = 1 << 18;
-
-  /**
-   * What a duplicate receives instead of being applied.
-   *
-   * @param digest that of the command of a request id, and otherwise empty
-   */
-  public record Outcome(OutcomeRecord.Kind kind, ByteString data, ByteString digest) {
-
-    static final Outcome SKIPPED = of(OutcomeRecord.Kind.SKIPPED, ByteString.EMPTY);
-    static final Outcome UNAVAILABLE = of(OutcomeRecord.Kind.UNAVAILABLE, ByteString.EMPTY);
-
-    public static Outcome of(OutcomeRecord.Kind kind, ByteString data) {
-      return new Outcome(kind, data, ByteString.EMPTY);
-    }
-
-    public static Outcome of(OutcomeRecord stored) {
-      ByteString digest =
-          stored.getCommandCrc() != 0 ? crc(stored.getCommandCrc()) : stored.getCommandDigest();
-      return stored.getKind() == OutcomeRecord.Kind.UNRECOGNIZED
-          ? new Outcome(OutcomeRecord.Kind.UNAVAILABLE, ByteString.EMPTY, digest)
-          : new Outcome(stored.getKind(), stored.getData(), digest);
-    }
-
-    static Outcome rejected(String message) {
-      return of(OutcomeRecord.Kind.REJECTED, ByteString.copyFromUtf8(message));
-    }
-
-    OutcomeRecord.Builder toRecord() {
-      return OutcomeRecord.newBuilder().setKind(kind).setData(data).setCommandDigest(digest);
-    }
-
-    /** Returns whether this is the outcome of a command. An earlier snapshot has only its CRC. */
-    boolean belongsTo(ByteString command) {
-      if (digest.size() != Integer.BYTES) {
-        return digest.equals(Digests.of(command));
-      }
-      CRC32C crc = new CRC32C();
-      command.asReadOnlyByteBufferList().forEach(crc::update);
-      return digest.equals(crc((int) crc.getValue()));
-    }
-
-    private static ByteString crc(int value) {
-      return ByteString.copyFrom(ByteBuffer.allocate(Integer.BYTES).putInt(0, value));
-    }
-
-    /** Returns the position of a stream, given the outcome of a fence. */
-    long position() {
-      return data.asReadOnlyByteBuffer().getLong();
-    }
-
-    /** Returns the result, or throws the exception that the proposer receives. */
-    public <R> @Nullable R decode(Codec<R> results) {
-      try {
-        return switch (kind) {
-          case VALUE -> results.decode(data);
-          case NULL -> null;
-          case REJECTED -> throw new CommandRejectedException(data.toStringUtf8());
-          case REUSED ->
-              throw new RequestIdReusedException(
-                  "the request id was used for a different command (expected: a new id)");
-          case FENCED ->
-              throw new RequestException(
-                  RequestException.Reason.REJECTED,
-                  false,
-                  "the stream was fenced, or has a later subscription",
-                  null);
-          case CALLER_EXPIRED -> throw new SessionExpiredException();
-          default -> throw unavailable(null);
-        };
-      } catch (CommandRejectedException | RequestException | SessionExpiredException e) {
-        throw e;
-      } catch (Throwable e) {
-        throw unavailable(e);
-      }
-    }
-
-    private static RequestException unavailable(@Nullable Throwable cause) {
-      return new RequestException(
-          RequestException.Reason.RESULT_UNAVAILABLE,
-          true,
-          "the command may have been applied earlier, but its result is no longer available",
-          cause);
-    }
-  }
 
   private static final class Session {
     final SequenceMap<Stored> outcomes = new SequenceMap<>();

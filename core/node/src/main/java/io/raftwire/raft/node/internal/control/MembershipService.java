@@ -13,7 +13,7 @@ import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Membership;
-import io.raftwire.raft.node.internal.apply.Sessions;
+import io.raftwire.raft.node.internal.apply.Outcome;
 import io.raftwire.raft.node.internal.cluster.ClusterViews;
 import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
 import io.raftwire.raft.node.internal.membership.OperationCall;
@@ -237,8 +237,7 @@ public final class MembershipService implements Membership {
    * Asks the other members for the result of a request id; empty if none has it by a deadline. The
    * member that has it may be ahead of this one, so the result waits until this one has caught up.
    */
-  public Mono<Sessions.Outcome> findResult(
-      ByteString requestId, ByteString command, long deadline) {
+  public Mono<Outcome> findResult(ByteString requestId, ByteString command, long deadline) {
     OutcomeRecord.Builder wanted =
         OutcomeRecord.newBuilder().setRequestId(requestId).setCommandDigest(Digests.of(command));
     ControlRequest request =
@@ -250,7 +249,7 @@ public final class MembershipService implements Membership {
                 OperationCall.send(node.settings(), node.group(), transport, member.urls(), request)
                     .onErrorComplete())
         .map(ControlResponse::getResult)
-        .map(Sessions.Outcome::of)
+        .map(Outcome::of)
         .filter(result -> result.kind() != OutcomeRecord.Kind.UNAVAILABLE)
         .next()
         .as(this::enqueue)
@@ -263,7 +262,7 @@ public final class MembershipService implements Membership {
   }
 
   /** Runs a lookup once fewer than the maximum are running, unless it is cancelled before. */
-  private Mono<Sessions.Outcome> enqueue(Mono<Sessions.Outcome> lookup) {
+  private Mono<Outcome> enqueue(Mono<Outcome> lookup) {
     return Mono.create(
         result -> {
           Sinks.Empty<Void> cancelled = Sinks.empty();

@@ -7,6 +7,7 @@ import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.internal.apply.LocalCommand;
+import io.raftwire.raft.node.internal.apply.Outcome;
 import io.raftwire.raft.node.internal.apply.SessionCommand.Caller;
 import io.raftwire.raft.node.internal.apply.SessionCommand.StreamTag;
 import io.raftwire.raft.node.internal.apply.Sessions;
@@ -198,7 +199,7 @@ public final class Proposal implements LocalCommand {
   }
 
   @Override
-  public Sessions.@Nullable Outcome findIn(Sessions sessions) {
+  public @Nullable Outcome findIn(Sessions sessions) {
     return sessions.find(session, sequence, issuedAt, caller);
   }
 

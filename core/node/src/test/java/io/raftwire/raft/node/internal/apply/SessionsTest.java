@@ -253,23 +253,22 @@ class SessionsTest {
       sessions.callers().expire(Long.parseLong(options.get("time")));
       return String.valueOf(sessions.callers().sessionCount());
     } else if (options.containsKey("find")) {
-      Sessions.Outcome found =
+      Outcome found =
           options.containsKey("id")
               ? sessions.find(command.requestId(), Digests.of(command.command()))
               : sessions.find(
                   command.session(), command.sequence(), command.issuedAt(), command.caller());
       return found == null ? "none" : describe(found);
     }
-    Sessions.Outcome earlier = sessions.findDuplicate(command, index, index, NodeRecorder.NONE);
+    Outcome earlier = sessions.findDuplicate(command, index, index, NodeRecorder.NONE);
     if (earlier != null) {
       return describe(earlier);
     }
-    sessions.record(
-        command, index, index, Sessions.Outcome.of(Kind.VALUE, ByteString.copyFromUtf8(result)));
+    sessions.record(command, index, index, Outcome.of(Kind.VALUE, ByteString.copyFromUtf8(result)));
     return "new";
   }
 
-  private static String describe(Sessions.Outcome outcome) {
+  private static String describe(Outcome outcome) {
     return switch (outcome.kind()) {
       case VALUE -> outcome.decode(Codec.of(ByteString::copyFromUtf8, ByteString::toStringUtf8));
       case POSITION -> "@" + outcome.position();

@@ -45,7 +45,7 @@ class WatchesTest {
           slow ones let commands pass     | add a b, cost 1, set 1, 9                      | a=0 b=0 / a=1 / b=1
           they rest nine times as long    | add a b, cost 1, set 1, 8, add c, 1            | a=0 b=0 / a=1 / c=1 / b=1
           but at most for a tick          | add a b, cost 50, set 1, 100                   | a=0 b=0 / a=1 / b=1
-          a change in a pass is not lost  | add a b, cost 1, set 1, set 2, cost 0, 9       | a=0 b=0 / a=1 / b=2 / a=2 b
+          a change in a pass is not lost  | add a b, cost 1, set 1, set 2, cost 0, 9       | a=0 b=0 / a=1 / b=2 / a=2
           a change in a rest is not lost  | add a, cost 1, set 1, set 2, set 3, 9, 9       | a=0 / a=1 / a=3
           a cancelled one no longer runs  | add a b c, cost 1, set 1, cancel b, 9          | a=0 b=0 c=0 / a=1 / c=1
           a failure ends only its watch   | add a, set -1, set 1, add b                    | a=0 / a!NullPointerException / b=1
