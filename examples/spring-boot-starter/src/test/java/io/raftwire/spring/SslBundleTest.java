@@ -11,7 +11,6 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
-import io.raftwire.GroupRequest;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.http.RaftHttpClientPort;
@@ -134,9 +133,8 @@ class SslBundleTest {
     DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("peers", bundle(certificate()));
     bundles.registerBundle("port", bundle(own));
     bundles.registerBundle("anonymous", SslBundle.of(new PemSslStoreBundle(null, trusted)));
-    RaftHttpClientPort.Authorizer onlyCommands =
-        (principal, group, kind, request) ->
-            kind == GroupRequest.Kind.COMMAND && principal.equals("CN=peer");
+    RaftHttpClientPort.Authorizer noSevens =
+        (principal, group, kind, request) -> principal.equals("CN=peer") && !request.equals(7L);
     String url = "https://127.0.0.1:" + Fixtures.freePorts(1).get(0);
     ApplicationContextRunner application =
         new ApplicationContextRunner()
@@ -145,7 +143,7 @@ class SslBundleTest {
             .withBean(User.class)
             .withPropertyValues("raftwire.client.urls=" + url);
     member(List.of("https://127.0.0.1:0"), 0, bundles)
-        .withBean(RaftHttpClientPort.Authorizer.class, () -> onlyCommands)
+        .withBean(RaftHttpClientPort.Authorizer.class, () -> noSevens)
         .withPropertyValues(
             "raftwire.client-port.url=" + url,
             "raftwire.client-port.ssl-bundle=port",
@@ -175,7 +173,7 @@ class SslBundleTest {
                   .run(
                       context ->
                           assertThatThrownBy(
-                                  context.getBean(User.class).client().group(0).read("sum")::block)
+                                  context.getBean(User.class).client().group(0).propose(7L)::block)
                               .hasMessageContaining("denies CN=peer"));
             });
   }
