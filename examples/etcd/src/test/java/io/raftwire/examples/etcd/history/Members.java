@@ -101,8 +101,9 @@ final class Members implements AutoCloseable {
   void awaitHealthy() {
     for (String endpoint : endpoints) {
       TestClient client = new TestClient(endpoint);
+      // On a busy machine, the start of a JVM alone can take a minute.
       await(endpoint)
-          .atMost(SOON)
+          .atMost(SOON.multipliedBy(4))
           .ignoreExceptions()
           .until(() -> client.get("any").timeout(Duration.ofSeconds(2)).hasElement().block());
     }
