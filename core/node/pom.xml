@@ -56,7 +56,7 @@
               <targetClasses>
                 <param>io.raftwire.raft.node.internal.apply.CallerSessions*</param>
                 <param>io.raftwire.raft.node.internal.apply.Outcome</param>
-                <param>io.raftwire.raft.node.internal.apply.Queries</param>
+                <param>io.raftwire.raft.node.internal.apply.QueryQueue</param>
                 <param>io.raftwire.raft.node.internal.apply.ReplicatedTime*</param>
                 <param>io.raftwire.raft.node.internal.apply.ResultCache*</param>
                 <param>io.raftwire.raft.node.internal.apply.SessionCommand*</param>

@@ -127,7 +127,7 @@ public final class Applier<C, R extends @Nullable Object> {
   private final Watches watches;
   private final ReplicatedTime time;
   private final Queue<Job> jobs = new ConcurrentLinkedQueue<>();
-  private final Queries reads;
+  private final QueryQueue reads;
   private final AtomicLong progress = new AtomicLong();
   private volatile long appliedIndex;
   private volatile long skippedIndex;
@@ -169,7 +169,7 @@ public final class Applier<C, R extends @Nullable Object> {
     this.applyPool = applyPool;
     this.snapshotPool = snapshotPool;
     this.budget = budget;
-    this.reads = new Queries(node);
+    this.reads = new QueryQueue(node);
     this.node = node;
     this.machine = machine;
     this.durable = machine instanceof DurableStateMachine<C, R> own ? own : null;

@@ -87,7 +87,7 @@ public final class Watches {
 
   /**
    * Emits the value of a query now, and its changes until the sink is disposed of. Called within a
-   * query, so that new watches share the slices and the limit of the {@link Queries}.
+   * query, so that new watches share the slices and the limit of the {@link QueryQueue}.
    */
   public <T> void add(FluxSink<T> sink, Supplier<? extends T> query) {
     Watch<T> watch = new Watch<>(sink, query);

@@ -14,10 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Slices of 10 ms, with a request timeout of 5 s. */
-class QueriesTest {
+class QueryQueueTest {
 
   private final TestReplica replica = new TestReplica();
-  private final Queries queries = new Queries(replica.node);
+  private final QueryQueue queries = new QueryQueue(replica.node);
   private final List<Integer> completed = new ArrayList<>();
   private final List<RequestException.Reason> refused = new ArrayList<>();
 

@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
  * cannot starve the commands. Those that could not run within half of the request timeout are
  * refused, as soon as a few slices have shown the rate.
  */
-final class Queries {
+final class QueryQueue {
 
   // The fastest of these slices gives the rate, so that one slow query or pause refuses nothing.
   private static final int MEASURED_SLICES = 4;
@@ -27,7 +27,7 @@ final class Queries {
   private int slices;
   private long minNanosPerQuery;
 
-  Queries(NodeContext node) {
+  QueryQueue(NodeContext node) {
     this.node = node;
   }
 
