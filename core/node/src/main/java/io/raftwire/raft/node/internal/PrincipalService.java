@@ -20,9 +20,9 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 
 /**
- * What separates one principal at the client port from the groups. A request is validated, is
- * authorized, and gets the principal's own request id and session. A failure loses what it says
- * about the hosts' files and peer URLs. Methods may be called from any thread.
+ * Serves one principal at the client port. It validates and authorizes each request, and scopes its
+ * request id and its session to the principal. It removes file paths and peer URLs from the message
+ * of a failure. Methods may be called from any thread.
  */
 final class PrincipalService implements GroupService {
 

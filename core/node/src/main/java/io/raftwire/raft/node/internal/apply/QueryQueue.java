@@ -52,7 +52,7 @@ final class QueryQueue {
   /**
    * Runs queries until a time has passed, or until those that were waiting have run.
    *
-   * @param proceeds is called before each query, and returns false to stop
+   * @param proceeds is called before each query; the query stays queued if it returns false
    */
   void runSlice(long nanos, BooleanSupplier proceeds) {
     long start = node.now();
