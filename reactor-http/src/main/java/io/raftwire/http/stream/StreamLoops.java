@@ -3,11 +3,15 @@
 package io.raftwire.http.stream;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.raftwire.http.exchange.ReceiveBudget;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
@@ -79,6 +83,11 @@ public final class StreamLoops {
    * @param then runs even if the channel has closed in the meantime
    */
   void move(Channel channel, Runnable then) {
+    // A channel that closes while it is deregistered would not pass on what its handlers hold.
+    afterReads(channel, () -> deregister(channel, then));
+  }
+
+  private void deregister(Channel channel, Runnable then) {
     // A closed channel stays where it is: a stopping transport may have shut the stream loops down.
     EventLoop loop = channel.isOpen() ? next.get() : channel.eventLoop();
     if (loop == channel.eventLoop()) {
@@ -87,20 +96,54 @@ public final class StreamLoops {
     }
     channel
         .deregister()
+        .addListener(any -> afterReads(channel, () -> register(channel, loop, then)));
+  }
+
+  private static void register(Channel channel, EventLoop loop, Runnable then) {
+    if (!channel.isOpen()) {
+      then.run();
+      return;
+    }
+    loop.register(channel)
         .addListener(
-            deregistered -> {
+            registered -> {
+              if (!registered.isSuccess()) {
+                channel.close();
+              }
+              then.run();
+            });
+  }
+
+  /**
+   * Runs a task once no read of a channel is queued. After the peer has closed its side, the epoll
+   * transport reads the rest in a chain of tasks, also without auto-read. If the channel moved
+   * meanwhile, two threads would read from its socket.
+   */
+  private static void afterReads(Channel channel, Runnable task) {
+    AtomicBoolean read = new AtomicBoolean();
+    ChannelHandler observer =
+        new ChannelInboundHandlerAdapter() {
+          @Override
+          public void channelReadComplete(ChannelHandlerContext context) {
+            read.set(true);
+            context.fireChannelReadComplete();
+          }
+        };
+    channel.pipeline().addFirst(observer);
+    channel
+        .eventLoop()
+        .execute(
+            () -> {
               if (!channel.isOpen()) {
-                then.run();
+                task.run();
                 return;
               }
-              loop.register(channel)
-                  .addListener(
-                      registered -> {
-                        if (!registered.isSuccess()) {
-                          channel.close();
-                        }
-                        then.run();
-                      });
+              channel.pipeline().remove(observer);
+              if (read.get()) {
+                afterReads(channel, task);
+              } else {
+                task.run();
+              }
             });
   }
 
