@@ -31,6 +31,9 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -190,7 +193,7 @@ class CompressionTest {
     }
     byte[] chunk = bomb ? ByteBufUtil.getBytes(compressed) : new byte[] {-1, -1, -1, -1};
     try (RaftwirePeer member = RaftwirePeer.create(1);
-        RawServer server = compressedStream(chunk, false)) {
+        RawServer server = compressedStream(chunk, new CountDownLatch(1))) {
       member.addPeer(MemberId.of(2), server.url());
       member.start();
 
@@ -224,12 +227,17 @@ class CompressionTest {
             RaftHttpConfig.builder(MemberId.of(1), RaftwirePeer.CLUSTER)
                 .linkTimeout(BOUND)
                 .build());
-    try (RawServer server = compressedStream(ByteBufUtil.getBytes(compressed), closes)) {
+    CountDownLatch close = new CountDownLatch(1);
+    try (RawServer server = compressedStream(ByteBufUtil.getBytes(compressed), close)) {
       transport
           .inbound()
           .subscribe(
               message -> {
                 int before = received.incrementAndGet();
+                // A stream that closes before its reading has started may drop its messages.
+                if (closes) {
+                  close.countDown();
+                }
                 StreamLoops.runAfterIo(
                     (EventLoop) ThreadExecutorMap.currentExecutor(),
                     () -> overtakers.add(received.get() - before));
@@ -244,15 +252,19 @@ class CompressionTest {
     }
   }
 
-  private static RawServer compressedStream(byte[] chunk, boolean closes) {
+  /** Serves one stream, which closes once a latch is open. */
+  private static RawServer compressedStream(byte[] chunk, CountDownLatch close) {
+    AtomicBoolean served = new AtomicBoolean();
     return RawServer.streams(
         "msgapp",
         (connection, request) -> {
-          connection.send(
-              RawServer.accepted().replace("\r\n\r\n", "\r\nX-Raftwire-Encoding: deflate\r\n\r\n"));
-          connection.sendChunk(chunk);
-          if (!closes) {
-            connection.timeout(0).head(); // Keeps the connection open until the reader closes it.
+          // The reader dials again, and would then count the same messages twice.
+          if (!served.getAndSet(true)) {
+            connection.send(
+                RawServer.accepted()
+                    .replace("\r\n\r\n", "\r\nX-Raftwire-Encoding: deflate\r\n\r\n"));
+            connection.sendChunk(chunk);
+            close.await(BOUND.toSeconds(), TimeUnit.SECONDS);
           }
         });
   }

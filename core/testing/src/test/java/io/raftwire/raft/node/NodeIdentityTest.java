@@ -232,6 +232,8 @@ class NodeIdentityTest {
     Path sent = former.path().getParent();
     copy(sent, root.resolve("x").resolve(root.resolve("a").relativize(sent)));
     start("x");
+    // The entry with the new URL would otherwise sometimes follow the last command.
+    await(() -> storedUrls("x").equals(urls("x")));
     long sum = read("x");
     while (get(node("x").readIndex()) < former.index()) {
       sum = get(node("x").propose(1L));

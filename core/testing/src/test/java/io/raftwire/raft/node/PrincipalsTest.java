@@ -272,12 +272,16 @@ class PrincipalsTest extends HostFixture {
           throw new IllegalStateException("cannot read " + directory(1));
         };
 
+    GroupRequest command = request(Kind.COMMAND, 1).asAttempt(0);
     for (int i = 0; i < 2; i++) {
-      GroupResponse failure =
-          get(service("alice", host).exchange(request(Kind.COMMAND, 1).asAttempt(0)).single());
-      assertThat(failure.message())
-          .contains("has failed")
-          .doesNotContain(root.toString(), "host-1", ":2380", "raftwire-admin");
+      // A host reports no replica while that releases its resources, or while a report is late.
+      await(
+          () -> {
+            String message = get(service("alice", host).exchange(command).single()).message();
+            assertThat(message)
+                .doesNotContain(root.toString(), "host-1", ":2380", "raftwire-admin");
+            return message.contains("has failed");
+          });
       await(() -> host(1).replica(0).isEmpty());
     }
   }

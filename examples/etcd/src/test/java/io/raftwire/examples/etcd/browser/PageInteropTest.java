@@ -24,10 +24,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests the status page in a real browser. */
+/**
+ * Tests the status page in a real browser. The timeouts only detect a hang: beside other builds,
+ * Chromium needs ten times as long as alone.
+ */
 @Tag("interop")
-@Timeout(120)
+@Timeout(600)
 class PageInteropTest {
+
+  private static final double STEP_TIMEOUT_MILLIS = 120_000;
 
   private static Playwright playwright;
   private static Browser browser;
@@ -66,6 +71,8 @@ class PageInteropTest {
 
   @AfterEach
   void nothingWentWrong() {
+    // A link that a failed test has left cut would fail the next test too.
+    cluster.heal();
     assertThat(complaints).as("browser console").isEmpty();
   }
 
@@ -74,6 +81,7 @@ class PageInteropTest {
     Page page =
         browser.newPage(
             new Browser.NewPageOptions().setViewportSize(width, 844).setColorScheme(scheme));
+    page.setDefaultTimeout(STEP_TIMEOUT_MILLIS);
     page.onConsoleMessage(message -> complaints.add(message.text() + " " + message.location()));
     page.onPageError(complaints::add);
     page.onRequest(
@@ -158,6 +166,7 @@ class PageInteropTest {
       web.post("/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
       web.post("/v3/auth/enable", "{}");
       try (Page page = browser.newPage()) {
+        page.setDefaultTimeout(STEP_TIMEOUT_MILLIS);
         page.navigate(own.endpoints().get(0));
         page.locator("#login input[name=user]").fill("root");
         assertThat(page.content()).doesNotContain("secret");
