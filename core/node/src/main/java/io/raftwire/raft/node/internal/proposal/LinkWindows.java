@@ -67,7 +67,10 @@ public final class LinkWindows {
         window = next;
       }
       // The size is still 0 while another thread inserts the first window.
-      next.sample(now, period, minBytes, queueBytes / Math.max(1, windows.size()));
+      if (next.sample(now, period, minBytes, queueBytes / Math.max(1, windows.size()))) {
+        // The window of a host that was replaced would reduce the others' part of the queues.
+        windows.values().removeIf(other -> other.isUnusedSince(now - period));
+      }
     }
 
     /** Gives up the bytes and the turn, until the next {@link #use}. */
@@ -176,8 +179,15 @@ public final class LinkWindows {
       return used.get() < size();
     }
 
-    synchronized void sample(long now, long period, int minBytes, long queueBytes) {
-      if (samples.isEmpty() || now - samples.getLast().time() > period / SAMPLES_PER_PERIOD) {
+    synchronized boolean isUnusedSince(long time) {
+      return !samples.isEmpty() && samples.getLast().time() - time < 0;
+    }
+
+    /** Takes a sample if one is due, and returns whether it has. */
+    synchronized boolean sample(long now, long period, int minBytes, long queueBytes) {
+      boolean due =
+          samples.isEmpty() || now - samples.getLast().time() > period / SAMPLES_PER_PERIOD;
+      if (due) {
         samples.add(new Sample(now, committed.get()));
         while (now - samples.element().time() > period) {
           samples.remove();
@@ -187,6 +197,7 @@ public final class LinkWindows {
         this.minBytes = minBytes;
         this.queueBytes = queueBytes;
       }
+      return due;
     }
 
     void update(long usedBytes, long committedBytes) {
