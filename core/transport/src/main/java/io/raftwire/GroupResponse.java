@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param status whether the request has succeeded, or why not
  * @param indeterminate whether a command that has failed may have taken effect, or still may
  * @param body the encoded result, or null if that is null; for a failure, its message in UTF-8
- * @param index an index that the group has committed, or 0. A watch's values have none.
+ * @param index an index that the group has committed, or 0. That of a command's result is at least
+ *     the command's own. A watch's values have none.
  * @param leader the id of the process that leads the group, or 0. A watch's values have none.
  * @param cluster the responder's cluster; only for a {@code PING} or a {@code LOCATE} of a client
  */
@@ -57,7 +58,9 @@ public record GroupResponse(
     /** The responder is at one of its limits. Another process may have the capacity. */
     HOST_OVERLOADED,
     /** The request id belongs to another command. This command has no effect. */
-    REQUEST_ID_REUSED
+    REQUEST_ID_REUSED,
+    /** The command's predecessor was not applied first. This sequence number never takes effect. */
+    OUT_OF_ORDER
   }
 
   /**

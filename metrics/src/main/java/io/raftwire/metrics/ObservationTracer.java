@@ -34,11 +34,6 @@ final class ObservationTracer implements RequestTracer {
   }
 
   @Override
-  public Span proposeAll(ContextView context) {
-    return start(RaftwireObservation.PROPOSE_ALL.observation(registry), context);
-  }
-
-  @Override
   public Span read(ReadConsistency consistency, ContextView context) {
     return start(
         RaftwireObservation.READ

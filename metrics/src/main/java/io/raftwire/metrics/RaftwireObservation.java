@@ -22,8 +22,6 @@ public enum RaftwireObservation implements ObservationDocumentation {
   SERVE("raftwire.serve"),
   /** One subscription to a node's {@code propose}, with the events commit and apply. */
   PROPOSE("raftwire.propose"),
-  /** One subscription to a node's {@code proposeAll}. It has no events, since it may be endless. */
-  PROPOSE_ALL("raftwire.propose.all"),
   /** One subscription to a node's {@code read}, with the event apply before the query runs. */
   READ("raftwire.read");
 
@@ -50,7 +48,7 @@ public enum RaftwireObservation implements ObservationDocumentation {
       case REQUEST -> new KeyName[] {RaftwireTag.PEER, RaftwireTag.CHANNEL, RaftwireTag.REASON};
       case CALL, SERVE ->
           new KeyName[] {RaftwireTag.CHANNEL, RaftwireTag.KIND, RaftwireTag.OUTCOME};
-      case PROPOSE, PROPOSE_ALL -> new KeyName[] {RaftwireTag.OUTCOME};
+      case PROPOSE -> new KeyName[] {RaftwireTag.OUTCOME};
       case READ -> new KeyName[] {RaftwireTag.CONSISTENCY, RaftwireTag.OUTCOME};
     };
   }
@@ -58,7 +56,7 @@ public enum RaftwireObservation implements ObservationDocumentation {
   @Override
   public Observation.Event[] getEvents() {
     return switch (this) {
-      case REQUEST, CALL, SERVE, PROPOSE_ALL -> new Observation.Event[0];
+      case REQUEST, CALL, SERVE -> new Observation.Event[0];
       case PROPOSE -> new Observation.Event[] {COMMIT, APPLY};
       case READ -> new Observation.Event[] {APPLY};
     };

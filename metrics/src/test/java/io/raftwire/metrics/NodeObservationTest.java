@@ -83,7 +83,7 @@ class NodeObservationTest {
     get(
         node.propose(1L)
             .then(node.read(ReadConsistency.LINEARIZABLE, sum -> sum.total))
-            .thenMany(node.proposeAll(Flux.just(1L, 2L)))
+            .thenMany(node.proposeAll(Flux.just(1L)))
             .then()
             .contextWrite(context -> context.put("micrometer.observation", parent)));
 
@@ -96,7 +96,9 @@ class NodeObservationTest {
             "start raftwire.read",
             "apply",
             "stop linearizable success",
-            "start raftwire.propose.all",
+            "start raftwire.propose",
+            "commit",
+            "apply",
             "stop success");
     assertThat(parents).containsExactly(parent);
   }
@@ -130,8 +132,7 @@ class NodeObservationTest {
     assertThatThrownBy(() -> get(node.read(ReadConsistency.STALE, sum -> 1 / sum.total)))
         .isInstanceOf(ArithmeticException.class);
     get(node.stop());
-    assertThatThrownBy(() -> get(node.proposeAll(Flux.never()).then()))
-        .isInstanceOf(RequestException.class);
+    assertThatThrownBy(() -> get(node.propose(1L))).isInstanceOf(RequestException.class);
 
     assertThat(calls)
         .containsExactly(
@@ -144,7 +145,7 @@ class NodeObservationTest {
             "apply",
             "error ArithmeticException",
             "stop stale error",
-            "start raftwire.propose.all",
+            "start raftwire.propose",
             "error RequestException",
             "stop not_running");
   }
@@ -182,13 +183,6 @@ class NodeObservationTest {
     get(node.propose(1L).flux().take(1).then());
 
     assertThat(calls).containsExactly("start raftwire.propose", "commit", "apply", "stop success");
-  }
-
-  @Test
-  void aCancelledStreamEndsItsObservation() {
-    node.proposeAll(Flux.never()).subscribe().dispose();
-
-    assertThat(calls).containsExactly("start raftwire.propose.all", "stop cancelled");
   }
 
   @ParameterizedTest

@@ -177,7 +177,7 @@ class GroupProtocolTest {
         curl(
             "POST /groups/7/commands",
             JSON
-                + "Idempotency-Key: é+a%20b\r\nRaftwire-Session: ff 3 2 40\r\n"
+                + "Idempotency-Key: é+a%20b\r\nRaftwire-Session: ff 3 2 40 1\r\nRaftwire-Min-Index: 9\r\n"
                 + "Raftwire-Cluster: c1\r\nRaftwire-Retried: true\r\nx-b3-traceid: 1\r\nCookie: c\r\n"
                 + ("baggage: " + "b".repeat(3000) + "\r\n"),
             "{}");
@@ -189,8 +189,9 @@ class GroupProtocolTest {
                 7,
                 ByteString.copyFromUtf8("{}"),
                 "",
+                9,
                 "é+a b",
-                new GroupRequest.Session(255, 3, 2, 40),
+                new GroupRequest.Session(255, 3, 2, 40, 1),
                 0xc1,
                 true,
                 Map.of("X-B3-TraceId", "1")));
@@ -219,7 +220,8 @@ class GroupProtocolTest {
     "NO_LEADER,503",
     "NOT_RUNNING,503",
     "HOST_OVERLOADED,503",
-    "REQUEST_ID_REUSED,422"
+    "REQUEST_ID_REUSED,422",
+    "OUT_OF_ORDER,412"
   })
   void aFailureKeepsItsStatus(Status status, int code) throws IOException {
     for (boolean indeterminate : new boolean[] {false, true}) {
@@ -244,13 +246,14 @@ class GroupProtocolTest {
             -1,
             ByteString.copyFrom(new byte[MAX_BODY]),
             "",
+            0,
             " 100%+\r\n😀 ",
-            new GroupRequest.Session(-5, 3, 2, 40),
+            new GroupRequest.Session(-5, 3, 2, 40, 2),
             -2,
             true,
             Map.of("traceparent", "00-1", "X-B3-Sampled", "1"));
     GroupRequest query =
-        new GroupRequest(Kind.QUERY, 7, ByteString.EMPTY, "stale", "", null, 0, false, Map.of());
+        new GroupRequest(Kind.QUERY, 7, ByteString.EMPTY, "stale", 9, "", null, 0, false, Map.of());
     assertThat(call(command)).isEqualTo(GroupResponse.ok(command.body()));
     assertThat(call(query)).isEqualTo(ok(""));
     assertThat(seen).containsExactly(command, query);
@@ -312,6 +315,8 @@ class GroupProtocolTest {
     "POST /groups/7/commands, Idempotency-Key: 1%, 400",
     "POST /groups/7/commands, Raftwire-Session: 1 2 3, 400",
     "POST /groups/7/commands, Raftwire-Session: 1 2 3 x, 400",
+    "POST /groups/7/commands, Raftwire-Session: 1 2 3 4 5 6, 400",
+    "POST /groups/7/queries, Raftwire-Min-Index: x, 400",
     "POST /groups/7/commands, Raftwire-Cluster: -1, 400",
     "POST /groups/99999999999999999999/commands, a: b, 400",
     "POST /groups/x/commands, a: b, 404",

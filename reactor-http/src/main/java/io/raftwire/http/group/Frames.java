@@ -57,6 +57,8 @@ final class Frames {
   // The flags of a request.
   private static final int RETRIED = 1;
   private static final int HAS_SESSION = 2;
+  private static final int HAS_AFTER = 4;
+  private static final int HAS_MIN_INDEX = 8;
 
   // The flags of a response.
   private static final int INDETERMINATE = 1;
@@ -79,11 +81,22 @@ final class Frames {
   static ByteString write(ByteBuf out, long id, GroupRequest request) {
     int start = begin(out, FIRST_REQUEST + KINDS.indexOf(request.kind()), id);
     Session session = request.session();
-    out.writeByte((request.retried() ? RETRIED : 0) | (session != null ? HAS_SESSION : 0));
+    long after = session == null ? 0 : session.after();
+    out.writeByte(
+        (request.retried() ? RETRIED : 0)
+            | (session != null ? HAS_SESSION : 0)
+            | (after != 0 ? HAS_AFTER : 0)
+            | (request.minIndex() != 0 ? HAS_MIN_INDEX : 0));
     out.writeLong(request.group()).writeLong(request.cluster());
     if (session != null) {
       out.writeLong(session.id()).writeLong(session.sequence());
       out.writeLong(session.floor()).writeLong(session.issuedAt());
+    }
+    if (after != 0) {
+      out.writeLong(after);
+    }
+    if (request.minIndex() != 0) {
+      out.writeLong(request.minIndex());
     }
     writeText(out, request.consistency());
     writeText(out, request.requestId());
@@ -147,6 +160,8 @@ final class Frames {
           (flags & HAS_SESSION) == 0
               ? null
               : new Session(in.getLong(), in.getLong(), in.getLong(), in.getLong());
+      long after = (flags & HAS_AFTER) == 0 ? 0 : in.getLong();
+      long minIndex = (flags & HAS_MIN_INDEX) == 0 ? 0 : in.getLong();
       String consistency = readText(in);
       String requestId = readText(in);
       Map<String, String> trace = GroupProtocol.trace(readMap(in));
@@ -155,8 +170,9 @@ final class Frames {
           group,
           rest(payload, in),
           consistency,
+          minIndex,
           requestId,
-          session,
+          session == null ? null : session.withAfter(after),
           cluster,
           (flags & RETRIED) != 0,
           trace);

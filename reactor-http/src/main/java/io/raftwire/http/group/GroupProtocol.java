@@ -49,6 +49,7 @@ final class GroupProtocol {
 
   private static final String REQUEST_ID = "Idempotency-Key";
   private static final String SESSION = "Raftwire-Session";
+  private static final String MIN_INDEX = "Raftwire-Min-Index";
   private static final String CLUSTER = "Raftwire-Cluster";
   private static final String RETRIED = "Raftwire-Retried";
   private static final String INDEX = "Raftwire-Index";
@@ -113,13 +114,17 @@ final class GroupProtocol {
     String id = header(headers, REQUEST_ID);
     String session = header(headers, SESSION);
     String cluster = header(headers, CLUSTER);
+    String minIndex = header(headers, MIN_INDEX);
     return new GroupRequest(
         kind,
         kind == Kind.PING ? 0 : parse("group", path.group(1), Long::valueOf, "a 64-bit number"),
         ByteString.EMPTY,
         Objects.requireNonNullElse(path.group(3), ""),
+        minIndex == null ? 0 : parse(MIN_INDEX, minIndex, Long::valueOf, "a 64-bit number"),
         id == null ? "" : parse(REQUEST_ID, id, GroupProtocol::requestId, "percent-encoded UTF-8"),
-        session == null ? null : parse(SESSION, session, GroupProtocol::session, "four numbers"),
+        session == null
+            ? null
+            : parse(SESSION, session, GroupProtocol::session, "four or five numbers"),
         cluster == null ? 0 : parse(CLUSTER, cluster, GroupProtocol::hex, "a hexadecimal id"),
         "true".equals(header(headers, RETRIED)),
         trace(headers::get));
@@ -156,15 +161,16 @@ final class GroupProtocol {
   }
 
   private static Session session(String text) {
-    String[] parts = text.split(" ", 5);
-    if (parts.length != 4) {
+    String[] parts = text.split(" ", 6);
+    if (parts.length != 4 && parts.length != 5) {
       throw new IllegalArgumentException();
     }
     return new Session(
         hex(parts[0]),
         Long.parseLong(parts[1]),
         Long.parseLong(parts[2]),
-        Long.parseLong(parts[3]));
+        Long.parseLong(parts[3]),
+        parts.length == 5 ? Long.parseLong(parts[4]) : 0);
   }
 
   private static long hex(String text) {
@@ -207,6 +213,7 @@ final class GroupProtocol {
       case UNKNOWN_GROUP -> 404;
       case COMMAND_REJECTED, REJECTED -> 409;
       case SESSION_EXPIRED, RESULT_UNAVAILABLE -> 410;
+      case OUT_OF_ORDER -> 412;
       case TOO_LARGE -> 413;
       case REQUEST_ID_REUSED -> 422;
       case OVERLOADED -> 429;

@@ -72,7 +72,7 @@ class FramesTest {
     assertBytes(
         0x0102030405060708L,
         new GroupRequest(
-            Kind.COMMAND, 7, text("add"), "", "\u00e9", session, 0xc1, true, Map.of("b3", "1")),
+            Kind.COMMAND, 7, text("add"), "", 0, "\u00e9", session, 0xc1, true, Map.of("b3", "1")),
         COMMAND);
   }
 
@@ -80,10 +80,34 @@ class FramesTest {
   void aQueryWithAConsistency() {
     assertBytes(
         9,
-        new GroupRequest(Kind.QUERY, -1, text("q"), "stale", "", null, 0, false, Map.of()),
+        new GroupRequest(Kind.QUERY, -1, text("q"), "stale", 0, "", null, 0, false, Map.of()),
         """
         00000023 13 0000000000000009
         00 ffffffffffffffff 0000000000000000 00000005 7374616c65 00000000 00000000 71
+        """);
+  }
+
+  @Test
+  void aCommandWithAPredecessor() {
+    assertBytes(
+        9,
+        GroupRequest.of(Kind.COMMAND, 7, text("c")).withSession(new Session(0xa1, 5, 4, 99, 3)),
+        """
+        00000046 12 0000000000000009
+        06 0000000000000007 0000000000000000
+        00000000000000a1 0000000000000005 0000000000000004 0000000000000063 0000000000000003
+        00000000 00000000 00000000 63
+        """);
+  }
+
+  @Test
+  void aQueryWithAMinIndex() {
+    assertBytes(
+        9,
+        GroupRequest.of(Kind.QUERY, 7, text("q")).withMinIndex(120),
+        """
+        00000026 13 0000000000000009
+        08 0000000000000007 0000000000000000 0000000000000078 00000000 00000000 00000000 71
         """);
   }
 
@@ -121,7 +145,8 @@ class FramesTest {
             "NO_LEADER",
             "NOT_RUNNING",
             "HOST_OVERLOADED",
-            "REQUEST_ID_REUSED");
+            "REQUEST_ID_REUSED",
+            "OUT_OF_ORDER");
 
     assertThat(Status.values()).hasSameSizeAs(statuses);
     for (int i = 0; i < statuses.size(); i++) {

@@ -88,6 +88,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
     closing =
         Mono.fromRunnable(refresh::dispose)
             .then(Mono.fromRunnable(router::close))
+            .then(Mono.fromRunnable(session::stop))
             .then(session.close().take(builder.requestTimeout, timers))
             .then(Mono.defer(connector::close))
             .onErrorComplete()
@@ -108,7 +109,8 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
   /** Returns the handle of a group that has another type than the builder's. */
   public <D, T extends @Nullable Object, P, W extends @Nullable Object> RaftGroup<D, T, P, W> group(
       long id, Codecs<D, T, P, W> other) {
-    return new DefaultRaftGroup<>(id, other, this::exchange, TransportThreads.CLIENT_RESULTS);
+    return new DefaultRaftGroup<>(
+        id, other, this::exchange, session, TransportThreads.CLIENT_RESULTS);
   }
 
   // The client refuses within subscribe if it is closed, full or denied. A subscriber that retries

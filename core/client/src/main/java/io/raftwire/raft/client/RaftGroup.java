@@ -3,6 +3,7 @@
 package io.raftwire.raft.client;
 
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -13,6 +14,7 @@ import reactor.core.publisher.Mono;
  * <pre>{@code
  * RaftGroup<Command, Result, Query, Integer> jobs = host.group(7); // or client.group(7)
  * jobs.propose(new Add("a")); // applied at most once, also across a failover
+ * jobs.proposeAll(commands);  // in order, and back-pressured
  * jobs.read(new Size());      // linearizable
  * jobs.watch(new Size());     // continues on another replica, and never goes back
  * }</pre>
@@ -63,13 +65,38 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
    */
   Mono<R> propose(String requestId, C command);
 
+  /**
+   * Proposes commands that are applied in order and at most once each, also across a failover.
+   * Other commands may be applied between them. Many are in flight at a time, as with Kafka's
+   * idempotent producer.
+   *
+   * <p>A busy group or a slow subscriber slows the producer, so the flux never fails with {@code
+   * OVERLOADED}. About 256 commands or 4 MiB are taken ahead of the results.
+   *
+   * <p>After a failure or a cancellation, the commands that reach the state machine are a prefix of
+   * the stream, without gaps. That prefix may include commands whose results were not emitted,
+   * unless the failure is definite. Each subscription subscribes to the commands again, so {@code
+   * retry} would apply that prefix again. To resume, let the state machine store the position.
+   *
+   * @param commands requested on the threads that signal commands, results or demand. A producer
+   *     that blocks needs {@code subscribeOn}, as it does before {@code flatMap}.
+   * @return the results in order, without those that are null. After the earlier results, it fails
+   *     with the producer's error, or like {@link #propose(Object)} for the first command that
+   *     fails. It times out only if it makes no progress for the request timeout. A {@link
+   *     CommandRejectedException} cancels the producer, and follows the results of the commands
+   *     that were taken already.
+   */
+  Flux<R> proposeAll(Publisher<? extends C> commands);
+
   /** Runs a linearizable query, without a log entry. Empty if its result is null. */
   default Mono<V> read(Q query) {
     return read(ReadConsistency.LINEARIZABLE, query);
   }
 
   /**
-   * Runs a query. Successive {@code STALE} ones may run on different replicas, and so may go back.
+   * Runs a query. It sees each command whose result this handle has emitted before. A {@code STALE}
+   * one therefore needs a leader if its replica lacks such a command. Successive {@code STALE} ones
+   * may run on different replicas, and so may miss others' commands that an earlier one has seen.
    */
   Mono<V> read(ReadConsistency consistency, Q query);
 

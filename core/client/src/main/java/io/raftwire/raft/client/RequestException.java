@@ -25,8 +25,8 @@ public final class RequestException extends RaftwireException {
     /** The request did not complete within the request timeout. */
     TIMEOUT,
     /**
-     * The membership operation is invalid or unsafe, the stream was fenced, or a member lacks the
-     * command's {@linkplain Codec#applicationVersion application version}.
+     * The membership operation is invalid or unsafe, or a member lacks the command's {@linkplain
+     * Codec#applicationVersion application version}.
      */
     REJECTED,
     /**

@@ -5,12 +5,10 @@ package io.raftwire.raft.node;
 import io.raftwire.MemberId;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
-import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.InvalidRequestIdException;
 import io.raftwire.raft.client.RequestException;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -115,63 +113,13 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
   Mono<R> propose(String requestId, C command);
 
   /**
-   * Proposes a stream of commands, which are applied in order and once each, also across leader
-   * changes. Other commands may be applied between them. Up to 256 commands are in flight or wait
-   * for the subscriber. The stream takes no further command while they exceed a sixteenth of {@code
-   * memoryBytes}, or a sixty-fourth on a host. A busy node or a slow subscriber slows the producer;
-   * the stream never fails with {@code OVERLOADED}.
+   * Proposes commands that are applied in order and at most once each, through this process's
+   * handle of the group. {@link io.raftwire.raft.client.RaftGroup#proposeAll} has the guarantees.
    *
-   * <p>If the stream fails or is cancelled, the commands that reach the state machine are a prefix
-   * of the stream, without gaps. That prefix may include commands in flight, whose results were not
-   * emitted. Each subscription subscribes to the commands again and is a new stream, so {@code
-   * retry} would apply that prefix again. To resume a stream, {@linkplain #proposeAll(String,
-   * LongFunction) give it an id}.
-   *
-   * @param commands requested one at a time, on the threads that signal commands, results or
-   *     demand. A producer that blocks needs {@code subscribeOn}, as it does before {@code
-   *     flatMap}.
-   * @return the results in order, without those that are null. After the earlier results, it fails
-   *     with the producer's error, or like {@link #propose(Object)} for the first command that
-   *     fails. It also fails if the node terminates while the producer is idle. It times out only
-   *     if it makes no progress for the request timeout. After a {@link CommandRejectedException}
-   *     it sends no further command, emits the results of those in flight, and then fails with that
-   *     first rejection.
+   * @return the results in order, as the result codec decodes them. It also fails if the node or
+   *     its host terminates while the producer is idle.
    */
   Flux<R> proposeAll(Publisher<? extends C> commands);
-
-  /**
-   * Proposes a stream that can be resumed. <b>Each subscription, on any member, continues after the
-   * last command of this stream that has reached the state machine,</b> so none is repeated or left
-   * out:
-   *
-   * <pre>{@code
-   * node.proposeAll("import-7", position -> lines.skip(position)).retry(3); // each line once
-   * }</pre>
-   *
-   * <p>A subscription first {@linkplain #fenceStream fences} the earlier ones, and then works like
-   * {@link #proposeAll(Publisher)}. The members remember the positions of the latest {@link
-   * RaftNodeBuilder#retainedRequestIds} streams that were used; any other stream starts at 0.
-   *
-   * @param streamId unique among the cluster's streams; 1 to 256 bytes in UTF-8
-   * @param commandsFrom returns the stream without a number of its first commands. It is called
-   *     once per subscription, on the results thread, and must not block.
-   * @return an element per command, in order. A rejection is an element, and the stream continues.
-   *     The results that an earlier subscription has missed are not emitted. Fails like {@link
-   *     #proposeAll(Publisher)}, or with {@code REJECTED} at its first command after a later fence.
-   */
-  Flux<StreamResult<R>> proposeAll(
-      String streamId, LongFunction<? extends Publisher<? extends C>> commandsFrom);
-
-  /**
-   * Keeps all commands that a stream has in flight, on any member, from taking effect after this
-   * call. Each subscription writes one entry to the log.
-   *
-   * @param streamId the id that was passed to {@link #proposeAll(String, LongFunction)}
-   * @return the stream's position: exactly that many of its first commands were applied or
-   *     rejected, until it is subscribed again. Fails with a {@link RequestException} like {@link
-   *     #propose(Object)}, and may then be repeated.
-   */
-  Mono<Long> fenceStream(String streamId);
 
   /**
    * Asks the leader for every member's role, lag and last contact. It takes one request, writes

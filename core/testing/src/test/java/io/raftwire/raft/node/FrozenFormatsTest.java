@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -28,6 +29,8 @@ import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.admin.RaftFiles;
+import io.raftwire.raft.node.internal.apply.SessionCommand;
+import io.raftwire.raft.node.internal.apply.Timestamps;
 import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
 import io.raftwire.raft.node.internal.proto.AdminProto;
 import io.raftwire.raft.node.internal.proto.AdminRequestEnvelope;
@@ -61,6 +64,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
@@ -95,7 +99,7 @@ class FrozenFormatsTest extends HostFixture {
   @Test
   void readsTheDirectoryOfANode() throws IOException {
     // A running member would publish these settings again.
-    DataDirectory data = DataDirectory.open(unpack("node", root), 4096, 0);
+    DataDirectory data = DataDirectory.open(unpackNode("node", root), 4096, 0);
     Member stored =
         NativeMemberFormat.INSTANCE
             .read(data.log().group(0).snapshot().orElseThrow())
@@ -123,11 +127,11 @@ class FrozenFormatsTest extends HostFixture {
   // command "poison". A snapshot has those. In the log, the first alarm has fired 200 ms later, and
   // the stream has set an alarm after 9 s.
   @Test
-  void readsTimesDeadlinesStreamsAndSkippedCommands() throws IOException {
+  void readsTimesDeadlinesAndSkippedCommands() throws IOException {
     AtomicLong millis = new AtomicLong();
     RaftNode<Long, Long, Alarms> node =
         RaftNode.builder(id(1), new Alarms(), Codec.LONG, Codec.LONG)
-            .directory(unpack("time", root))
+            .directory(unpackNode("time", root))
             .initialMembers("1=" + NODE_URL)
             .requestTimeout(Duration.ofSeconds(30))
             .clock(() -> Instant.ofEpochMilli(millis.get()))
@@ -138,7 +142,6 @@ class FrozenFormatsTest extends HostFixture {
     assertThat(get(node.start().then(node.read(Alarms::fired))))
         .containsExactly("8 1000100 1000200");
     assertThat(get(node.propose(-1L))).isEqualTo(1_000_200);
-    assertThat(get(node.fenceStream("s"))).isEqualTo(3);
     assertFails(node.propose("poison", -7L)).hasMessageContaining("skipped the command at index 6");
     millis.set(1_009_200);
     assertThat(get(node.watch(Alarms::fired).filter(fired -> fired.size() == 3).next()).get(2))
@@ -162,11 +165,28 @@ class FrozenFormatsTest extends HostFixture {
     assertFails(host(1).createGroup(2)).hasMessageContaining("was deleted");
   }
 
+  // Without the node's streams, their replay could apply a command that was skipped or fenced.
+  @ParameterizedTest
+  @CsvSource({"node, 2", "time, 4"})
+  void refusesTheCommandsOfANodesOwnStreams(String fixture, int version) throws IOException {
+    StateMachine<Long, Long> machine = fixture.equals("time") ? new Alarms() : new Sum();
+    RaftNode<Long, Long, ?> node =
+        RaftNode.builder(id(1), machine, Codec.LONG, Codec.LONG)
+            .directory(unpack(fixture, root))
+            .initialMembers("1=" + NODE_URL)
+            .transport(network)
+            .build();
+    nodes.add(node);
+
+    assertFails(node.start().then(node.onTermination()))
+        .hasMessageContaining("format version %d (expected: 1 or 7)", version);
+  }
+
   // Two members have proposed a caller's first command (5), and one of them its second (7). Those
   // entries lack the limits of the sessions, so their replay could filter other commands.
   @Test
   void refusesTheCommandsOfACallerInFormatVersion5() throws IOException {
-    unpack("node", root);
+    unpackNode("node", root);
     for (ByteString command : fixture("caller").values()) {
       commit(root, Entry.newBuilder().setData(command));
     }
@@ -267,12 +287,16 @@ class FrozenFormatsTest extends HostFixture {
 
   @Test
   void everyFieldAndEnumValueKeepsItsNumberAndType() throws IOException {
-    assertThat(schema()).containsAll(lines("schema"));
+    // Those of a node's own streams are reserved.
+    Pattern removed = Pattern.compile("StreamRecord|\\.streams |Kind\\.(SKIPPED|FENCED|POSITION) ");
+
+    assertThat(schema())
+        .containsAll(lines("schema").stream().filter(removed.asPredicate().negate()).toList());
   }
 
   @Test
   void aNodeAndAHostRespondToFrozenRequests() throws IOException {
-    startNode(node(unpack("node", root.resolve("node"))));
+    startNode(node(unpackNode("node", root.resolve("node"))));
     startHost();
     Map<String, ByteString> requests = fixture("protocol");
 
@@ -320,12 +344,12 @@ class FrozenFormatsTest extends HostFixture {
 
   @Test
   void aNewerCommandStopsTheNodeAndStaysInTheLog() throws IOException {
-    ByteString newer = ByteString.copyFrom(new byte[] {7, 1, 2, 3});
-    long index = commit(unpack("node", root), Entry.newBuilder().setData(newer));
+    ByteString newer = ByteString.copyFrom(new byte[] {8, 1, 2, 3});
+    long index = commit(unpackNode("node", root), Entry.newBuilder().setData(newer));
     RaftNode<Long, Long, Sum> node = node(root).build();
 
     assertFails(node.start().then(node.onTermination()))
-        .hasMessageContainingAll("entry " + index, "format version 7 (expected: 1, 2, 4 or 6)");
+        .hasMessageContainingAll("entry " + index, "format version 8 (expected: 1 or 7)");
     get(node.kill());
     DataDirectory data = DataDirectory.open(root, 4096, 0);
     assertThat(data.log().group(0).entries(index, index + 1, 100).get(0).getData())
@@ -345,7 +369,7 @@ class FrozenFormatsTest extends HostFixture {
         change.setNodeId(5).build().toByteString().concat(ByteString.fromHex("1009"));
     ByteString known =
         change.setNodeId(4).setType(ConfChangeType.ConfChangeAddLearnerNode).build().toByteString();
-    unpack("node", root);
+    unpackNode("node", root);
     for (ByteString data : List.of(unknown, known)) {
       commit(root, Entry.newBuilder().setType(EntryType.EntryConfChange).setData(data));
     }
@@ -357,7 +381,7 @@ class FrozenFormatsTest extends HostFixture {
 
   @Test
   void unknownFieldsAndOutcomesInASnapshotHeaderDoNoHarm() throws Exception {
-    DataDirectory data = DataDirectory.open(unpack("node", root), 4096, 0);
+    DataDirectory data = DataDirectory.open(unpackNode("node", root), 4096, 0);
     SnapshotDirectory snapshots = data.snapshots(0);
     long index = snapshots.indexes().get(0);
     SnapshotHeader.Builder header = SnapshotHeader.parseFrom(snapshots.header(index)).toBuilder();
@@ -375,7 +399,7 @@ class FrozenFormatsTest extends HostFixture {
 
   @Test
   void unknownRequestsAreRefused() throws IOException {
-    RaftNode<Long, Long, Sum> node = startNode(node(unpack("node", root.resolve("node"))));
+    RaftNode<Long, Long, Sum> node = startNode(node(unpackNode("node", root.resolve("node"))));
     startHost();
     Members before = node.status().members();
     long cluster =
@@ -431,7 +455,7 @@ class FrozenFormatsTest extends HostFixture {
 
   @Test
   void aResponseWithAnUnknownSignalDoesNotReachRaft() throws IOException {
-    RaftNode<Long, Long, Sum> node = startNode(node(unpack("node", root)));
+    RaftNode<Long, Long, Sum> node = startNode(node(unpackNode("node", root)));
     ClusterId cluster =
         ClusterId.of(
             ControlResponse.parseFrom(send(NODE_URL, fixture("protocol").get("hello")))
@@ -543,6 +567,40 @@ class FrozenFormatsTest extends HostFixture {
       }
     }
     return contents;
+  }
+
+  /** Unpacks a node's directory, and replaces the commands of its streams with unordered ones. */
+  private static Path unpackNode(String name, Path directory) throws IOException {
+    DataDirectory data = DataDirectory.open(unpack(name, directory), 4096, 0);
+    GroupLog log = data.log().group(0);
+    long first = log.snapshot().orElseThrow().getMetadata().getIndex() + 1;
+    List<Entry> entries = new ArrayList<>();
+    for (Entry entry : log.entries(first, log.lastIndex() + 1, Long.MAX_VALUE)) {
+      entries.add(entry.getType() == EntryType.EntryNormal ? unordered(entry) : entry);
+    }
+    log.append(entries, log.hardState());
+    data.close(true);
+    return directory;
+  }
+
+  private static Entry unordered(Entry entry) throws IOException {
+    ByteString old = Timestamps.remove(entry.getData());
+    if (old.isEmpty() || (old.byteAt(0) != 2 && old.byteAt(0) != 4)) {
+      return entry;
+    }
+    CodedInputStream in = old.substring(1).newCodedInput();
+    long session = in.readFixed64();
+    long sequence = in.readUInt64();
+    long floor = sequence - in.readUInt64();
+    long issuedAt = in.readUInt64();
+    int retained = in.readUInt32();
+    ByteString number = old.substring(old.size() - Long.BYTES);
+    ByteString command =
+        new SessionCommand(
+                session, sequence, floor, issuedAt, retained, ByteString.EMPTY, null, number)
+            .encode();
+    ByteString timestamp = entry.getData().substring(0, entry.getData().size() - old.size());
+    return entry.toBuilder().setData(timestamp.concat(command)).build();
   }
 
   private static Path unpack(String name, Path directory) throws IOException {

@@ -319,20 +319,20 @@ class NodeRetryTest extends ClusterFixture {
 
     await(() -> cluster.stateMachine(1).applyCalls >= 256);
     read(1);
-    assertThat(produced).hasValue(256);
+    assertThat(produced.get()).isBetween(256, 258);
     idle.dispose();
   }
 
   @Test
   void largeCommandsAfterASmallOneStayWithinTheWindowsBytes() {
-    cluster.configure((id, builder) -> builder.memoryBytes(16 << 20)).start(1);
+    cluster.start(1);
     cluster.stateMachine(1).beforeApply = gate::await;
     AtomicInteger produced = new AtomicInteger();
     Flux<Long> commands =
         numbers(40).doOnNext(n -> padding = produced.incrementAndGet() == 1 ? 0 : 600_000);
     CompletableFuture<Long> sum = node(1).proposeAll(commands).last().toFuture();
-    // The second large command exceeds the window of 1 MiB.
-    assertThat(produced).hasValue(3);
+    // The seventh large command exceeds 4 MiB.
+    assertThat(produced).hasValue(8);
     gate.countDown();
     assertThat(sum.join()).isEqualTo(820);
   }
@@ -352,6 +352,19 @@ class NodeRetryTest extends ClusterFixture {
     RaftNode<Long, Long, Sum> stopped = node(1);
     cluster.stop(1);
     assertFails(stopped.proposeAll(numbers(1000)).then(), RequestException.Reason.NOT_RUNNING);
+  }
+
+  @Test
+  void aStreamEmitsAllResultsBeforeItFailsWithARejection() {
+    cluster.start(1);
+    List<Long> results = new CopyOnWriteArrayList<>();
+    Flux<Long> commands =
+        Flux.just(1L, Sum.REJECTED, 1L, Sum.REJECTED).concatWith(Mono.just(1L).repeat());
+
+    assertFails(node(1).proposeAll(commands).doOnNext(results::add).then())
+        .isInstanceOf(CommandRejectedException.class);
+
+    assertThat(results).hasSizeGreaterThan(1).hasSize((int) read(1));
   }
 
   @Test

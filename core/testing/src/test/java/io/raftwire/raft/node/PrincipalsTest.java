@@ -293,7 +293,7 @@ class PrincipalsTest extends HostFixture {
     forwards = (request, responses) -> responses.doOnSubscribe(any -> forwarded.incrementAndGet());
     ByteString one = request(Kind.QUERY, 1).body();
     GroupRequest invalid =
-        new GroupRequest(Kind.QUERY, 0, one, "%".repeat(4000), "", null, 0, true, Map.of());
+        new GroupRequest(Kind.QUERY, 0, one, "%".repeat(4000), 0, "", null, 0, true, Map.of());
 
     assertThat(get(service("alice", 2).exchange(invalid).single()).status())
         .isEqualTo(Status.INVALID);

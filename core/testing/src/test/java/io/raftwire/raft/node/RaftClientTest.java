@@ -25,8 +25,10 @@ import io.raftwire.RaftwireException;
 import io.raftwire.TransportFactory;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
+import io.raftwire.raft.client.CommandTooLargeException;
 import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.client.RaftGroup;
+import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.client.UnknownGroupException;
 import io.raftwire.raft.node.admin.RaftAdmin;
@@ -36,16 +38,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.test.StepVerifier;
 
 @Tag("long")
 class RaftClientTest extends HostFixture {
@@ -136,6 +142,71 @@ class RaftClientTest extends HostFixture {
 
     assertThat(get(group.propose(1L).retryWhen(AFTER_PAUSE))).isEqualTo(2);
     assertThat(get(group.watch(1L).next().retryWhen(AFTER_PAUSE))).isEqualTo(2);
+  }
+
+  @Test
+  void aStreamIsAppliedInOrderAlthoughItsRequestsAreReorderedAndItsLeaderFails() {
+    startFive();
+    AtomicInteger commands = new AtomicInteger();
+    GroupConnector hostile =
+        (url, request) -> {
+          Flux<GroupResponse> responses = real.exchange(url, request);
+          return switch (request.kind() == Kind.COMMAND ? commands.incrementAndGet() % 97 : 0) {
+            case 30 -> responses.delaySubscription(Duration.ofMillis(10));
+            case 60 -> responses.thenMany(Flux.error(new IOException("connection reset")));
+            default -> responses;
+          };
+        };
+    CompletableFuture<List<Long>> sums =
+        client(5, hostile, TIMEOUT)
+            .group(0)
+            .proposeAll(Flux.range(1, 1000).map(Long::valueOf))
+            .collectList()
+            .toFuture();
+    await(() -> sum(1, 0).value > 0 && node(1, 0).status().leader().isPresent());
+
+    MemberId leader = node(1, 0).status().leader().orElse(id(1));
+    get(host((int) RaftHost.hostOf(leader).value()).kill());
+
+    assertThat(sums.join())
+        .isEqualTo(LongStream.rangeClosed(1, 1000).map(n -> n * (n + 1) / 2).boxed().toList());
+  }
+
+  @Test
+  void aStreamStopsAtACommandThatTheHostRefuses() {
+    settings = builder -> builder.maxCommandBytes(1000);
+    startFive();
+    Flux<Long> commands =
+        Flux.range(0, 100).doOnNext(n -> padding = n == 50 ? 2000 : 0).map(n -> 1L);
+
+    for (int host : new int[] {1, 5}) {
+      long before = read(1, 0);
+      StepVerifier.create(host(host).group(0).proposeAll(commands))
+          .expectNextCount(50)
+          .expectError(CommandTooLargeException.class)
+          .verify(TIMEOUT);
+
+      padding = 0;
+      assertThat(add(1, 0, 0)).isEqualTo(before + 50);
+    }
+  }
+
+  @Test
+  void aStaleReadSeesTheClientsOwnCommandOnAReplicaThatLags() {
+    startFive();
+    AtomicInteger target = new AtomicInteger(1);
+    GroupConnector balancer = (url, request) -> real.exchange(port(target.get()), request);
+    RaftGroup<Long, Long, Long, Long> group = client(1, balancer, TIMEOUT).group(0);
+    assertThat(get(group.propose(5L))).isEqualTo(5);
+
+    // A follower learns of a commit only with the next append or heartbeat.
+    for (long sum = 6; sum < 60; sum++) {
+      target.set(1);
+      get(group.propose(1L));
+      target.set(2 + (int) sum % 2);
+
+      assertThat(get(group.read(ReadConsistency.STALE, 1L))).isEqualTo(sum);
+    }
   }
 
   @Test

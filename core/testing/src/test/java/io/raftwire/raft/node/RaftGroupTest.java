@@ -86,7 +86,7 @@ class RaftGroupTest extends HostFixture {
 
         assertThat(get(group.read(1L))).isEqualTo(sum);
         assertThat(get(group.read(ReadConsistency.LEASE, 1L))).isEqualTo(sum);
-        assertThat(get(group.read(ReadConsistency.STALE, 1L))).isBetween(0L, sum);
+        assertThat(get(group.read(ReadConsistency.STALE, 1L))).isEqualTo(sum);
         assertThat(get(group.watch(1L).next())).isEqualTo(sum);
         assertFails(group.read(Sum.REJECTED)).isInstanceOf(CommandRejectedException.class);
         for (Mono<Long> failing : List.of(group.read(0L), group.watch(0L).last())) {

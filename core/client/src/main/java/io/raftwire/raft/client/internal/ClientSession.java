@@ -16,9 +16,11 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 import reactor.util.context.ContextView;
 
@@ -30,6 +32,8 @@ import reactor.util.context.ContextView;
  * then refuses a command that was issued before the last use of such a session, since it may have
  * applied that already. So a command names a recent index, which the first command of a group has
  * to request.
+ *
+ * <p>A stale query names the index of the session's latest result, so that it sees that command.
  */
 public final class ClientSession implements GroupService {
 
@@ -43,6 +47,7 @@ public final class ClientSession implements GroupService {
   private final GroupService router;
   private final Scheduler clock;
   private final Duration timeout;
+  private final Sinks.Empty<Void> stopped = Sinks.empty();
   private final Map<Long, Sequences> groups = new ConcurrentHashMap<>();
   // The pending request for each group's index, which all its commands share.
   private final Map<Long, Mono<GroupResponse>> locating = new ConcurrentHashMap<>();
@@ -58,9 +63,35 @@ public final class ClientSession implements GroupService {
   /** {@inheritDoc} All subscriptions to one result are the same command. */
   @Override
   public Flux<GroupResponse> exchange(GroupRequest request) {
+    if (request.kind() == Kind.QUERY && request.consistency().equals("stale")) {
+      return Flux.defer(() -> router.exchange(request.withMinIndex(written(request.group()))));
+    }
     return needsNumber(request)
         ? Flux.deferContextual(new Command(request)::join)
         : router.exchange(request);
+  }
+
+  private long written(long group) {
+    Sequences known = groups.get(group);
+    return known == null ? 0 : known.written.get();
+  }
+
+  /** Sends the commands of one group so that they are applied in order, and signals the results. */
+  Flux<GroupResponse> exchangeAll(Flux<GroupRequest> requests, Scheduler results) {
+    return Flux.deferContextual(
+        context ->
+            new OrderedCommands(
+                    request -> new Command(request).asAttempts(context),
+                    stopped.asMono(),
+                    clock,
+                    results,
+                    timeout)
+                .exchange(requests));
+  }
+
+  /** Fails the streams of commands that wait, once the router refuses all requests. */
+  public void stop() {
+    stopped.tryEmitEmpty();
   }
 
   /**
@@ -128,6 +159,8 @@ public final class ClientSession implements GroupService {
   private final class Sequences {
     // The commands whose outcome may still be needed, and whether an attempt is running.
     private final NavigableMap<Long, Boolean> open = new TreeMap<>();
+    // The highest index among the results that the handles have received.
+    final AtomicLong written = new AtomicLong();
     private long last;
     private long index;
     private long indexAt;
@@ -176,6 +209,8 @@ public final class ClientSession implements GroupService {
 
     // It is null unless an attempt is running, or an earlier one may have taken effect.
     private volatile @Nullable Session number;
+    private volatile long sequence;
+    private volatile long after;
 
     Command(GroupRequest request) {
       this.request = request;
@@ -190,7 +225,26 @@ public final class ClientSession implements GroupService {
       return attempt;
     }
 
+    OrderedCommands.Attempts asAttempts(ContextView context) {
+      return new OrderedCommands.Attempts() {
+        @Override
+        public Mono<GroupResponse> send(long predecessor) {
+          after = predecessor;
+          return join(context);
+        }
+
+        @Override
+        public long sequence() {
+          return sequence;
+        }
+      };
+    }
+
     private synchronized void finish(GroupResponse response) {
+      Sequences known = groups.get(request.group());
+      if (known != null && response.isOk()) {
+        known.written.accumulateAndGet(response.index(), Math::max);
+      }
       attempt = isFinal(response.status()) ? attempt : null;
     }
 
@@ -215,20 +269,25 @@ public final class ClientSession implements GroupService {
         return Mono.just(GroupResponse.failure(Status.OVERLOADED, false, problem));
       }
       sequences.setRunning(session, true);
+      sequence = session.sequence();
       return router
-          .exchange(request.withSession(session))
+          .exchange(request.withSession(session.withAfter(after)))
           .single()
           .doOnCancel(() -> sequences.close(session))
           .flatMap(
               response -> {
                 sequences.learn(response);
-                boolean indeterminate = earlier != null || response.indeterminate();
+                // The group has stored that refusal under the number, so it covers all attempts.
+                boolean indeterminate =
+                    response.status() != Status.OUT_OF_ORDER
+                        && (earlier != null || response.indeterminate());
                 GroupResponse outcome = explain(response, indeterminate);
                 if (indeterminate && !isFinal(outcome.status())) {
                   number = session;
                   sequences.setRunning(session, false);
                   return Mono.just(outcome);
                 }
+                number = null;
                 sequences.close(session);
                 return outcome.status() == Status.SESSION_EXPIRED && renewals < MAX_RENEWALS
                     ? send(sequences, renewals + 1)

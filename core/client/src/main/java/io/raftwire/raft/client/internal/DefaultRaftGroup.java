@@ -23,6 +23,7 @@ import io.raftwire.raft.client.UnknownGroupException;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -34,17 +35,28 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
   private final long id;
   private final Codecs<C, R, Q, V> codecs;
   private final GroupService service;
+  private final ClientSession session;
   private final Scheduler results;
 
-  /** Creates a handle that decodes and signals on the given scheduler. */
+  /**
+   * Creates a handle.
+   *
+   * @param service passes single requests to the session
+   * @param results decodes and signals
+   */
   public DefaultRaftGroup(
-      long id, Codecs<C, R, Q, V> codecs, GroupService service, Scheduler results) {
+      long id,
+      Codecs<C, R, Q, V> codecs,
+      GroupService service,
+      ClientSession session,
+      Scheduler results) {
     if (id < 0) {
       throw new IllegalArgumentException("group: " + id + " (expected: >= 0)");
     }
     this.id = id;
     this.codecs = Objects.requireNonNull(codecs, "codecs");
     this.service = service;
+    this.session = session;
     this.results = results;
   }
 
@@ -72,6 +84,16 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
     return exchange(Kind.COMMAND, codecs.commands(), command, "", requestId)
         .single()
         .publishOn(results)
+        .mapNotNull(response -> decode(codecs.results(), response, true));
+  }
+
+  @Override
+  public Flux<R> proposeAll(Publisher<? extends C> commands) {
+    Flux<GroupRequest> requests =
+        Flux.<C>from(Objects.requireNonNull(commands, "commands"))
+            .map(command -> GroupRequest.of(Kind.COMMAND, id, encode(codecs.commands(), command)));
+    return session
+        .exchangeAll(requests, results)
         .mapNotNull(response -> decode(codecs.results(), response, true));
   }
 
@@ -105,13 +127,21 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
       Kind kind, Codec<T> codec, T value, String consistency, String requestId) {
     ByteString body;
     try {
-      body = Objects.requireNonNull(codec.encode(value), "encode returned null");
-    } catch (Throwable e) {
-      String problem = "the codec cannot encode a " + value.getClass().getName() + ": " + e;
-      return Flux.error(new IllegalArgumentException(problem, e));
+      body = encode(codec, value);
+    } catch (IllegalArgumentException e) {
+      return Flux.error(e);
     }
     return service.exchange(
-        new GroupRequest(kind, id, body, consistency, requestId, null, 0, false, Map.of()));
+        new GroupRequest(kind, id, body, consistency, 0, requestId, null, 0, false, Map.of()));
+  }
+
+  private static <T> ByteString encode(Codec<T> codec, T value) {
+    try {
+      return Objects.requireNonNull(codec.encode(value), "encode returned null");
+    } catch (Throwable e) {
+      String problem = "the codec cannot encode a " + value.getClass().getName() + ": " + e;
+      throw new IllegalArgumentException(problem, e);
+    }
   }
 
   private static <T extends @Nullable Object> @Nullable T decode(

@@ -90,11 +90,12 @@ public final class Router implements GroupService {
     return Flux.create(sink -> new Call(request, sink).start(), FluxSink.OverflowStrategy.LATEST);
   }
 
-  /**
-   * Fails the later requests, and the pending ones with the next sweep. Sessions may still close.
-   */
+  /** Fails the pending and the later requests. Sessions may still close. */
   public void close() {
     closed = true;
+    // A node that terminates discards its timers, and with them the next sweep.
+    long now = now();
+    pending().forEach(call -> call.sweep(now));
   }
 
   private long now() {

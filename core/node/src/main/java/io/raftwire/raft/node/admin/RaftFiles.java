@@ -540,11 +540,9 @@ public final class RaftFiles {
       detail = Instant.ofEpochMilli(Timestamps.read(data)).toString();
       data = ByteString.EMPTY;
     } else if (command != null) {
-      SessionCommand.StreamTag stream = command.stream();
-      type = stream != null && stream.fence() ? "fence" : "command";
+      type = "command";
       detail =
           "session %x, sequence %d".formatted(command.session(), command.sequence())
-              + (stream == null ? "" : ", stream " + stream.id().toStringUtf8())
               + (command.requestId().isEmpty()
                   ? ""
                   : ", request id " + command.requestId().toStringUtf8());

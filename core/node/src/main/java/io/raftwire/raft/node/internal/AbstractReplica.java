@@ -47,7 +47,7 @@ abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMac
 
   final NodeContext node;
   // Null unless the recorder traces.
-  final @Nullable RequestTracer tracer;
+  private final @Nullable RequestTracer tracer;
   private final Service service;
   private final S machine;
   private final Codec<C> commands;
@@ -138,7 +138,7 @@ abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMac
             new ProposalMono(
                 node,
                 raft,
-                () -> Proposal.unordered(requestId, caller, version).retaining(retained),
+                () -> new Proposal(requestId, caller, version).retaining(retained),
                 command.data(),
                 lookup,
                 tracer != null));
@@ -153,7 +153,7 @@ abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMac
             span -> proposal.contextWrite(context -> context.put(SubscriptionSpan.class, span)));
   }
 
-  final EncodedCommand encode(C command) {
+  private EncodedCommand encode(C command) {
     ByteString data;
     int version;
     try {

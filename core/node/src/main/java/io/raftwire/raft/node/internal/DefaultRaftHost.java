@@ -14,7 +14,6 @@ import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.RequestException;
-import io.raftwire.raft.client.internal.DefaultRaftGroup;
 import io.raftwire.raft.node.GroupHealth;
 import io.raftwire.raft.node.GroupType;
 import io.raftwire.raft.node.Member;
@@ -128,12 +127,12 @@ public final class DefaultRaftHost implements Host.Groups {
     host = new Host(config, this, Integer.MAX_VALUE, REMEDY);
     router = host.newRouter();
     store = new GroupStore(config, host.log, host.applyPool);
-    groups = new GroupRegistry(host, router, store, types);
+    access = new GroupAccess(host, new AllGroups());
+    groups = new GroupRegistry(host, router, store, types, access);
     reconciler = new Reconciler(host, store, groups, placement.replicas());
     catalog = reconciler.catalog;
     driver = new PlacementDriver(host, reconciler, placement);
     balancer = host.newBalancer();
-    access = new GroupAccess(host, new AllGroups());
     timers = config.environment().scheduler(Environment.Pool.RAFT);
     backups =
         new HostBackup(
@@ -252,7 +251,8 @@ public final class DefaultRaftHost implements Host.Groups {
     Lifecycle<CatalogCommand, ByteString> replica =
         host.newReplica(spec, router, why -> Mono.empty());
     replica.onTermination().subscribe(null, cause -> host.terminate(new Termination(cause, false)));
-    return new DefaultRaftNode<>(spec, replica, replica);
+    return new DefaultRaftNode<>(
+        spec, replica, replica, () -> access.handle(Catalog.GROUP, spec.codecs()));
   }
 
   private Mono<Void> resume(long group) {
@@ -828,11 +828,7 @@ public final class DefaultRaftHost implements Host.Groups {
     public <Q, V extends @Nullable Object> RaftGroup<D, T, Q, V> group(long group) {
       Arguments.atLeast(0, "group", group);
       requireIncluded(group);
-      return new DefaultRaftGroup<>(
-          group,
-          (Codecs<D, T, Q, V>) groups.typeOf(group).codecs(),
-          access.handles(),
-          config.scheduler(Environment.Pool.RESULTS, group));
+      return access.handle(group, (Codecs<D, T, Q, V>) groups.typeOf(group).codecs());
     }
 
     @Override

@@ -4,37 +4,41 @@ package io.raftwire.raft.node.internal;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.InvalidRequestIdException;
+import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.Membership;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
-import io.raftwire.raft.node.StreamResult;
 import io.raftwire.raft.node.internal.admin.BackupTask;
 import io.raftwire.raft.node.internal.apply.SessionCommand;
-import io.raftwire.raft.node.internal.apply.SessionCommand.StreamTag;
-import io.raftwire.raft.node.internal.proposal.Proposal;
 import io.raftwire.raft.node.internal.proposal.ProposalMono;
-import io.raftwire.raft.node.internal.proposal.ProposalStream;
 import io.raftwire.raft.node.internal.support.IsolatedSubscriber;
-import io.raftwire.raft.node.internal.support.SubscriptionSpan;
+import io.raftwire.raft.node.spi.Environment;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 import reactor.util.retry.Retry;
 
 /** A member of a cluster of Raftwire nodes. */
 public final class DefaultRaftNode<C, R extends @Nullable Object, S extends StateMachine<C, R>>
     extends AbstractReplica<C, R, S> implements RaftNode<C, R, S> {
   final NodeSpec<C, R, S> spec;
+  private final Supplier<RaftGroup<C, R, ?, ?>> handle;
 
-  DefaultRaftNode(NodeSpec<C, R, S> spec, Lifecycle<C, R> lifecycle, Service service) {
+  DefaultRaftNode(
+      NodeSpec<C, R, S> spec,
+      Lifecycle<C, R> lifecycle,
+      Service service,
+      Supplier<RaftGroup<C, R, ?, ?>> handle) {
     super(spec, lifecycle, service);
     this.spec = spec;
+    this.handle = handle;
   }
 
   @Override
@@ -42,8 +46,11 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
     Objects.requireNonNull(command, "command");
     ByteString id = ByteString.copyFromUtf8(Objects.requireNonNull(requestId, "requestId"));
 
-    if (!isValid(id)) {
-      return Mono.error(invalid("requestId", id));
+    if (id.isEmpty() || id.size() > SessionCommand.MAX_REQUEST_ID_BYTES) {
+      return Mono.error(
+          new InvalidRequestIdException(
+              "requestId: %d bytes (expected: 1 to %d)"
+                  .formatted(id.size(), SessionCommand.MAX_REQUEST_ID_BYTES)));
     }
     return propose(id, command, lookup(id));
   }
@@ -58,39 +65,10 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
             .mapNotNull(found -> found.decode(spec.codecs().results()));
   }
 
-  private static boolean isValid(ByteString id) {
-    return !id.isEmpty() && id.size() <= SessionCommand.MAX_REQUEST_ID_BYTES;
-  }
-
-  private static IllegalArgumentException invalid(String name, ByteString id) {
-    return new InvalidRequestIdException(
-        "%s: %d bytes (expected: 1 to %d)"
-            .formatted(name, id.size(), SessionCommand.MAX_REQUEST_ID_BYTES));
-  }
-
   @Override
-  @SuppressWarnings("unchecked") // The applier completes each with the state machine's result.
   public Flux<R> proposeAll(Publisher<? extends C> commands) {
-    Objects.requireNonNull(commands, "commands");
-    return (Flux<R>) publish(stream(commands, null, 0));
-  }
-
-  @Override
-  @SuppressWarnings("unchecked") // A stream with a tag wraps the state machine's results.
-  public Flux<StreamResult<R>> proposeAll(
-      String streamId, LongFunction<? extends Publisher<? extends C>> commandsFrom) {
-    Objects.requireNonNull(commandsFrom, "commandsFrom");
-    ByteString id = ByteString.copyFromUtf8(Objects.requireNonNull(streamId, "streamId"));
-    Flux<Object> results =
-        Flux.defer(
-            () -> {
-              StreamTag tag = new StreamTag(id, node.random().nextLong(), false);
-              // A busy node slows a stream instead of failing it, also before its first command.
-              return fence(id, tag.token())
-                  .retryWhen(whileOverloaded())
-                  .flatMapMany(position -> stream(commandsFrom.apply(position), tag, position));
-            });
-    return publish(results).map(result -> (StreamResult<R>) result);
+    return IsolatedSubscriber.protect(
+        handle.get().proposeAll(commands), node.settings().environment());
   }
 
   /** Repeats a proposal until this node has the capacity for it, or has terminated. */
@@ -101,39 +79,16 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
                 signal ->
                     signal.failure() instanceof RequestException e
                             && e.reason() == RequestException.Reason.OVERLOADED
-                        ? ProposalStream.pause(node, onTermination()).thenReturn(e)
+                        ? pause().thenReturn(e)
                         : Mono.error(signal.failure())));
   }
 
-  @Override
-  public Mono<Long> fenceStream(String streamId) {
-    ByteString id = ByteString.copyFromUtf8(Objects.requireNonNull(streamId, "streamId"));
-    return Mono.defer(() -> fence(id, node.random().nextLong()));
-  }
-
-  private Mono<Long> fence(ByteString id, long token) {
-    if (!isValid(id)) {
-      return Mono.error(invalid("streamId", id));
-    }
-    return new ProposalMono(
-            node, lifecycle.raft, () -> Proposal.fence(id, token), ByteString.EMPTY, null, false)
-        .cast(Long.class);
-  }
-
-  private Flux<Object> stream(
-      Publisher<? extends C> commands, @Nullable StreamTag tag, long position) {
-    return Flux.create(
-        sink ->
-            Flux.<C>from(commands)
-                .subscribe(
-                    new ProposalStream<C>(
-                        node, lifecycle.raft, onTermination(), this::encode, tag, position, sink)));
-  }
-
-  private Flux<Object> publish(Flux<Object> results) {
-    return IsolatedSubscriber.protect(
-        tracer == null ? results : SubscriptionSpan.around(tracer::proposeAll, results),
-        node.settings().environment());
+  // A node that terminates discards its timers.
+  private Mono<Void> pause() {
+    Scheduler timer = node.scheduler(Environment.Pool.RESULTS);
+    return Mono.firstWithSignal(
+            onTermination(), Mono.delay(node.settings().heartbeatInterval(), timer).then())
+        .onErrorComplete();
   }
 
   @Override

@@ -9,7 +9,9 @@ import io.raftwire.GroupResponse.Status;
 import io.raftwire.GroupService;
 import io.raftwire.PeerUrl;
 import io.raftwire.raft.client.Codecs;
+import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.internal.ClientSession;
+import io.raftwire.raft.client.internal.DefaultRaftGroup;
 import io.raftwire.raft.client.internal.Router;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.internal.apply.SessionCommand.Caller;
@@ -91,7 +93,10 @@ final class GroupAccess {
     router = new Router(new Replicas(), timers, random, config.requestTimeout());
     session =
         new ClientSession(
-            Caller.sessionOf(0, random.nextLong()), this::route, timers, config.requestTimeout());
+            Caller.sessionOf(0, random.nextLong()),
+            request -> ifValid(request, this::route),
+            timers,
+            config.requestTimeout());
     codecQueues =
         Stream.generate(
                 () ->
@@ -109,17 +114,28 @@ final class GroupAccess {
     return directory.codecs(group);
   }
 
-  /** Returns the service of this process's handles. */
-  GroupService handles() {
-    return request -> {
-      GroupResponse invalid = ReplicaService.validate(request, config.maxCommandBytes());
-      return invalid != null ? Flux.just(invalid) : session.exchange(request);
-    };
+  /** Returns this process's handle of a group. */
+  <C, R extends @Nullable Object, Q, V extends @Nullable Object> RaftGroup<C, R, Q, V> handle(
+      long group, Codecs<C, R, Q, V> codecs) {
+    // A single request is validated before it waits for an index. A stream's are validated in
+    // order.
+    return new DefaultRaftGroup<>(
+        group,
+        codecs,
+        request -> ifValid(request, session),
+        session,
+        config.scheduler(Environment.Pool.RESULTS, group));
+  }
+
+  private Flux<GroupResponse> ifValid(GroupRequest request, GroupService next) {
+    GroupResponse invalid = ReplicaService.validate(request, config.maxCommandBytes());
+    return invalid != null ? Flux.just(invalid) : next.exchange(request);
   }
 
   /** Fails the requests that wait for a replica. */
   void close() {
     router.close();
+    session.stop();
   }
 
   /** Serves a request that has passed a {@link PrincipalService}. */
@@ -140,11 +156,7 @@ final class GroupAccess {
 
   /** Serves a request that another host has forwarded. */
   Flux<GroupResponse> serveHost(GroupRequest request) {
-    GroupResponse invalid = ReplicaService.validate(request, config.maxCommandBytes());
-    if (invalid != null) {
-      return Flux.just(invalid);
-    }
-    return isMisdirected(request) ? misdirected(request) : serveLocally(request);
+    return ifValid(request, one -> isMisdirected(one) ? misdirected(one) : serveLocally(one));
   }
 
   private boolean isMisdirected(GroupRequest request) {

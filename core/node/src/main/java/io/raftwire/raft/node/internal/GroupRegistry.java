@@ -63,6 +63,7 @@ final class GroupRegistry {
   private final HostRouter router;
   private final Permits starts;
   private final GroupStore store;
+  private final GroupAccess access;
   private final HostRecorder recorder;
   // The last type is the builder's, which includes all groups.
   private final List<GroupType<?, ?, ?>> types;
@@ -70,7 +71,13 @@ final class GroupRegistry {
   // The completion of each group's last operation, while that is pending.
   private final Map<Long, Sinks.Empty<Void>> operations = new ConcurrentHashMap<>();
 
-  GroupRegistry(Host host, HostRouter router, GroupStore store, List<GroupType<?, ?, ?>> types) {
+  GroupRegistry(
+      Host host,
+      HostRouter router,
+      GroupStore store,
+      List<GroupType<?, ?, ?>> types,
+      GroupAccess access) {
+    this.access = access;
     this.host = host;
     this.router = router;
     this.store = store;
@@ -235,7 +242,8 @@ final class GroupRegistry {
       recordStop(group, false);
       throw stopping;
     }
-    DefaultRaftNode<C, R, S> node = new DefaultRaftNode<>(spec, replica, replica);
+    DefaultRaftNode<C, R, S> node =
+        new DefaultRaftNode<>(spec, replica, replica, () -> access.handle(group, type.codecs()));
     nodes.put(group, node);
     return node;
   }

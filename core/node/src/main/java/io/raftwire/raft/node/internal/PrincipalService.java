@@ -115,7 +115,8 @@ final class PrincipalService implements GroupService {
       long id = scoped(session.id());
       scoped =
           scoped.withSession(
-              new Session(id, session.sequence(), session.floor(), session.issuedAt()));
+              new Session(
+                  id, session.sequence(), session.floor(), session.issuedAt(), session.after()));
     }
     // Anonymous clients share the request ids of the application.
     return principal.isEmpty() || request.requestId().isEmpty()

@@ -22,7 +22,7 @@ import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.apply.SessionCommand;
 import io.raftwire.raft.node.internal.apply.SessionCommand.Caller;
-import io.raftwire.raft.node.internal.apply.SessionExpiredException;
+import io.raftwire.raft.node.internal.apply.SessionException;
 import io.raftwire.raft.node.internal.proposal.EncodedCommand;
 import io.raftwire.raft.node.internal.support.CodecQueue;
 import io.raftwire.raft.node.internal.support.Digests;
@@ -55,6 +55,7 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
     return isServing(status)
         || (request.kind() == Kind.QUERY
             && request.consistency().equals("stale")
+            && status.appliedIndex() >= request.minIndex()
             && status.condition() == Condition.NO_LEADER
             && !status.members().voters().isEmpty());
   }
@@ -98,7 +99,7 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
       case QUERY ->
           respond(
               replica.read(
-                  consistency(request),
+                  isBehind(request) ? ReadConsistency.LINEARIZABLE : consistency(request),
                   /* direct= */ true,
                   machine -> decodeQuery(replica.spec.codecs(), request).apply(machine)));
       case CLOSE -> respond(close(Objects.requireNonNull(request.session()).id()));
@@ -108,6 +109,11 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
               .flatMapMany(this::watch)
               .onErrorResume(e -> Mono.just(failure(e)));
     };
+  }
+
+  // A linearizable query sees the caller's commands, and cannot wait for an index that never comes.
+  private boolean isBehind(GroupRequest request) {
+    return replica.lifecycle.applier.appliedIndex() < request.minIndex();
   }
 
   private Flux<GroupResponse> respond(Mono<GroupResponse> response) {
@@ -121,7 +127,8 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
         response.status(),
         response.indeterminate(),
         response.body(),
-        status.commitIndex(),
+        // The status may be older than the command that was applied just now.
+        Math.max(status.commitIndex(), replica.lifecycle.applier.appliedIndex()),
         replica.node.settings().addressing().hostOf(leader).value(),
         null);
   }
@@ -181,9 +188,10 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
             || session.sequence() - session.floor() >= Session.WINDOW
             // That floor closes a session.
             || session.sequence() == Long.MAX_VALUE
-            || session.issuedAt() < 0) {
+            || session.issuedAt() < 0
+            || session.after() < 0) {
       throw new IllegalArgumentException(
-          "session: %s (expected: 1 <= floor <= sequence < floor + %d, and an index)"
+          "session: %s (expected: 1 <= floor <= sequence < floor + %d, an index, and after >= 0)"
               .formatted(session, Session.WINDOW));
     }
   }
@@ -323,8 +331,8 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
       return GroupResponse.failure(Status.REQUEST_ID_REUSED, false, message);
     } else if (error instanceof CommandRejectedException) {
       return GroupResponse.failure(Status.COMMAND_REJECTED, false, message);
-    } else if (error instanceof SessionExpiredException) {
-      return GroupResponse.failure(Status.SESSION_EXPIRED, false, message);
+    } else if (error instanceof SessionException e) {
+      return GroupResponse.failure(e.status(), false, message);
     } else if (error instanceof IllegalArgumentException) {
       Status status = error instanceof CommandTooLargeException ? Status.TOO_LARGE : Status.INVALID;
       return GroupResponse.failure(status, false, shorten(message));

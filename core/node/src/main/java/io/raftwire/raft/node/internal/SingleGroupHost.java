@@ -53,8 +53,10 @@ public final class SingleGroupHost<C, R extends @Nullable Object, S extends Stat
         new MemberTransport(config, factory, control, spec.discovers() ? host.monitor() : null);
     replica = host.newReplica(spec, transport, why -> Mono.empty());
     replica.onTermination().subscribe(null, cause -> host.terminate(new Termination(cause, false)));
-    node = new DefaultRaftNode<>(spec, replica, host);
     access = new GroupAccess(host, new OneGroup());
+    node =
+        new DefaultRaftNode<>(
+            spec, replica, host, () -> access.handle(DataDirectory.DEFAULT_GROUP, spec.codecs()));
   }
 
   /** Returns the node of a cluster of Raftwire nodes. */

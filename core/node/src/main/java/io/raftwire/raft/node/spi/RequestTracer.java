@@ -19,11 +19,6 @@ public interface RequestTracer {
     return Span.NONE;
   }
 
-  /** Starts the span of a whole {@code proposeAll} stream. It receives no commit or apply calls. */
-  default Span proposeAll(ContextView context) {
-    return Span.NONE;
-  }
-
   /** Starts the span of {@code read}. */
   default Span read(ReadConsistency consistency, ContextView context) {
     return Span.NONE;

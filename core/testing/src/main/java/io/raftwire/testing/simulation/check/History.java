@@ -137,6 +137,11 @@ public final class History {
     return operation.steps.isEmpty() ? null : operation.steps.get(0).outcome;
   }
 
+  /** Returns the index at which an operation was first applied. */
+  public long index(Operation operation) {
+    return operation.steps.get(0).index;
+  }
+
   public void proposed(Operation operation) {
     operation.possible++;
   }

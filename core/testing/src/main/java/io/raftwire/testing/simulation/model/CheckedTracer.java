@@ -22,11 +22,6 @@ record CheckedTracer(NodeInstance node) implements RequestTracer {
   }
 
   @Override
-  public Span proposeAll(ContextView context) {
-    return new CheckedSpan();
-  }
-
-  @Override
   public Span read(ReadConsistency consistency, ContextView context) {
     return new CheckedSpan();
   }

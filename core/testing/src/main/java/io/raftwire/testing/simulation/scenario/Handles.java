@@ -71,7 +71,10 @@ final class Handles {
   void request() {
     Caller caller = anyCaller();
     int kind = loop.random.nextInt(100);
-    if (kind < 65) {
+    if (kind < 5) {
+      CommandStream stream = new CommandStream(group, workload, caller.process);
+      caller.process.run(() -> stream.start(caller.handle::proposeAll));
+    } else if (kind < 65) {
       Workload.Command command = workload.newCommand(loop.chance(0.2));
       caller.process.run(() -> new Proposal(caller, command, () -> {}).subscribe());
     } else if (kind < 88) {
@@ -201,6 +204,9 @@ final class Handles {
       mayBeApplied = true;
       history.succeeded(operation, outcome, Long.MAX_VALUE);
       onSuccess.run();
+      if (!outcome.rejected() && !finished && loop.chance(0.3)) {
+        read(caller, ReadConsistency.STALE, history.index(operation), () -> {});
+      }
       if (loop.chance(0.1)) {
         retry();
       }
@@ -241,7 +247,14 @@ final class Handles {
   }
 
   private void read(Caller caller, ReadConsistency consistency, Runnable onSuccess) {
-    long horizon = consistency == ReadConsistency.STALE ? 0 : history.horizon();
+    read(
+        caller,
+        consistency,
+        consistency == ReadConsistency.STALE ? 0 : history.horizon(),
+        onSuccess);
+  }
+
+  private void read(Caller caller, ReadConsistency consistency, long horizon, Runnable onSuccess) {
     call(
         caller,
         consistency + " read",

@@ -29,21 +29,17 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.Disposable;
 import reactor.core.publisher.BaseSubscriber;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.SignalType;
 
 /** The clients: proposals, reads, snapshots and subscribers, on any member at any time. */
 final class Workload {
@@ -145,7 +141,7 @@ final class Workload {
   private void request(NodeInstance target) {
     int kind = loop.random.nextInt(100);
     if (kind < 3) {
-      proposeAll(target);
+      new CommandStream(group, this, target.process).start(target.raft()::proposeAll);
     } else if (kind < 8 && cluster.settings.largeCommands) {
       for (long i = loop.between(2, 3); i > 0; i--) {
         propose(target, newCommand(false, SimulatedFileSystem.LARGE_WRITE_BYTES), () -> {});
@@ -337,168 +333,6 @@ final class Workload {
       cluster.newCommands.add(command.bytes);
     }
     return command;
-  }
-
-  /** Proposes a stream, and cancels it after a while, since it has no deadline of its own. */
-  private void proposeAll(NodeInstance target) {
-    List<Command> commands = new ArrayList<>();
-    for (long i = loop.between(2, 12); i > 0; i--) {
-      Command command = newCommand(false);
-      history.proposed(command.operation);
-      if (!commands.isEmpty()) {
-        history.ordered(commands.get(commands.size() - 1).operation, command.operation);
-      }
-      commands.add(command);
-    }
-    loop.note(target + " stream from command " + commands.get(0).operation.number);
-    // The position of a stream expires like a request id.
-    if (cluster.settings.retainedRequestIds > 10_000 && loop.chance(0.4)) {
-      resume(target, commands, 3);
-      return;
-    }
-    Stream stream = new Stream(target, commands);
-    // A paced producer spreads the commands over several messages, which can be lost or reordered.
-    Flux<ByteString> producer = Flux.fromIterable(commands).map(Command::bytes);
-    if (loop.chance(0.7)) {
-      producer = producer.concatMap(bytes -> pause(target).thenReturn(bytes));
-    }
-    target.outstanding++;
-    target.raft().proposeAll(producer).subscribe(stream);
-    long patience = cluster.settings.requestTimeout * 3;
-    loop.after(
-        loop.chance(0.2) ? loop.skewed(patience) : patience,
-        () -> target.process.run(stream::dispose));
-  }
-
-  /**
-   * Subscribes to a stream with an id, and later again on any member, whatever became of this
-   * subscription. The history forbids that a command is applied twice or after a gap.
-   */
-  private void resume(NodeInstance target, List<Command> commands, int further) {
-    LongFunction<Flux<ByteString>> commandsFrom =
-        position -> {
-          if (position > 0) {
-            loop.count(Statistic.STREAM_RESUMED);
-            if (history.outcome(commands.get((int) position - 1).operation) == null) {
-              target.violation("a stream is resumed after a command that was not applied");
-            }
-          }
-          return Flux.fromIterable(commands)
-              .skip(position)
-              .concatMap(command -> pause(target).thenReturn(command.bytes));
-        };
-    Disposable subscription =
-        target
-            .raft()
-            .proposeAll("stream-" + commands.get(0).operation.number, commandsFrom)
-            .filter(each -> target.process.alive())
-            .subscribe(
-                each -> {
-                  CommandRejectedException rejection = each.rejection();
-                  history.succeeded(
-                      commands.get((int) each.position()).operation,
-                      rejection == null
-                          ? new History.Outcome(false, each.result())
-                          : CheckedStateMachine.rejection(rejection),
-                      target.replica.position());
-                },
-                error -> {
-                  if (!(error instanceof RequestException)
-                      && largestCommand <= cluster.settings.maxCommandBytes) {
-                    target.violation("a stream failed with an undocumented error", error);
-                  }
-                });
-    loop.after(
-        loop.skewed(cluster.settings.requestTimeout * 3),
-        () -> target.process.run(subscription::dispose));
-    loop.after(
-        loop.skewed(cluster.timeouts(10)),
-        () -> {
-          List<NodeInstance> running = group.up().stream().filter(node -> node.running).toList();
-          if (further > 0 && !running.isEmpty()) {
-            NodeInstance next = loop.pick(running);
-            next.process.run(() -> resume(next, commands, further - 1));
-          }
-        });
-  }
-
-  private Mono<Void> pause(NodeInstance target) {
-    return Mono.create(
-        sink ->
-            loop.after(
-                loop.skewed(cluster.settings.heartbeat), () -> target.process.run(sink::success)));
-  }
-
-  /** Checks that the results of a stream are those of its commands, in order. */
-  private final class Stream extends BaseSubscriber<ByteString> {
-    private final NodeInstance target;
-    private final ArrayDeque<Command> expected;
-    private @Nullable Command firstRejected;
-
-    Stream(NodeInstance target, List<Command> commands) {
-      this.target = target;
-      this.expected = new ArrayDeque<>(commands);
-    }
-
-    private @Nullable Command nextWithResult() {
-      for (Command next; (next = expected.poll()) != null; ) {
-        History.Outcome outcome = history.outcome(next.operation);
-        if (outcome != null && outcome.rejected()) {
-          firstRejected = firstRejected == null ? next : firstRejected;
-        } else if (outcome == null || outcome.value() != null) {
-          return next;
-        }
-      }
-      return null;
-    }
-
-    @Override
-    protected void hookOnNext(ByteString result) {
-      if (target.process.alive()) {
-        Command command = nextWithResult();
-        if (command == null) {
-          target.violation("a stream has more results than commands");
-        } else {
-          history.succeeded(
-              command.operation, new History.Outcome(false, result), target.replica.position());
-        }
-      }
-    }
-
-    @Override
-    protected void hookOnComplete() {
-      loop.count(Statistic.STREAM_COMPLETED);
-      if (target.process.alive() && (nextWithResult() != null || firstRejected != null)) {
-        target.violation("a stream has completed without all of its results");
-      }
-    }
-
-    @Override
-    protected void hookOnError(Throwable error) {
-      loop.count(Statistic.STREAM_FAILED);
-      Command command = nextWithResult();
-      if (!target.process.alive()) {
-        return;
-      }
-      if (error instanceof CommandRejectedException e && firstRejected != null) {
-        history.succeeded(
-            firstRejected.operation, CheckedStateMachine.rejection(e), target.replica.position());
-        // All results were emitted, so the next command is never applied.
-        if (command != null) {
-          history.failedDefinitely(command.operation);
-        }
-      } else if (error instanceof RequestException e
-          && e.reason() == RequestException.Reason.OVERLOADED) {
-        target.violation("a stream failed instead of slowing its producer", error);
-      } else if (command != null) {
-        failed(target, command, error);
-      }
-    }
-
-    @Override
-    protected void hookFinally(SignalType type) {
-      target.outstanding--;
-    }
   }
 
   private <C> ByteString nextCommand(Application<C, ?, ?> application) {

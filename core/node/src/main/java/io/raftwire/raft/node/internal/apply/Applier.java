@@ -632,13 +632,12 @@ public final class Applier<C, R extends @Nullable Object> {
     Outcome earlier =
         envelope == null ? null : sessions.findDuplicate(envelope, index, millis, node.recorder());
     if (earlier != null) {
-      node.probe("STREAM_FENCED", earlier.kind() == OutcomeRecord.Kind.FENCED);
       node.probe("SESSION_EVICTED", earlier.kind() == OutcomeRecord.Kind.EXPIRED);
       node.probe("CALLER_EVICTED", earlier.kind() == OutcomeRecord.Kind.CALLER_EXPIRED);
       node.probe(
           "CALLER_CLOSED",
           envelope != null && envelope.caller() != null && envelope.caller().closes());
-      node.probe("PREDECESSOR_MISSING", earlier.kind() == OutcomeRecord.Kind.SKIPPED);
+      node.probe("PREDECESSOR_MISSING", earlier.kind() == OutcomeRecord.Kind.OUT_OF_ORDER);
       node.probe("RESULT_EVICTED", earlier.kind() == OutcomeRecord.Kind.UNAVAILABLE);
       if (local != null) {
         afterFlush.add(() -> complete(local, earlier));
@@ -704,11 +703,10 @@ public final class Applier<C, R extends @Nullable Object> {
 
   private void complete(LocalCommand local, Outcome earlier) {
     try {
-      switch (earlier.kind()) {
-        case SKIPPED -> local.skip();
-        case EXPIRED -> local.expire();
-        case POSITION -> local.resolve(earlier.position(), null);
-        default -> local.resolve(earlier.decode(results), null);
+      if (earlier.kind() == OutcomeRecord.Kind.EXPIRED) {
+        local.expire();
+      } else {
+        local.resolve(earlier.decode(results), null);
       }
     } catch (RaftwireException e) {
       local.resolve(null, e);

@@ -127,6 +127,20 @@ final class CallerSessions {
     return number.issuedAt() < session.minIssuedAt ? EXPIRED : null;
   }
 
+  /**
+   * Returns whether a command has no predecessor, or one that is known to be applied. A rejected
+   * one counts as applied, because a member that has lost the result cannot distinguish the two
+   * cases.
+   */
+  boolean isInOrder(GroupRequest.Session number) {
+    if (number.after() == 0) {
+      return true;
+    }
+    Session session = session(number.id());
+    Applied previous = session == null ? null : session.outcomes.get(number.after());
+    return previous != null && previous.stored().outcome.kind() != OutcomeRecord.Kind.OUT_OF_ORDER;
+  }
+
   /** Stores the outcome of a new command, given the index and the time of its entry. */
   void record(Caller caller, long index, long millis, Outcome outcome) {
     GroupRequest.Session number = caller.number();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Outcome(OutcomeRecord.Kind kind, ByteString data, ByteString digest) {
 
-  static final Outcome SKIPPED = of(OutcomeRecord.Kind.SKIPPED, ByteString.EMPTY);
+  static final Outcome OUT_OF_ORDER = of(OutcomeRecord.Kind.OUT_OF_ORDER, ByteString.EMPTY);
   static final Outcome UNAVAILABLE = of(OutcomeRecord.Kind.UNAVAILABLE, ByteString.EMPTY);
 
   public static Outcome of(OutcomeRecord.Kind kind, ByteString data) {
@@ -57,11 +57,6 @@ public record Outcome(OutcomeRecord.Kind kind, ByteString data, ByteString diges
     return ByteString.copyFrom(ByteBuffer.allocate(Integer.BYTES).putInt(0, value));
   }
 
-  /** Returns the position of a stream, given the outcome of a fence. */
-  long position() {
-    return data.asReadOnlyByteBuffer().getLong();
-  }
-
   /** Returns the result, or throws the exception that the proposer receives. */
   public <R> @Nullable R decode(Codec<R> results) {
     try {
@@ -72,16 +67,11 @@ public record Outcome(OutcomeRecord.Kind kind, ByteString data, ByteString diges
         case REUSED ->
             throw new RequestIdReusedException(
                 "the request id was used for a different command (expected: a new id)");
-        case FENCED ->
-            throw new RequestException(
-                RequestException.Reason.REJECTED,
-                false,
-                "the stream was fenced, or has a later subscription",
-                null);
-        case CALLER_EXPIRED -> throw new SessionExpiredException();
+        case OUT_OF_ORDER -> throw SessionException.outOfOrder();
+        case CALLER_EXPIRED -> throw SessionException.expired();
         default -> throw unavailable(null);
       };
-    } catch (CommandRejectedException | RequestException | SessionExpiredException e) {
+    } catch (CommandRejectedException | RequestException | SessionException e) {
       throw e;
     } catch (Throwable e) {
       throw unavailable(e);

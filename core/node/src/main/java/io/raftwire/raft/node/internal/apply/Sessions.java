@@ -8,11 +8,9 @@ import io.raftwire.raft.node.internal.apply.ResultCache.Stored;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SessionRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
-import io.raftwire.raft.node.internal.proto.StreamRecord;
 import io.raftwire.raft.node.internal.support.Digests;
 import io.raftwire.raft.node.internal.support.SequenceMap;
 import io.raftwire.raft.node.spi.NodeRecorder;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -26,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Filters duplicate commands (Raft thesis, section 6.3). Each start of a node has a session. A
  * command may also belong to one of the {@link CallerSessions}, which then stores its outcome, and
- * may have a request id or a stream id. Accessed on the apply thread.
+ * may have a request id. Accessed on the apply thread.
  *
  * <p>Which commands count as duplicates depends only on the log, and on no clock. Their results are
  * a local cache: one may be dropped to save memory, or be lost when a durable state machine is
@@ -50,8 +48,6 @@ public final class Sessions {
   // In the order of their last use.
   private final LinkedHashMap<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
   private final LinkedHashMap<ByteString, Stored> requests = new LinkedHashMap<>();
-  // In the order of their last change.
-  private final LinkedHashMap<ByteString, StreamRecord> streams = new LinkedHashMap<>();
   private long evictedThrough;
   private long requestIdBytes;
   private int storedOutcomes;
@@ -65,7 +61,7 @@ public final class Sessions {
         // The commands of that version's callers would be applied again.
         throw new RaftwireException(
             "the snapshot was written by another version of Raftwire: it has the sessions of"
-                + " commands in format version 5 (expected: 6)");
+                + " commands in format version 5 (expected: 7)");
       }
       Session session = new Session();
       session.floor = stored.getFloor();
@@ -77,7 +73,6 @@ public final class Sessions {
       storedOutcomes += session.outcomes.size();
     }
     header.getRequestsList().forEach(one -> addRequest(one.getRequestId(), Outcome.of(one)));
-    header.getStreamsList().forEach(one -> streams.put(one.getId(), one));
   }
 
   CallerSessions callers() {
@@ -93,7 +88,7 @@ public final class Sessions {
   }
 
   /**
-   * Returns null if a command is new and not fenced; it must then be applied and passed to {@link
+   * Returns null if a command is new and in order; it must then be applied and passed to {@link
    * #record}.
    */
   @Nullable Outcome findDuplicate(
@@ -104,20 +99,6 @@ public final class Sessions {
       // An evicted session was used after this command was issued, possibly for this command.
       recorder.event(NodeRecorder.Event.SESSION_EXPIRED);
       return Outcome.of(OutcomeRecord.Kind.EXPIRED, ByteString.EMPTY);
-    }
-    if (earlier == null && command.after() != 0 && !wasApplied(session, command.after())) {
-      // The skip is recorded, so that a delayed duplicate is skipped too. The proposer retries with
-      // a new number.
-      recordInSession(command, index, millis, Outcome.SKIPPED);
-      return Outcome.SKIPPED;
-    }
-    SessionCommand.StreamTag stream = command.stream();
-    if (earlier == null && stream != null) {
-      Outcome instead = advance(stream, command.retained());
-      if (instead != null) {
-        recordInSession(command, index, millis, instead);
-      }
-      return instead;
     }
     SessionCommand.Caller caller = command.caller();
     if (earlier == null && caller != null) {
@@ -132,6 +113,12 @@ public final class Sessions {
       }
       if (earlier != null) {
         store(command, index, null);
+      } else if (!callers.isInOrder(caller.number())) {
+        // The refusal is stored, so that a delayed duplicate is refused too. The caller retries
+        // with
+        // a new number.
+        recordInSession(command, index, millis, Outcome.OUT_OF_ORDER);
+        return Outcome.OUT_OF_ORDER;
       }
     }
     if (earlier == null && !command.requestId().isEmpty()) {
@@ -157,38 +144,6 @@ public final class Sessions {
     }
     session.lastUsed = index;
     return sequence < session.floor ? Outcome.UNAVAILABLE : outcome(session.outcomes.get(sequence));
-  }
-
-  /** Counts a command of a stream and returns null, or returns the outcome that it gets instead. */
-  private @Nullable Outcome advance(SessionCommand.StreamTag tag, int retained) {
-    StreamRecord stream = streams.get(tag.id());
-    if (!tag.fence() && (stream == null || stream.getToken() != tag.token())) {
-      return Outcome.of(OutcomeRecord.Kind.FENCED, ByteString.EMPTY);
-    }
-    long position = (stream == null ? 0 : stream.getPosition()) + (tag.fence() ? 0 : 1);
-    streams.remove(tag.id());
-    streams.put(
-        tag.id(),
-        StreamRecord.newBuilder()
-            .setId(tag.id())
-            .setToken(tag.token())
-            .setPosition(position)
-            .build());
-    while (streams.size() > retained) {
-      removeFirst(streams);
-    }
-    return tag.fence()
-        ? Outcome.of(
-            OutcomeRecord.Kind.POSITION,
-            ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(0, position)))
-        : null;
-  }
-
-  // A rejected command counts as applied, because a member that has lost the result cannot
-  // distinguish the two cases.
-  private static boolean wasApplied(@Nullable Session session, long sequence) {
-    Outcome outcome = session == null ? null : outcome(session.outcomes.get(sequence));
-    return outcome != null && outcome.kind() != OutcomeRecord.Kind.SKIPPED;
   }
 
   void record(SessionCommand command, long index, long millis, Outcome outcome) {
@@ -287,7 +242,7 @@ public final class Sessions {
 
   /** Adds the state to a header; the supplier encodes the request ids later, on any thread. */
   Supplier<ByteString> capture(SnapshotHeader.Builder header) {
-    header.setEvictedThrough(evictedThrough).addAllStreams(streams.values());
+    header.setEvictedThrough(evictedThrough);
     callers.capture(header);
     sessions.forEach(
         (id, session) -> {

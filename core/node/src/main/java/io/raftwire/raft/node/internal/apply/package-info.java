@@ -5,8 +5,8 @@
  * of a group; other threads submit work through {@code Applier}.
  *
  * <p>Client sessions filter the duplicates of a retried proposal (Raft thesis, section 6.3). Each
- * command of a {@code proposeAll} stream names its predecessor. All members skip it unless that one
- * was applied.
+ * command of a {@code proposeAll} stream names its predecessor in the session. All members refuse
+ * it unless that one was applied.
  */
 @NullMarked
 package io.raftwire.raft.node.internal.apply;

@@ -3,13 +3,11 @@
 package io.raftwire.raft.node.internal.proposal;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.internal.apply.LocalCommand;
 import io.raftwire.raft.node.internal.apply.Outcome;
 import io.raftwire.raft.node.internal.apply.SessionCommand.Caller;
-import io.raftwire.raft.node.internal.apply.SessionCommand.StreamTag;
 import io.raftwire.raft.node.internal.apply.Sessions;
 import io.raftwire.raft.node.internal.support.Request;
 import io.raftwire.raftpb.ConfChange;
@@ -26,21 +24,16 @@ import org.jspecify.annotations.Nullable;
 public final class Proposal implements LocalCommand {
 
   final ByteString requestId;
-  final @Nullable StreamTag stream;
   final @Nullable Caller caller;
-  final boolean ordered;
   // The number of request ids that the group keeps, or 0 for the node's setting.
   int retained;
   final int applicationVersion;
 
   // Accessed by Proposals, on the Raft thread.
-  @Nullable Proposal previous;
   @Nullable ConfChange change;
   long session;
   // It is 0 until an attempt reaches the Raft thread.
   long sequence;
-  // The sequence number of the predecessor, or 0.
-  long after;
   // The command, until the entry's data replaces it.
   ByteString data = ByteString.EMPTY;
   boolean encoded;
@@ -60,31 +53,16 @@ public final class Proposal implements LocalCommand {
   // Guarded by this.
   private int sends;
   private @Nullable Request<Object> request;
-  private boolean withdrawn;
   private boolean resolved;
   private boolean skipped;
   private @Nullable Object result;
   private @Nullable Throwable failure;
 
-  private Proposal(
-      ByteString requestId,
-      @Nullable StreamTag stream,
-      @Nullable Caller caller,
-      boolean ordered,
-      @Nullable Proposal previous,
-      int applicationVersion) {
-    this.applicationVersion = applicationVersion;
-    this.stream = stream;
-    this.caller = caller;
+  /** Creates a proposal; the request id may be empty. */
+  public Proposal(ByteString requestId, @Nullable Caller caller, int applicationVersion) {
     this.requestId = requestId;
-    this.ordered = ordered;
-    this.previous = previous;
-  }
-
-  /** Returns a proposal that may be applied in any order; the request id may be empty. */
-  public static Proposal unordered(
-      ByteString requestId, @Nullable Caller caller, int applicationVersion) {
-    return new Proposal(requestId, null, caller, false, null, applicationVersion);
+    this.caller = caller;
+    this.applicationVersion = applicationVersion;
   }
 
   /** Lowers the number of request ids that the group keeps, and returns this proposal. */
@@ -93,27 +71,9 @@ public final class Proposal implements LocalCommand {
     return this;
   }
 
-  /** Returns the proposal of a stream's fence, whose result is the stream's position. */
-  public static Proposal fence(ByteString streamId, long token) {
-    return new Proposal(
-        ByteString.EMPTY, new StreamTag(streamId, token, true), null, false, null, 0);
-  }
-
-  /** Returns a proposal of a stream, which is skipped unless the previous one was applied. */
-  public static Proposal after(
-      @Nullable Proposal previous, @Nullable StreamTag stream, int applicationVersion) {
-    return new Proposal(ByteString.EMPTY, stream, null, true, previous, applicationVersion);
-  }
-
-  long oldestNeeded() {
-    return after == 0 ? sequence : after;
-  }
-
   /** Makes a request receive the outcome; returns false if it has nothing to wait for. */
   public synchronized boolean attach(Request<Object> attempt) {
-    if (withdrawn) {
-      attempt.abandon();
-    } else if (resolved) {
+    if (resolved) {
       attempt.finish(result, failure);
     } else {
       request = attempt;
@@ -121,15 +81,7 @@ public final class Proposal implements LocalCommand {
         attempt.markIndeterminate();
       }
     }
-    return !withdrawn && !resolved;
-  }
-
-  /** Abandons the current attempt for good, so that the command is not sent from now on. */
-  public synchronized void withdraw() {
-    withdrawn = true;
-    if (request != null) {
-      request.abandon();
-    }
+    return !resolved;
   }
 
   /** Returns the request that waits for the outcome, if there is one. */
@@ -167,13 +119,8 @@ public final class Proposal implements LocalCommand {
    * Returns the failure of an attempt as the caller must see it. For example, a retry that is
    * refused with {@code OVERLOADED} is indeterminate, because the first attempt may still succeed.
    */
-  public synchronized Throwable explain(Throwable error) {
-    // REJECTED is the outcome of the command itself, which was fenced.
-    return sends > 0
-            && !skipped
-            && error instanceof RequestException e
-            && !e.isIndeterminate()
-            && e.reason() != Reason.REJECTED
+  synchronized Throwable explain(Throwable error) {
+    return sends > 0 && !skipped && error instanceof RequestException e && !e.isIndeterminate()
         ? new RequestException(e.reason(), true, String.valueOf(e.getMessage()), e.getCause())
         : error;
   }
@@ -182,20 +129,9 @@ public final class Proposal implements LocalCommand {
     return resolved;
   }
 
-  /** Returns whether the state machine is known to have applied or rejected the command. */
-  public synchronized boolean isApplied() {
-    return resolved && (failure == null || failure instanceof CommandRejectedException);
-  }
-
   /** Returns whether it is known that the command will never be applied as this proposal. */
-  public synchronized boolean isSkipped() {
+  synchronized boolean isSkipped() {
     return skipped;
-  }
-
-  /** Returns whether an attempt's error is the one of {@link #skip}. */
-  @SuppressWarnings("ReferenceEquality") // An attempt may also have failed for its own reason.
-  public synchronized boolean isSkip(Throwable error) {
-    return skipped && error == failure;
   }
 
   @Override
@@ -234,8 +170,8 @@ public final class Proposal implements LocalCommand {
     }
   }
 
-  @Override
-  public synchronized void skip() {
+  /** Notes that the command was not applied under its sequence number, and never will be. */
+  synchronized void skip() {
     skipped |= !resolved;
     String message = "the command reached the log too late, and was not applied";
     resolve(null, new RequestException(Reason.TIMEOUT, false, message, null));

@@ -25,11 +25,9 @@ import io.raftwire.raftpb.EntryType;
 import io.raftwire.raftpb.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
@@ -100,9 +98,6 @@ public final class Proposals {
   private final long session;
   private final SequenceMap<Proposal> pending = new SequenceMap<>();
   private final SequenceMap<Proposal> dormant = new SequenceMap<>();
-  // The proposals of streams, until they are applied: a successor needs their stored outcomes.
-  private final PriorityQueue<Proposal> ordered =
-      new PriorityQueue<>(1, Comparator.comparingLong(Proposal::oldestNeeded));
   private final ArrayDeque<Proposal> queue = new ArrayDeque<>(0);
   private final List<Held> held = new ArrayList<>();
   private long lastSequence;
@@ -160,8 +155,8 @@ public final class Proposals {
       return;
     }
     if (proposal.sequence == 0) {
-      // A stream has back-pressure, and a change of the members may be the remedy.
-      if (spareBytes < command.size() && !proposal.ordered && proposal.change == null) {
+      // A change of the members may be the remedy.
+      if (spareBytes < command.size() && proposal.change == null) {
         refuse(request);
       } else if (proposal.applicationVersion > 0
           && proposal.applicationVersion > minVersion.getAsInt()) {
@@ -184,24 +179,12 @@ public final class Proposals {
   }
 
   public void add(Request<Object> request, ConfChange change) {
-    Proposal proposal = Proposal.unordered(ByteString.EMPTY, null, 0);
+    Proposal proposal = new Proposal(ByteString.EMPTY, null, 0);
     proposal.change = change.toBuilder().setId(session + lastSequence + 1).build();
     add(request, proposal, ByteString.EMPTY);
   }
 
   private void start(Proposal proposal, ByteString command) {
-    Proposal previous = proposal.previous;
-    // The link would make a stream retain all of its proposals.
-    proposal.previous = null;
-    if (previous != null) {
-      // Read first, because the apply thread may resolve it between the two calls.
-      boolean resolved = previous.isResolved();
-      if (previous.sequence == 0 || (resolved && !previous.isApplied())) {
-        proposal.skip();
-        return;
-      }
-      proposal.after = resolved ? 0 : previous.sequence;
-    }
     proposal.session = session;
     proposal.sequence = ++lastSequence;
     enqueue(proposal, command);
@@ -212,9 +195,6 @@ public final class Proposals {
     proposal.encoded = false;
     pending.put(proposal.sequence, proposal);
     queue.add(proposal);
-    if (proposal.ordered) {
-      ordered.add(proposal);
-    }
   }
 
   private boolean maySend(Proposal proposal) {
@@ -240,10 +220,6 @@ public final class Proposals {
   /** Returns the lowest sequence number whose outcome the members must still store. */
   private long floor() {
     long floor = pending.isEmpty() ? lastSequence : pending.firstKey();
-    trimOrdered();
-    if (!ordered.isEmpty()) {
-      floor = Math.min(floor, ordered.element().oldestNeeded());
-    }
     // Until this member sees a later proposal committed, it may be lagging and get a snapshot.
     Proposal unknown =
         dormant.higher(
@@ -251,12 +227,6 @@ public final class Proposals {
                 searches > 0 ? 0 : committedSequence,
                 lastSequence - node.limit("dormant", MAX_DORMANT)));
     return unknown == null ? floor : Math.min(floor, unknown.sequence);
-  }
-
-  private void trimOrdered() {
-    while (!ordered.isEmpty() && !ordered.element().isAwaited()) {
-      ordered.remove();
-    }
   }
 
   public int size() {
@@ -432,11 +402,9 @@ public final class Proposals {
                   session,
                   proposal.sequence,
                   proposal.floor,
-                  proposal.after,
                   proposal.issuedAt,
                   proposal.retained > 0 ? proposal.retained : node.settings().retainedRequestIds(),
                   proposal.requestId,
-                  proposal.stream,
                   proposal.caller,
                   proposal.data));
     }
@@ -532,7 +500,6 @@ public final class Proposals {
     // Without a leader, nothing else takes a retired proposal from the queue. It would fill the
     // heap, and a retry would queue it a second time.
     queue.removeIf(proposal -> pending.get(proposal.sequence) == null);
-    trimOrdered();
     checkProbe();
     probeIfLate(now);
   }

@@ -3,8 +3,6 @@
 package io.raftwire.raft.node.internal.proposal;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.raft.client.RequestException;
-import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.internal.support.Request;
 
 /** The replica to which a caller's publishers pass their proposals. From any thread. */
@@ -12,11 +10,4 @@ public interface Proposer {
 
   /** Starts an attempt of a proposal. The receiver gets its outcome, once. */
   void propose(Proposal proposal, ByteString command, Request.Receiver<Object> receiver);
-
-  NodeStatus status();
-
-  boolean isRunning();
-
-  /** Returns the error of a request to a replica that is not running. */
-  RequestException notRunning();
 }

@@ -260,7 +260,7 @@ public final class Mailbox
         });
   }
 
-  @Override
+  /** Returns the error of a request to a replica that is not running. */
   public RequestException notRunning() {
     Termination why = termination;
     return why != null
@@ -277,7 +277,6 @@ public final class Mailbox
     return held != null || loop != null;
   }
 
-  @Override
   public boolean isRunning() {
     return loop != null;
   }
@@ -530,7 +529,6 @@ public final class Mailbox
     node.recorder().status(now);
   }
 
-  @Override
   public NodeStatus status() {
     // A result reaches its caller before the Raft thread learns that it was applied.
     long applied = appliedIndex.getAsLong();

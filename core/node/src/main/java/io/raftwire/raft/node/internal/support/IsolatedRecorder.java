@@ -270,11 +270,6 @@ public final class IsolatedRecorder {
     }
 
     @Override
-    public Span proposeAll(ContextView context) {
-      return isolate(() -> delegate.proposeAll(context), Span.NONE, IsolatedSpan::new);
-    }
-
-    @Override
     public Span read(ReadConsistency consistency, ContextView context) {
       return isolate(() -> delegate.read(consistency, context), Span.NONE, IsolatedSpan::new);
     }

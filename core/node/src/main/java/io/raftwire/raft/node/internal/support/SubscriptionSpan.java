@@ -6,7 +6,6 @@ import io.raftwire.raft.node.spi.RequestTracer.Span;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
@@ -34,18 +33,6 @@ public final class SubscriptionSpan {
           return request
               .apply(traced)
               .doOnSuccess(result -> traced.end(Span::succeeded))
-              .doOnError(error -> traced.end(span -> span.failed(error)))
-              .doOnCancel(() -> traced.end(Span::cancelled));
-        });
-  }
-
-  /** Returns a stream that starts a span for each subscription. */
-  public static <T> Flux<T> around(Function<ContextView, Span> start, Flux<T> stream) {
-    return Flux.deferContextual(
-        context -> {
-          SubscriptionSpan traced = new SubscriptionSpan(start.apply(context));
-          return stream
-              .doOnComplete(() -> traced.end(Span::succeeded))
               .doOnError(error -> traced.end(span -> span.failed(error)))
               .doOnCancel(() -> traced.end(Span::cancelled));
         });

@@ -35,8 +35,8 @@ class SessionsTest {
    * An entry is "session.sequence", with options. Its outcome is "new", the index at which it was
    * applied before, or another kind. Each result takes one byte, and two request ids are retained.
    * A caller is "id.sequence.floor.issuedAt". Its entry allows two sessions and three outcomes, and
-   * its session expires after 10 ms; "time" applies a deadline's entry. A stream is its id and its
-   * token, and "@" marks its position. "find" looks an outcome up instead.
+   * its session expires after 10 ms; "time" applies a deadline's entry. "after" is its predecessor.
+   * "find" looks an outcome up instead.
    */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
@@ -49,9 +49,15 @@ class SessionsTest {
           the floor filters an applied one   | 99 | 1.1, 1.2 floor=2, 1.1               | new new UNAVAILABLE
           the floor filters a late one       | 99 | 1.2 floor=2, 1.1                    | new UNAVAILABLE
           the floor never goes back          | 99 | 1.3 floor=3, 1.4 floor=1, 1.2       | new new UNAVAILABLE
-          a successor follows                | 99 | 1.1, 1.2 after=1                    | new new
-          a skip is final                    | 99 | 1.2 after=1, 1.1, 1.2 after=1       | SKIPPED new SKIPPED
-          a skip spreads                     | 99 | 1.2 after=1, 1.3 after=2            | SKIPPED SKIPPED
+          a successor follows                | 99 | 1.1 caller=7.1.1.0, 2.1 caller=7.2.1.0 after=1 | new new
+          and may raise the floor            | 99 | 1.1 caller=7.1.1.0, 1.2 caller=7.2.2.0 after=1 | new new
+          an early one is refused for good   | 99 | 1.2 caller=7.2.1.0 after=1, 1.1 caller=7.1.1.0, 2.1 caller=7.2.1.0 after=1, 2.2 caller=7.2.1.0 | OUT_OF_ORDER new OUT_OF_ORDER OUT_OF_ORDER
+          a refusal spreads                  | 99 | 1.1 caller=7.2.1.0 after=1, 1.2 caller=7.3.1.0 after=2 | OUT_OF_ORDER OUT_OF_ORDER
+          also once it is dropped            | 99 | 1.1 caller=7.2.1.0 after=1, 1.2 caller=8.1.1.0, 1.3 caller=8.2.1.0, 1.4 caller=8.3.1.0, 1.5 caller=7.3.1.0 after=2 | OUT_OF_ORDER new new new OUT_OF_ORDER
+          or is below the floor              | 99 | 1.1 caller=7.2.1.0 after=1, 1.2 caller=7.4.3.0, 1.3 caller=7.3.1.0 after=2 | OUT_OF_ORDER new OUT_OF_ORDER
+          a predecessor is the caller's own  | 99 | 1.1 caller=8.1.1.0, 1.2 caller=7.2.1.0 after=1 | new OUT_OF_ORDER
+          its result need not be stored      | 0  | 1.1 caller=7.1.1.0, 1.2, 1.3 caller=7.2.1.0 after=1 | new new new
+          an applied successor stays applied | 99 | 1.1 caller=7.1.1.0, 1.2 caller=7.2.2.0 after=1, 2.1 caller=7.2.2.0 after=1 | new new 2
           an id spans sessions               | 99 | 1.1 id=a, 2.1 id=a                  | new 1
           an id belongs to one command       | 99 | 1.1 id=a, 2.1 id=a command=other    | new REUSED
           the oldest id expires              | 99 | 1.1 id=a, 1.2 id=b, 1.3 id=c, 2.1 id=b, 2.2 id=a | new new new 2 new
@@ -89,11 +95,6 @@ class SessionsTest {
           a search finds what was applied    | 99 | 1.1, 1.2 floor=2, 1.1 find, 1.2 find, 1.3 find, 2.2 find | new new UNAVAILABLE 2 none none
           a search changes no eviction       | 99 | 1.1, 2.1, 3.1, 4.1, 5.1, 6.1, 7.1, 8.1, 1.1 find, 9.1, 1.1 find, 1.2 find issued=1 | new new new new new new new new 1 new UNAVAILABLE none
           an id is found for its command     | 99 | 1.1 id=a, 0.0 find id=a, 0.0 find id=a command=other, 0.0 find id=b | new 1 UNAVAILABLE UNAVAILABLE
-          a stream needs a fence             | 99 | 1.1 stream=s7                       | FENCED
-          a fence excludes other tokens      | 99 | 1.1 fence=s7, 1.2 stream=s7, 2.1 fence=s8, 1.3 stream=s7, 2.2 stream=s8, 2.3 fence=s9 | @0 new @1 FENCED new @2
-          a duplicate is not counted         | 99 | 1.1 fence=s7, 1.2 stream=s7, 1.2 stream=s7, 1.3 fence=s8 | @0 new 2 @1
-          a duplicate fence excludes nothing | 99 | 1.1 fence=s7, 2.1 fence=s8, 1.1 fence=s7, 2.2 stream=s8 | @0 @0 @0 new
-          the longest idle stream expires    | 99 | 1.1 fence=s7, 1.2 fence=t7, 1.3 stream=s7, 1.4 fence=u7, 1.5 stream=s7, 1.6 stream=t7 | @0 @0 new @0 new FENCED
           an evicted session frees its bytes | 8  | 1.1, 2.1, 3.1, 4.1, 5.1, 6.1, 7.1, 8.1, 1.1, 9.1, 9.2 issued=9, 1.1 | new new new new new new new new 1 new new 1
           an expired id frees its bytes      | 4  | 2.1, 1.1 id=a, 1.2 id=b floor=2, 1.3 id=c floor=3, 1.4 floor=4, 2.1 | new new new new new 1
           """)
@@ -119,25 +120,18 @@ class SessionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "0, false, false, 0",
-    "299, false, false, 4096",
-    "0, true, false, 4097",
-    "1, false, true, 1"
-  })
-  void aCommandIsDecodedAsItWasEncoded(long after, boolean stream, boolean caller, int bytes) {
+  @CsvSource({"0, false, 0", "0, false, 4096", "0, true, 4097", "299, true, 1", "301, true, 1"})
+  void aCommandIsDecodedAsItWasEncoded(long after, boolean caller, int bytes) {
     ByteString id = ByteString.copyFrom(new byte[SessionCommand.MAX_REQUEST_ID_BYTES]);
     SessionCommand command =
         new SessionCommand(
             -7,
             300,
             200,
-            after,
             1L << 40,
             1,
-            stream ? ByteString.EMPTY : id,
-            stream ? new SessionCommand.StreamTag(id, -8, true) : null,
-            caller ? caller("-9.300.200.5") : null,
+            id,
+            caller ? caller("-9.300.200.5", after) : null,
             ByteString.copyFromUtf8("c".repeat(bytes)));
 
     assertThat(SessionCommand.decode(command.encode())).isEqualTo(command);
@@ -150,11 +144,13 @@ class SessionsTest {
     "01 0000000000000000 01000100 00, 0, false",
     "01 0000000000000000 01000101 01, 0, false",
     "01 0000000000000000 01000101 8102, 257, false",
-    "04 0000000000000000 0100010101 0100 8002, 265, false",
+    "02 0000000000000000 0100010101 00, 0, false",
+    "04 0000000000000000 0100010101 00, 10, false",
     "05 0000000000000000 0100010101 00, 11, false",
-    "06 0000000000000000 0100010101 00, 14, true",
-    "06 0000000000000000 0100010101 00, 13, false",
-    "07 0000000000000000 0100010101 00, 0, false"
+    "06 0000000000000000 0100010101 00, 14, false",
+    "07 0000000000000000 01000101 00, 15, true",
+    "07 0000000000000000 01000101 00, 14, false",
+    "08 0000000000000000 01000101 00, 15, false"
   })
   void aMalformedCommandIsNotDecoded(String hex, int zeros, boolean valid) {
     ByteString data = ByteString.fromHex(hex.replace(" ", "") + "00".repeat(zeros));
@@ -213,10 +209,10 @@ class SessionsTest {
     }
   }
 
-  private static SessionCommand.Caller caller(String text) {
+  private static SessionCommand.Caller caller(String text, long after) {
     long[] parts = Arrays.stream(text.split("[.]", 4)).mapToLong(Long::parseLong).toArray();
     return new SessionCommand.Caller(
-        new GroupRequest.Session(parts[0], parts[1], parts[2], parts[3]), LIMITS);
+        new GroupRequest.Session(parts[0], parts[1], parts[2], parts[3], after), LIMITS);
   }
 
   private static String apply(Sessions sessions, String entry, long index, String result) {
@@ -226,25 +222,17 @@ class SessionsTest {
       String[] option = words[i].split("=", 2);
       options.put(option[0], option[option.length - 1]);
     }
-    String stream = options.getOrDefault("fence", options.get("stream"));
     String[] number = words[0].split("[.]", 2);
     SessionCommand command =
         new SessionCommand(
             Long.parseLong(number[0]),
             Long.parseLong(number[1]),
             Long.parseLong(options.getOrDefault("floor", "1")),
-            Long.parseLong(options.getOrDefault("after", "0")),
             Long.parseLong(options.getOrDefault("issued", "0")),
             Integer.parseInt(options.getOrDefault("retained", "2")),
             ByteString.copyFromUtf8(options.getOrDefault("id", "")),
-            stream == null
-                ? null
-                : new SessionCommand.StreamTag(
-                    ByteString.copyFromUtf8(stream.substring(0, 1)),
-                    stream.charAt(1),
-                    options.containsKey("fence")),
             options.containsKey("caller")
-                ? caller(options.get("caller"))
+                ? caller(options.get("caller"), Long.parseLong(options.getOrDefault("after", "0")))
                 : options.containsKey("close")
                     ? SessionCommand.Caller.closing(Long.parseLong(options.get("close")), LIMITS)
                     : null,
@@ -271,7 +259,6 @@ class SessionsTest {
   private static String describe(Outcome outcome) {
     return switch (outcome.kind()) {
       case VALUE -> outcome.decode(Codec.of(ByteString::copyFromUtf8, ByteString::toStringUtf8));
-      case POSITION -> "@" + outcome.position();
       default -> outcome.kind().name();
     };
   }

@@ -40,8 +40,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * the leader. "hog" is another group that takes half of the window of a link, unless that is
  * "full". "overtake" commits the commands after "a", up to a sequence number.
  *
- * <p>The events are the batches that were sent, as "a#sequence/floor&lt;predecessor", and the
- * outcomes of attempts. A question mark means indeterminate.
+ * <p>The events are the batches that were sent, as "a#sequence/floor", and the outcomes of
+ * attempts. A question mark means indeterminate.
  */
 class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
 
@@ -55,7 +55,6 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
   private final Map<String, Entry> entries = new HashMap<>();
   private ProposalDelivery delivery = ProposalDelivery.AT_LEAST_ONCE;
   private Proposals proposals;
-  private Proposal streamed;
   private int version;
   private long probedAt;
   private List<? extends LocalCommand> searched = List.of();
@@ -98,10 +97,6 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
           an old one frees the floor   | dormant 2, leader, propose a, timeout a, wait, propose b, propose c | a#1/1 a=TIMEOUT? probe b#2/1 c#3/2
           an unsent one has failed     | propose a, timeout a, wait, leader, propose a  | a=TIMEOUT a=TIMEOUT
           also without a tick          | propose a, timeout a, leader, propose a        | a=TIMEOUT a=TIMEOUT
-          a stream holds the floor     | leader, stream a, stream b, commit a, stream c | a#1/1 b#2/1<1 a=ok c#3/1<2
-          until it is applied          | leader, stream a, commit a, stream b           | a#1/1 a=ok b#2/2
-          a stream ends at a skip      | leader, stream a, expire a, stream b           | a#1/1 a=TIMEOUT b=TIMEOUT
-          a stream does not overtake   | leader, stream A, stream b                     | b=TIMEOUT
           a version is known           | version 1, leader, propose A                   | A#1/1
           a version is awaited         | leader, propose A, wait, propose b, version 1, 1, 1, commit A, commit b, idle | b#1/1 A#2/1 A=ok b=ok true
           but not for long             | leader, propose A, 2499, propose b, 1          | b#1/1 A=REJECTED
@@ -123,7 +118,7 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
           stored outcomes are bounded  | leader, propose a, overtake 65535, propose b, propose c, commit a | a#1/1 b#65536/1 a=ok c#65537/65536
           a long wait is refused       | window 1, leader, propose a, propose b, wait, 1500, 1, 333 | a#1/1 probe probe b=OVERLOADED probe
           but not without a leader     | propose a, 3000, leader                        | a#1/1
-          overload is refused at once  | window 1, leader, propose a 10, propose b 1, propose c 4, wait, commit a, wait, propose d 8, propose e 4, stream f 8 | a#1/1 probe a=ok b#2/2 probe e=OVERLOADED
+          overload is refused at once  | window 1, leader, propose a 10, propose b 1, propose c 4, wait, commit a, wait, propose d 8, propose e 4 | a#1/1 probe a=ok b#2/2 probe e=OVERLOADED
           but not at its beginning     | 2000, window 1, leader, propose a, propose b, wait, propose c | a#1/1 probe
           groups share a link          | leader, hog 2, hog 2, propose a 4, propose b 4, idle, free | false a#1/1 b#2/1
           but no other link            | leader, hog 3, hog 3, propose a 4              | a#1/1
@@ -194,13 +189,9 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
         state.dispatchedTerm = state.term;
         proposals.reachedTerm(state.term);
       }
-      case "propose", "stream" -> {
+      case "propose" -> {
         int needed = Character.isUpperCase(name.charAt(0)) ? 1 : 0;
-        if (action.equals("stream")) {
-          streamed = Proposal.after(streamed, null, needed);
-          byName.put(name, streamed);
-        }
-        byName.putIfAbsent(name, Proposal.unordered(ByteString.EMPTY, null, needed));
+        byName.putIfAbsent(name, new Proposal(ByteString.EMPTY, null, needed));
         proposals.add(
             request(name), byName.get(name), ByteString.copyFromUtf8(name + " ".repeat(kib << 10)));
       }
@@ -215,17 +206,17 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
         ByteString none = ByteString.EMPTY;
         long session = envelope(entries.get("a")).session();
         for (long next = 2; next <= Long.parseLong(name); next++) {
-          proposals.add(request(name), Proposal.unordered(none, null, 0), none);
+          proposals.add(request(name), new Proposal(none, null, 0), none);
           proposals.committed(
               Entry.getDefaultInstance(),
-              new SessionCommand(session, next, 1, 0, 1, 1, none, null, null, none));
+              new SessionCommand(session, next, 1, 1, 1, none, null, none));
         }
       }
       case "commit" -> commit(entries.get(name)).applied("ok", null);
       case "expire" -> commit(entries.get(name)).expire();
       case "foreign" -> {
         ByteString none = ByteString.EMPTY;
-        SessionCommand other = new SessionCommand(7, 9, 9, 0, 1, 1, none, null, null, none);
+        SessionCommand other = new SessionCommand(7, 9, 9, 1, 1, none, null, none);
         assertThat(commit(Entry.newBuilder().setData(other.encode()).build())).isNull();
       }
       case "timeout" -> requests.get(name).fail(RequestException.Reason.TIMEOUT, "late", null);
@@ -320,14 +311,7 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
             .toStringUtf8()
             .strip();
     entries.put(name, entry);
-    return sent == null
-        ? name
-        : name
-            + "#"
-            + sent.sequence()
-            + "/"
-            + sent.floor()
-            + (sent.after() == 0 ? "" : "<" + sent.after());
+    return sent == null ? name : name + "#" + sent.sequence() + "/" + sent.floor();
   }
 
   @Override
