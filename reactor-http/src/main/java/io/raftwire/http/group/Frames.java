@@ -59,6 +59,7 @@ final class Frames {
   private static final int HAS_SESSION = 2;
   private static final int HAS_AFTER = 4;
   private static final int HAS_MIN_INDEX = 8;
+  private static final int KNOWN_FLAGS = RETRIED | HAS_SESSION | HAS_AFTER | HAS_MIN_INDEX;
 
   // The flags of a response.
   private static final int INDETERMINATE = 1;
@@ -153,7 +154,12 @@ final class Frames {
   static GroupRequest readRequest(Kind kind, byte[] payload) {
     ByteBuffer in = ByteBuffer.wrap(payload, 0, Math.min(payload.length, MAX_HEAD_BYTES));
     try {
-      int flags = in.get();
+      int flags = Byte.toUnsignedInt(in.get());
+      // A later flag may announce a further field, which would be misread.
+      if (flags > KNOWN_FLAGS) {
+        throw new IllegalArgumentException(
+            "flags: " + flags + " (expected: 0 to " + KNOWN_FLAGS + ")");
+      }
       long group = in.getLong();
       long cluster = in.getLong();
       Session session =

@@ -172,6 +172,16 @@ class FramesTest {
   }
 
   @Test
+  void aRequestWithAnUnknownFlagIsRefused() {
+    byte[] request = only(bytes(COMMAND)).payload().toByteArray();
+    request[0] |= 16;
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Frames.readRequest(Kind.COMMAND, request))
+        .withMessage("flags: 19 (expected: 0 to 15)");
+  }
+
+  @Test
   void aTruncatedPayloadIsRefused() {
     byte[] request = only(bytes(COMMAND)).payload().toByteArray();
     for (int length = 0; length < request.length - "add".length(); length++) {

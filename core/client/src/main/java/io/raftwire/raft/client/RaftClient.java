@@ -110,7 +110,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
   public <D, T extends @Nullable Object, P, W extends @Nullable Object> RaftGroup<D, T, P, W> group(
       long id, Codecs<D, T, P, W> other) {
     return new DefaultRaftGroup<>(
-        id, other, this::exchange, session, TransportThreads.CLIENT_RESULTS);
+        id, other, this::exchange, this::exchangeAll, TransportThreads.CLIENT_RESULTS);
   }
 
   // The client refuses within subscribe if it is closed, full or denied. A subscriber that retries
@@ -125,6 +125,17 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
         .single()
         .flatMap(one -> isRefusal(one) ? Mono.just(one).publishOn(timers) : Mono.just(one))
         .flux();
+  }
+
+  private Flux<GroupResponse> exchangeAll(Flux<GroupRequest> requests, Scheduler results) {
+    return session
+        .exchangeAll(requests, results)
+        .concatMap(
+            one ->
+                isRefusal(one)
+                    ? Mono.just(one).publishOn(timers).publishOn(results)
+                    : Mono.just(one),
+            0);
   }
 
   private static boolean isRefusal(@Nullable GroupResponse response) {

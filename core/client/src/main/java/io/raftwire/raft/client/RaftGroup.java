@@ -83,8 +83,8 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
    * @return the results in order, without those that are null. After the earlier results, it fails
    *     with the producer's error, or like {@link #propose(Object)} for the first command that
    *     fails. It times out only if it makes no progress for the request timeout. A {@link
-   *     CommandRejectedException} cancels the producer, and follows the results of the commands
-   *     that were taken already.
+   *     CommandRejectedException} cancels the producer. It follows the results of the commands that
+   *     were taken already, of which further ones may have been rejected.
    */
   Flux<R> proposeAll(Publisher<? extends C> commands);
 
@@ -95,8 +95,9 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
 
   /**
    * Runs a query. It sees each command whose result this handle has emitted before. A {@code STALE}
-   * one therefore needs a leader if its replica lacks such a command. Successive {@code STALE} ones
-   * may run on different replicas, and so may miss others' commands that an earlier one has seen.
+   * one therefore needs a leader if its replica is behind the one that returned that result.
+   * Successive {@code STALE} ones may run on different replicas, and so may miss others' commands
+   * that an earlier one has seen.
    */
   Mono<V> read(ReadConsistency consistency, Q query);
 

@@ -66,8 +66,11 @@ class ClientThreadsTest {
         client.close();
       }
       RaftGroup<Long, Long, Long, Long> group = client.group(0);
+      // A stream waits for an overloaded group.
+      Publisher<Long> stream = closed ? group.proposeAll(Flux.just(1L)) : group.propose(1L);
 
-      for (Publisher<Long> request : List.of(group.propose(1L), group.read(1L), group.watch(1L))) {
+      for (Publisher<Long> request :
+          List.of(group.propose(1L), group.read(1L), group.watch(1L), stream)) {
         Flux<Thread> threads =
             Flux.from(request).materialize().map(signal -> Thread.currentThread());
         assertThat(threads.blockLast(PATIENCE)).isNotSameAs(Thread.currentThread());

@@ -116,8 +116,9 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
    * Proposes commands that are applied in order and at most once each, through this process's
    * handle of the group. {@link io.raftwire.raft.client.RaftGroup#proposeAll} has the guarantees.
    *
-   * @return the results in order, as the result codec decodes them. It also fails if the node or
-   *     its host terminates while the producer is idle.
+   * @return the results in order, as the result codec decodes them. It also fails if a single node
+   *     or a host terminates while the producer is idle. On a host, it outlives this replica, like
+   *     the handle.
    */
   Flux<R> proposeAll(Publisher<? extends C> commands);
 

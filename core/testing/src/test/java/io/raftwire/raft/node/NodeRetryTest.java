@@ -402,6 +402,20 @@ class NodeRetryTest extends ClusterFixture {
   }
 
   @Test
+  void aStreamFailsWithTheCauseOfItsNodesFailure() {
+    cluster.start(1);
+    cluster.stateMachine(1).beforeApply =
+        () -> {
+          throw new IllegalStateException("injected");
+        };
+
+    RequestException failure = assertFails(node(1).proposeAll(numbers(10)).then(), NOT_RUNNING);
+
+    assertThat(failure).hasRootCauseMessage("injected");
+    assertThat(failure.isIndeterminate()).isTrue();
+  }
+
+  @Test
   void aHotProducerHasDemandWhileAResultIsEmitted() {
     cluster.start(1);
     Sinks.Many<Long> producer = Sinks.many().multicast().directBestEffort();

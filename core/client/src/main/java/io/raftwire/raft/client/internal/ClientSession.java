@@ -77,7 +77,7 @@ public final class ClientSession implements GroupService {
   }
 
   /** Sends the commands of one group so that they are applied in order, and signals the results. */
-  Flux<GroupResponse> exchangeAll(Flux<GroupRequest> requests, Scheduler results) {
+  public Flux<GroupResponse> exchangeAll(Flux<GroupRequest> requests, Scheduler results) {
     return Flux.deferContextual(
         context ->
             new OrderedCommands(

@@ -32,23 +32,24 @@ import reactor.core.scheduler.Scheduler;
 public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable Object>
     implements RaftGroup<C, R, Q, V> {
 
+  /** Serves streams of commands, like {@link ClientSession#exchangeAll}. */
+  public interface Streams {
+    /** Returns the responses in order, which are signalled on the given scheduler. */
+    Flux<GroupResponse> exchangeAll(Flux<GroupRequest> requests, Scheduler results);
+  }
+
   private final long id;
   private final Codecs<C, R, Q, V> codecs;
   private final GroupService service;
-  private final ClientSession session;
+  private final Streams streams;
   private final Scheduler results;
 
-  /**
-   * Creates a handle.
-   *
-   * @param service passes single requests to the session
-   * @param results decodes and signals
-   */
+  /** Creates a handle that decodes and signals on the given scheduler. */
   public DefaultRaftGroup(
       long id,
       Codecs<C, R, Q, V> codecs,
       GroupService service,
-      ClientSession session,
+      Streams streams,
       Scheduler results) {
     if (id < 0) {
       throw new IllegalArgumentException("group: " + id + " (expected: >= 0)");
@@ -56,7 +57,7 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
     this.id = id;
     this.codecs = Objects.requireNonNull(codecs, "codecs");
     this.service = service;
-    this.session = session;
+    this.streams = streams;
     this.results = results;
   }
 
@@ -92,7 +93,7 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
     Flux<GroupRequest> requests =
         Flux.<C>from(Objects.requireNonNull(commands, "commands"))
             .map(command -> GroupRequest.of(Kind.COMMAND, id, encode(codecs.commands(), command)));
-    return session
+    return streams
         .exchangeAll(requests, results)
         .mapNotNull(response -> decode(codecs.results(), response, true));
   }

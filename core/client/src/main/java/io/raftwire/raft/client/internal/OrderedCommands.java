@@ -118,6 +118,7 @@ final class OrderedCommands {
         .concatMap(this::add, 0)
         .flatMapSequential(item -> item.outcome.asMono().publishOn(results), MAX_COMMANDS, 1)
         .filter(response -> !isDeferred(response))
+        .map(this::withRejection)
         .concatWith(Mono.defer(() -> firstRejection == null ? last : Mono.just(firstRejection)))
         .takeUntil(response -> !response.isOk())
         .doFinally(signal -> closed = true);
@@ -132,6 +133,18 @@ final class OrderedCommands {
       rejected.tryEmitEmpty();
     }
     return true;
+  }
+
+  // A caller that never learned of the rejection would take the number of results for the position.
+  private GroupResponse withRejection(GroupResponse response) {
+    GroupResponse rejection = firstRejection;
+    if (response.isOk() || rejection == null) {
+      return response;
+    }
+    String both = response.message() + "; an earlier command was rejected: " + rejection.message();
+    return response.indeterminate()
+        ? GroupResponse.failure(response.status(), true, both)
+        : rejection;
   }
 
   /** Queues a command, and emits it once the next one may be taken from the producer. */

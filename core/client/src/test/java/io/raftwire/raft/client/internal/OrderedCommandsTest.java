@@ -60,7 +60,9 @@ class OrderedCommandsTest {
           a failure needs no others   | +abcd a=OK b=FORBIDDEN c=OUT_OF_ORDER | a#1 A b#2 c#3<2 FORBIDDEN
           a lost outcome is final     | +abcd a=OK c=RESULT_UNAVAILABLE? b=OK | a#1 A b#2 c#3<2 B RESULT_UNAVAILABLE?
           a rejection comes last      | +ab a=COMMAND_REJECTED +c b=OK   | a#1 b#2 B COMMAND_REJECTED
-          so does the producer's error | +ab fail a=OK b=OK              | a#1 A b#2 B error
+          also before a failure       | +abc a=COMMAND_REJECTED b=OK c=OUT_OF_ORDER c=NO_LEADER | a#1 b#2 c#3<2 B c#4 COMMAND_REJECTED
+          unless that is in doubt     | +ab a=COMMAND_REJECTED b=TIMEOUT? | a#1 b#2 TIMEOUT?
+          the producer's error is last | +ab fail a=OK b=OK              | a#1 A b#2 B error
           but not before a rejection  | +a fail a=COMMAND_REJECTED       | a#1 COMMAND_REJECTED
           a stop fails an idle stream | +a a=OK stop                     | a#1 A NOT_RUNNING
           and ends a pause            | +a a=OVERLOADED stop a=NOT_RUNNING | a#1 a#2 NOT_RUNNING

@@ -68,7 +68,18 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
   @Override
   public Flux<R> proposeAll(Publisher<? extends C> commands) {
     return IsolatedSubscriber.protect(
-        handle.get().proposeAll(commands), node.settings().environment());
+        handle.get().proposeAll(commands).onErrorMap(RequestException.class, this::withCause),
+        node.settings().environment());
+  }
+
+  // A handle only knows that no replica serves it.
+  private RequestException withCause(RequestException failure) {
+    if (failure.reason() != RequestException.Reason.NOT_RUNNING || lifecycle.raft.isOpen()) {
+      return failure;
+    }
+    RequestException own = lifecycle.raft.notRunning();
+    return new RequestException(
+        own.reason(), failure.isIndeterminate(), String.valueOf(own.getMessage()), own.getCause());
   }
 
   /** Repeats a proposal until this node has the capacity for it, or has terminated. */

@@ -123,7 +123,7 @@ final class GroupAccess {
         group,
         codecs,
         request -> ifValid(request, session),
-        session,
+        session::exchangeAll,
         config.scheduler(Environment.Pool.RESULTS, group));
   }
 

@@ -93,7 +93,7 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
       return Flux.just(notReady(status));
     }
     return switch (request.kind()) {
-      case PING, LOCATE -> Flux.just(located(NO_RESULT));
+      case PING, LOCATE -> Flux.just(located(NO_RESULT, false));
       case COMMAND -> respond(command(request));
       // It is decoded where it runs, which saves a hand-off.
       case QUERY ->
@@ -117,18 +117,21 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
   }
 
   private Flux<GroupResponse> respond(Mono<GroupResponse> response) {
-    return response.onErrorResume(e -> Mono.just(failure(e))).map(this::located).flux();
+    return response
+        .onErrorResume(e -> Mono.just(failure(e)))
+        .map(one -> located(one, one.isOk()))
+        .flux();
   }
 
-  private GroupResponse located(GroupResponse response) {
+  private GroupResponse located(GroupResponse response, boolean applied) {
     NodeStatus status = replica.status();
     MemberId leader = status.leader().orElse(MemberId.of(0));
     return new GroupResponse(
         response.status(),
         response.indeterminate(),
         response.body(),
-        // The status may be older than the command that was applied just now.
-        Math.max(status.commitIndex(), replica.lifecycle.applier.appliedIndex()),
+        // The status may be older than a command that was applied just now.
+        applied ? replica.lifecycle.applier.appliedIndex() : status.commitIndex(),
         replica.node.settings().addressing().hostOf(leader).value(),
         null);
   }

@@ -115,8 +115,7 @@ public final class Sessions {
         store(command, index, null);
       } else if (!callers.isInOrder(caller.number())) {
         // The refusal is stored, so that a delayed duplicate is refused too. The caller retries
-        // with
-        // a new number.
+        // with a new number.
         recordInSession(command, index, millis, Outcome.OUT_OF_ORDER);
         return Outcome.OUT_OF_ORDER;
       }
