@@ -76,6 +76,7 @@ public final class MemberTransport implements HostTransport {
                 config.maxMessageBytes(),
                 controlHandler,
                 config.electionTimeout()));
+    created.shareEventLoop().ifPresent(config.environment()::offerEventLoop);
     connection =
         new Connection(created, RaftBinding.bind(replica.raft(), created, INBOUND_MESSAGES));
     return created;
