@@ -113,7 +113,7 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
 
   // A linearizable query sees the caller's commands, and cannot wait for an index that never comes.
   private boolean isBehind(GroupRequest request) {
-    return replica.lifecycle.applier.appliedIndex() < request.minIndex();
+    return replica.status().appliedIndex() < request.minIndex();
   }
 
   private Flux<GroupResponse> respond(Mono<GroupResponse> response) {
@@ -130,8 +130,9 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
         response.status(),
         response.indeterminate(),
         response.body(),
-        // The status may be older than a command that was applied just now.
-        applied ? replica.lifecycle.applier.appliedIndex() : status.commitIndex(),
+        // The commit index may include later commands, which the caller's stale queries need not
+        // see.
+        applied ? status.appliedIndex() : status.commitIndex(),
         replica.node.settings().addressing().hostOf(leader).value(),
         null);
   }
