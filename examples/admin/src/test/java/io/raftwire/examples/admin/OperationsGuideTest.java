@@ -214,7 +214,9 @@ class OperationsGuideTest {
 
     Process bash = builder.start();
     try {
-      boolean succeeded = bash.waitFor(10, TimeUnit.MINUTES) && bash.exitValue() == 0;
+      // The limit only detects a hang. Beside other builds, the script takes more than eight
+      // minutes.
+      boolean succeeded = bash.waitFor(20, TimeUnit.MINUTES) && bash.exitValue() == 0;
       assertThat(succeeded).as(this::logs).isTrue();
     } finally {
       bash.descendants().forEach(ProcessHandle::destroyForcibly);
