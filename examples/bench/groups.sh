@@ -2,7 +2,7 @@
 # Copyright 2026 The Raftwire Authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# Runs the benchmarks of many groups in about 25 minutes. Arguments are passed to each run.
+# Runs the benchmarks of many groups in about 30 minutes. Arguments are passed to each run.
 # WARMUP is the longest warm-up in seconds. Dragonboat requires Go. First build with:
 #
 #   mvn -q package -DskipTests -Pcontenders -pl examples/bench,:sofajraft,:ratis -am
@@ -15,7 +15,7 @@ for run in 1 10 "1000 --failover" "10000 --restart" 100 "100 --contenders sofajr
   java -jar "$jar" groups --groups $run --in-flight 1024 --warmup "${WARMUP:-30}" "$@" || status=1
 done
 for groups in 100 1000; do
-  java -jar "$jar" groups --groups $groups --contenders raftwire,dragonboat --per-group 1,8,32 --rate 2000 \
+  java -jar "$jar" groups --groups $groups --contenders raftwire,raftwire-parallel,dragonboat --per-group 1,8,32 --rate 2000 \
     --warmup "${WARMUP:-90}" "$@" || status=1
 done
 exit $status

@@ -11,11 +11,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.HdrHistogram.HistogramIterationValue;
 
@@ -25,9 +28,12 @@ abstract class GroupHost {
   private static final Executor LATER =
       CompletableFuture.delayedExecutor(10, TimeUnit.MILLISECONDS, Runnable::run);
 
+  private static final Pattern NUMBER = Pattern.compile("[0-9]+");
+
   private final int groups;
   private final LongAdder failures = new LongAdder();
   private final LongAdder abandoned = new LongAdder();
+  private final Set<String> reported = ConcurrentHashMap.newKeySet();
   private volatile long endNanos;
   private volatile int[] led = {};
   private volatile long ledNanos;
@@ -123,7 +129,20 @@ abstract class GroupHost {
       LATER.execute(failed);
     } else {
       proposer(choice[ThreadLocalRandom.current().nextInt(choice.length)])
-          .propose(command, next, failure -> LATER.execute(failed));
+          .propose(
+              command,
+              next,
+              failure -> {
+                report(failure);
+                LATER.execute(failed);
+              });
+    }
+  }
+
+  /** Prints the first failure of each kind, regardless of the numbers in its message. */
+  private void report(Throwable failure) {
+    if (reported.add(NUMBER.matcher(failure.toString()).replaceAll(""))) {
+      System.err.println("a proposal has failed: " + failure);
     }
   }
 

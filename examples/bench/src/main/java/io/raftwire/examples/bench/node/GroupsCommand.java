@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -151,7 +152,7 @@ public final class GroupsCommand implements Callable<Integer> {
     }
     String last = "";
     for (Library library : contenders) {
-      boolean ours = library == Library.RAFTWIRE;
+      boolean ours = library.isOurs();
       String figures;
       try (Workspace workspace = new Workspace(directory)) {
         Hosts hosts = new Hosts(workspace, library, ours ? jvmOptions : List.of(), groups);
@@ -163,7 +164,7 @@ public final class GroupsCommand implements Callable<Integer> {
           measureRestart(hosts);
         }
       }
-      if (ours) {
+      if (library == Library.RAFTWIRE) {
         last = figures + System.lineSeparator();
       } else {
         System.out.println(library + ": " + figures);
@@ -296,15 +297,15 @@ public final class GroupsCommand implements Callable<Integer> {
 
   private void printTable() {
     System.out.println(
-        "load               contender   writes/s  CPU us/write    p50 ms    p99 ms  failed"
-            + "  raftwire's rate, p99");
+        "load               contender          writes/s  CPU us/write    p50 ms    p99 ms  failed"
+            + "  our rates and p99s, divided by this row's");
     results.forEach(
         (workload, row) ->
             row.forEach(
                 (library, writes) ->
                     System.out.printf(
                         Locale.ROOT,
-                        "%-18s %-10s %,9.0f %,13.1f %,9.1f %,9.1f %7d%s%n",
+                        "%-18s %-17s %,9.0f %,13.1f %,9.1f %,9.1f %7d%s%n",
                         workload,
                         library,
                         writes.rate(),
@@ -312,18 +313,21 @@ public final class GroupsCommand implements Callable<Integer> {
                         writes.p50Millis(),
                         writes.p99Millis(),
                         writes.failures(),
-                        library == Library.RAFTWIRE ? "" : ratios(row, writes))));
+                        library.isOurs() ? "" : ratios(row, writes))));
   }
 
   private static String ratios(Map<Library, Writes> row, Writes other) {
-    Writes ours = row.get(Library.RAFTWIRE);
-    return ours == null
-        ? ""
-        : String.format(
-            Locale.ROOT,
-            "  %.2f x, %.2f x",
-            ours.rate() / other.rate(),
-            ours.p99Millis() / other.p99Millis());
+    return row.entrySet().stream()
+        .filter(ours -> ours.getKey().isOurs())
+        .map(
+            ours ->
+                String.format(
+                    Locale.ROOT,
+                    "  %s: %.2f x, %.2f x",
+                    ours.getKey(),
+                    ours.getValue().rate() / other.rate(),
+                    ours.getValue().p99Millis() / other.p99Millis()))
+        .collect(Collectors.joining());
   }
 
   /** Waits until no leader has moved for a round, and returns each host's number of leaders. */

@@ -21,12 +21,19 @@ enum Library {
   RATIS("Ratis"),
 
   /** A Go program, which only the groups benchmark runs. */
-  DRAGONBOAT("Dragonboat");
+  DRAGONBOAT("Dragonboat"),
+
+  /** Raftwire with the JVM options that its guide recommends for many groups. */
+  RAFTWIRE_PARALLEL("Raftwire");
 
   private final String adapter;
 
   Library(String adapter) {
     this.adapter = adapter;
+  }
+
+  boolean isOurs() {
+    return this == RAFTWIRE || this == RAFTWIRE_PARALLEL;
   }
 
   String mainClass() {
@@ -74,6 +81,8 @@ enum Library {
     command.add("-Draftwire.log=ERROR"); // a member dials before the others listen
     if (this == SOFAJRAFT) {
       command.add("--add-opens=java.base/java.lang=ALL-UNNAMED"); // for Bolt's Hessian serializer
+    } else if (this == RAFTWIRE_PARALLEL) {
+      Collections.addAll(command, "-XX:+UseParallelGC", "-XX:+UseTransparentHugePages");
     }
     command.addAll(options);
     Collections.addAll(command, "-cp", classPath(), mainClass);
@@ -86,7 +95,7 @@ enum Library {
 
   /** Returns the class path of its process. Those of the others contain none of our libraries. */
   private String classPath() throws IOException {
-    if (this == RAFTWIRE) {
+    if (isOurs()) {
       return System.getProperty("java.class.path");
     }
     Path built = target();
@@ -101,7 +110,7 @@ enum Library {
 
   @Override
   public String toString() {
-    return name().toLowerCase(Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /** Parses a name. */

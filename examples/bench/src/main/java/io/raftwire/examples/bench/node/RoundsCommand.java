@@ -96,8 +96,11 @@ abstract class RoundsCommand implements Callable<Integer> {
     for (Operation operation : operations) {
       Arrays.stream(inFlight).distinct().forEach(n -> workloads.add(new Workload(operation, n)));
     }
-    if (contenders.contains(Library.DRAGONBOAT)) {
-      throw new IOException("--contenders: dragonboat (expected: raftwire, sofajraft or ratis)");
+    for (Library library : EnumSet.of(Library.DRAGONBOAT, Library.RAFTWIRE_PARALLEL)) {
+      if (contenders.contains(library)) {
+        throw new IOException(
+            "--contenders: " + library + " (expected: raftwire, sofajraft or ratis)");
+      }
     }
     for (Library library : contenders) {
       library.prepare(); // fails before the others have warmed up
