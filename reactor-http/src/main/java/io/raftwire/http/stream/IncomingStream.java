@@ -121,7 +121,10 @@ public abstract class IncomingStream extends ChannelInboundHandlerAdapter {
   /** Starts reading, unless the bytes that arrived with the response head closed the stream. */
   private void start(Duration idleTimeout) {
     if (!channel.isActive()) {
-      terminate(connectionClosed());
+      // A registered channel is about to report its close, after a decompressor's backlog.
+      if (!channel.isRegistered()) {
+        terminate(connectionClosed());
+      }
     } else if (!terminated) {
       long periodNanos = idleTimeout.toNanos() / CHECKS_PER_TIMEOUT;
       idleCheck =

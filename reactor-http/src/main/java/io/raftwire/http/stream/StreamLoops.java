@@ -101,6 +101,9 @@ public final class StreamLoops {
 
   private static void register(Channel channel, EventLoop loop, Runnable then) {
     if (!channel.isOpen()) {
+      // Netty omits these events for a deregistered channel, whose handlers would leak their
+      // buffers.
+      channel.pipeline().fireChannelInactive().fireChannelUnregistered();
       then.run();
       return;
     }
