@@ -54,18 +54,17 @@ public final class ContextFreeScheduler implements Scheduler {
 
   @Override
   public Disposable schedule(Runnable task) {
-    if (relay == null) {
-      return schedule(task, 0, TimeUnit.NANOSECONDS);
-    }
-    Task queued = new Task(task);
-    queued.due();
-    return queued;
+    return schedule(task, 0, TimeUnit.NANOSECONDS);
   }
 
   @Override
   public Disposable schedule(Runnable task, long delay, TimeUnit unit) {
     Task timed = new Task(task);
-    timed.future = timer.schedule(timed::due, delay, unit);
+    if (relay != null && delay <= 0) {
+      timed.due();
+    } else {
+      timed.future = timer.schedule(timed::due, delay, unit);
+    }
     return timed;
   }
 

@@ -76,9 +76,9 @@ public final class MemberTransport implements HostTransport {
                 config.maxMessageBytes(),
                 controlHandler,
                 config.electionTimeout()));
-    created.shareEventLoop().ifPresent(config.environment()::offerEventLoop);
     connection =
         new Connection(created, RaftBinding.bind(replica.raft(), created, INBOUND_MESSAGES));
+    created.shareEventLoop().ifPresent(config.environment()::offerEventLoop);
     return created;
   }
 

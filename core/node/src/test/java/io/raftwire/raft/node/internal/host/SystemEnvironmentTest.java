@@ -51,10 +51,15 @@ class SystemEnvironmentTest {
   @Test
   void tasksKeepTheirOrderWhileEventLoopsComeAndGo() throws Exception {
     List<Integer> order = new ArrayList<>();
+    Scheduler.Worker worker = raft.createWorker();
     ExecutorService loop = newLoop();
     for (int i = 0; i < 50_000; i++) {
       int number = i;
-      raft.schedule(() -> order.add(number));
+      if (i % 2 == 0) {
+        raft.schedule(() -> order.add(number));
+      } else {
+        worker.schedule(() -> order.add(number));
+      }
       if (i % 1000 == 0) {
         loop = newLoop();
         environment.offerEventLoop(loop);
