@@ -529,6 +529,7 @@ public final class Mailbox
     node.recorder().status(now);
   }
 
+  @Override
   public NodeStatus status() {
     // A result reaches its caller before the Raft thread learns that it was applied.
     long applied = appliedIndex.getAsLong();
