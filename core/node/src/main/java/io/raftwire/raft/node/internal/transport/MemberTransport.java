@@ -78,7 +78,6 @@ public final class MemberTransport implements HostTransport {
                 config.electionTimeout()));
     connection =
         new Connection(created, RaftBinding.bind(replica.raft(), created, INBOUND_MESSAGES));
-    created.shareEventLoop().ifPresent(config.environment()::offerEventLoop);
     return created;
   }
 
