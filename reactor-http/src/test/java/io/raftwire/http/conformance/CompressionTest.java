@@ -79,8 +79,10 @@ class CompressionTest {
         TestHost b = new TestHost(2);
         TcpProxy proxy = new TcpProxy(a.url().port())) {
       Collection<GroupMessage> received = b.receive();
+      // If a dialled first, b would learn the direct URL from that request, and bypass the proxy.
+      HostPeer throughProxy = b.transport.addPeer(a.id, PeerUrls.of(proxy.url()));
       HostPeer peer = a.add(b);
-      TestHost.awaitConnected(peer, b.transport.addPeer(a.id, PeerUrls.of(proxy.url())));
+      TestHost.awaitConnected(peer, throughProxy);
       APPENDS.forEach(append -> peer.send(TestHost.of(7, append)));
 
       Await.until("all have arrived", () -> received.size() == APPENDS.size());
