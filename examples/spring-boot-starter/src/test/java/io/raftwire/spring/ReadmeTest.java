@@ -18,6 +18,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,9 +69,15 @@ class ReadmeTest {
   }
 
   @AfterEach
-  void stop() throws InterruptedException {
+  void stop() throws IOException, InterruptedException {
     for (Process process : processes) {
       process.destroyForcibly().waitFor();
+    }
+    // The directory is deleted, and a failure could not be explained without the logs.
+    try (DirectoryStream<Path> logs = Files.newDirectoryStream(project, "*.log")) {
+      for (Path log : logs) {
+        System.out.println(log.getFileName() + ":\n" + Files.readString(log));
+      }
     }
   }
 
@@ -178,7 +185,10 @@ class ReadmeTest {
 
   private static HttpResponse<String> send(String method, String url) throws Exception {
     return HTTP.send(
-        HttpRequest.newBuilder(URI.create(url)).method(method, BodyPublishers.noBody()).build(),
+        HttpRequest.newBuilder(URI.create(url))
+            .timeout(Duration.ofMinutes(1))
+            .method(method, BodyPublishers.noBody())
+            .build(),
         BodyHandlers.ofString());
   }
 
