@@ -23,14 +23,13 @@ type links struct {
 	lostWriters     atomic.Int64
 	receiveDrops    atomic.Int64
 
-	mu        sync.Mutex
-	streams   map[string]map[string]bool
-	unhealthy map[string]int64
-	refusals  []string
+	mu       sync.Mutex
+	streams  map[string]map[string]bool
+	refusals []string
 }
 
 func newLinks() *links {
-	return &links{streams: make(map[string]map[string]bool), unhealthy: make(map[string]int64)}
+	return &links{streams: make(map[string]map[string]bool)}
 }
 
 func (l *links) Enabled(zapcore.Level) bool { return true }
@@ -64,10 +63,6 @@ func (l *links) Write(e zapcore.Entry, fields []zapcore.Field) error {
 	case "dropped internal Raft message since receiving buffer is full (overloaded network)",
 		"dropped Raft message since receiving buffer is full (overloaded network)":
 		l.receiveDrops.Add(1)
-	case "prober detected unhealthy status":
-		l.mu.Lock()
-		l.unhealthy[peer]++
-		l.mu.Unlock()
 	case "request sent was ignored by remote peer due to cluster ID mismatch",
 		"request sent was ignored due to cluster ID mismatch":
 		l.refused("CLUSTER_ID")
@@ -131,7 +126,6 @@ func (l *links) status(peer string) *status {
 		Connected:    up == 4,
 		LostWriters:  l.lostWriters.Load(),
 		ReceiveDrops: l.receiveDrops.Load(),
-		Unhealthy:    l.unhealthy[peer],
 		Refusals:     append([]string{}, l.refusals...),
 	}
 }

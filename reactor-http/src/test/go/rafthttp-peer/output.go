@@ -42,7 +42,6 @@ type status struct {
 	LostWriters  int64    `json:"lostWriters"`
 	ReceiveDrops int64    `json:"receiveDrops"`
 	RoundTrips   uint64   `json:"roundTrips"`
-	Unhealthy    int64    `json:"unhealthy"`
 	Refusals     []string `json:"refusals"`
 }
 

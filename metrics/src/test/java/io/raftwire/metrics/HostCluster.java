@@ -37,7 +37,7 @@ final class HostCluster {
   Mono<Void> start() {
     Flux<MeteredHost> all = Flux.fromIterable(hosts);
     return all.flatMap(host -> host.raft.start())
-        .then(hosts.get(0).raft.found())
+        .then(hosts.get(0).raft.found().retryWhen(AFTER_PAUSE))
         .thenMany(Flux.range(0, GROUPS))
         .flatMap(group -> all.flatMap(host -> host.raft.createGroup(group).retryWhen(AFTER_PAUSE)))
         .then();

@@ -22,7 +22,6 @@ import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.Snapshot;
 import io.raftwire.raftpb.SnapshotMetadata;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -79,16 +78,18 @@ class RequestObservationTest {
       one.addPeer(TWO, PeerUrls.of(urls.get(1)));
       two.addPeer(ONE, PeerUrls.of(urls.get(0)));
       two.inbound().subscribe();
-      two.start().then(one.start()).block(Duration.ofSeconds(10));
-      one.sendSnapshot(snapshot()).block(Duration.ofSeconds(10));
-      await("the POST of a message").until(() -> ended.contains("2 pipeline none"));
+      two.start().then(one.start()).block(Readings.WAIT);
+      one.sendSnapshot(snapshot()).block(Readings.WAIT);
+      await("the POST of a message")
+          .atMost(Readings.WAIT)
+          .until(() -> ended.contains("2 pipeline none"));
       // No snapshot store is configured, so the snapshot is rejected.
       one.sendSnapshot(snapshot(), Mono.empty())
           .onErrorResume(refused -> Mono.empty())
-          .block(Duration.ofSeconds(10));
+          .block(Readings.WAIT);
       assertThat(ended).anyMatch(request -> request.startsWith("2 snapshot refused"));
     } finally {
-      Mono.when(one.stop(), two.stop()).block(Duration.ofSeconds(20));
+      Mono.when(one.stop(), two.stop()).block(Readings.WAIT);
     }
   }
 
@@ -100,6 +101,7 @@ class RequestObservationTest {
     return RaftHttpTransport.create(
         RaftHttpConfig.builder(id, ClusterId.of(0x1000))
             .listenUrls(PeerUrls.of(url))
+            .linkTimeout(Readings.WAIT)
             .recorder(recorder())
             .build());
   }

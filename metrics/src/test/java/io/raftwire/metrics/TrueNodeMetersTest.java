@@ -242,15 +242,18 @@ class TrueNodeMetersTest {
               .build());
       kills.add(nodes.get(i).kill());
     }
-    Flux.fromIterable(nodes).flatMap(RaftNode::start).then(nodes.get(0).found()).block(WAIT);
+    Flux.fromIterable(nodes)
+        .flatMap(RaftNode::start)
+        .then(nodes.get(0).found().retryWhen(AFTER_PAUSE))
+        .block(WAIT);
     Readings own = meters.get(0);
     eventually(() -> meters.get(2).of("raftwire.node.clock.offset").isEqualTo(-70));
     eventually(() -> own.of("raftwire.node.clock.offset").isZero());
-    nodes.get(0).propose("").block(WAIT);
+    nodes.get(0).propose("").retryWhen(AFTER_PAUSE).block(WAIT);
 
     seconds.addAndGet(-600);
     eventually(() -> own.of("raftwire.node.time.ahead").isCloseTo(600, within(70.0)));
-    nodes.get(0).resetTime().block(WAIT);
+    nodes.get(0).resetTime().retryWhen(AFTER_PAUSE).block(WAIT);
     eventually(() -> own.of("raftwire.node.time.ahead").isZero());
 
     nodes.subList(1, 3).forEach(node -> node.kill().block(WAIT));

@@ -94,8 +94,8 @@ class TrueTransportMetersTest {
     eventually(() -> one.of("raftwire.opened.streams").isEqualTo(4));
     eventually(() -> two.of("raftwire.opened.streams").isEqualTo(4));
     long connected = System.nanoTime();
-    one.of("raftwire.peer.active").isOne();
-    one.of("etcd_network_active_peers").isOne();
+    eventually(() -> one.of("raftwire.peer.active").isOne());
+    eventually(() -> one.of("etcd_network_active_peers").isOne());
 
     List<Message> appends = appends(10);
     List<Message> received = new CopyOnWriteArrayList<>();
@@ -399,7 +399,7 @@ class TrueTransportMetersTest {
 
     writeCertificate(pem, 60);
     eventually(() -> assertExpiresIn(60));
-    one.of("raftwire.certificate.reloads", "outcome", "success").isOne();
+    eventually(() -> one.of("raftwire.certificate.reloads", "outcome", "success").isOne());
     // A reload that overlaps the move reads the old certificate and the new key, and fails.
     double failures = one.value("raftwire.certificate.reloads", "outcome", "failure");
     assertThat(failures).isLessThanOrEqualTo(1);

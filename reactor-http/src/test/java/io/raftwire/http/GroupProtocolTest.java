@@ -27,6 +27,7 @@ import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrl;
 import io.raftwire.RaftwireException;
 import io.raftwire.TransportRecorder;
+import io.raftwire.http.server.testkit.Member;
 import io.raftwire.http.server.testkit.Ports;
 import io.raftwire.http.server.testkit.RawClient;
 import io.raftwire.http.server.testkit.RawServer;
@@ -591,7 +592,8 @@ class GroupProtocolTest {
   @Test
   @Tag("long")
   void anExchangeWithoutKeepalivesIsClosed() throws IOException {
-    bind(RaftHttpClientPort.builder(ANY_PORT).timeout(Duration.ofMillis(200)));
+    // The port waits for the request for twice this time.
+    bind(RaftHttpClientPort.builder(ANY_PORT).timeout(Member.MAX_DELAY.dividedBy(2)));
     String head = "POST /exchange HTTP/1.1\r\nHost: a\r\n" + FRAMES + "Content-Length: 999\r\n\r\n";
     try (RawClient client = RawClient.connect(url.port())) {
       client.write(head.getBytes(UTF_8));
@@ -728,7 +730,8 @@ class GroupProtocolTest {
 
   @Test
   void aQuietWatchHasKeepalives() throws IOException {
-    bind(RaftHttpClientPort.builder(ANY_PORT).timeout(Duration.ofMillis(200)));
+    // The port waits for the request for twice this time.
+    bind(RaftHttpClientPort.builder(ANY_PORT).timeout(Member.MAX_DELAY.dividedBy(2)));
     service = any -> Flux.just(ok("v")).concatWith(Mono.never());
     try (RawClient client = RawClient.connect(url.port())) {
       client.write(http("POST /groups/7/watch", JSON, "q"));

@@ -81,9 +81,10 @@ class BackPressureTest {
 
   @Test
   @Tag("long")
+  @Timeout(120)
   void aSubscriberPausedLongerThanAllTimeoutsLosesNothing() {
     // The receiver's link heartbeats show that it is alive, and may be two thirds of this late.
-    Duration timeout = Member.MAX_DELAY;
+    Duration timeout = Member.MAX_DELAY.multipliedBy(3).dividedBy(2);
     sender = create(3, config -> config.linkTimeout(timeout));
     receiver = create(4, config -> config.linkTimeout(timeout));
     RaftwirePeer.join(sender, receiver);
@@ -92,6 +93,7 @@ class BackPressureTest {
     long end = System.nanoTime() + timeout.toNanos() * 9 / 4;
     Await.until(
         "the sender has run long enough",
+        Duration.ofMinutes(1),
         () -> {
           while (sender.send(bulk(sent.get(), 5_000))) {
             sent.incrementAndGet();
@@ -302,7 +304,7 @@ class BackPressureTest {
     toOne.flow();
     toOther.flow();
     Await.until("connected again", () -> one.connected(other.id()) && other.connected(one.id()));
-    assertThat(one.activePeers()).isEqualTo(1);
+    Await.until("active again", () -> one.activePeers() == 1);
   }
 
   @Test

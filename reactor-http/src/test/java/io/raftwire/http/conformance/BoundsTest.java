@@ -13,6 +13,7 @@ import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.SendOutcome;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.server.testkit.ApplicationServer;
+import io.raftwire.http.server.testkit.Member;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
@@ -32,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import reactor.netty.resources.LoopResources;
 
 /** The limits on capacity, connections and time. */
-@Timeout(30)
+@Timeout(60)
 class BoundsTest {
 
   private static final MemberId ME = MemberId.of(1);
@@ -195,7 +196,7 @@ class BoundsTest {
     http.send(
         RawRequest.stream("message", PEER, ME).header("X-Filler", "x".repeat(10_000)).toString());
     assertThat(http.head().status()).isEqualTo(431);
-    assertThat(http.closedWithin(5_000)).isTrue();
+    assertThat(http.closedWithin(8_000)).isTrue();
     assertThat(connect().send(RawRequest.stream("message", PEER, ME).toString()).head().status())
         .isEqualTo(200);
   }
@@ -249,10 +250,12 @@ class BoundsTest {
               }
             });
     closeables.add(server);
-    start(server.url(), config -> config.linkTimeout(Duration.ofSeconds(2)));
+    start(server.url(), config -> config.linkTimeout(Member.MAX_DELAY));
     Await.until("dialled", () -> server.dials("/raft/stream/" + type).size() == 1);
     Await.during(
-        "it stays", Duration.ofSeconds(3), () -> server.dials("/raft/stream/" + type).size() == 1);
+        "it stays",
+        Member.MAX_DELAY.plusSeconds(2),
+        () -> server.dials("/raft/stream/" + type).size() == 1);
     assertThat(member.received()).isEmpty();
   }
 

@@ -5,6 +5,7 @@ package io.raftwire.http.conformance;
 import static io.raftwire.http.conformance.TestHost.BOUND;
 import static io.raftwire.http.server.testkit.Retries.AFTER_PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.GroupRequest;
@@ -33,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
@@ -201,7 +203,14 @@ class ForwardingTest {
 
       assertThat(hosts.get(3).group(7).propose("a", 1L).block(wait)).isEqualTo(1);
       assertThat(group.propose("a", 1L).block(wait)).isEqualTo(1);
-      MemberId leader = hosts.get(0).replica(7).orElseThrow().status().leader().orElseThrow();
+      // A pause of the machine may have started an election.
+      MemberId leader =
+          await()
+              .atMost(wait)
+              .until(
+                  () -> hosts.get(0).replica(7).flatMap(node -> node.status().leader()),
+                  Optional::isPresent)
+              .orElseThrow();
       Mono<Void> kill = hosts.get((int) RaftHost.hostOf(leader).value() - 1).kill();
       List<Long> results =
           Flux.range(0, 600)

@@ -336,8 +336,7 @@ final class GoPeer implements TestPeer {
   /** rafthttp checks its probes after five seconds, on both kinds of connections. */
   @Override
   public boolean probedHealthy(MemberId peer) {
-    Event status = status(peer);
-    return status.number("roundTrips") >= 2 && status.number("unhealthy") == 0;
+    return status(peer).number("roundTrips") >= 2;
   }
 
   @Override

@@ -21,7 +21,7 @@ class GoRaftwireTest extends TransportConformanceTest {
 
   @Override
   TestPeer newRight(TestPeer.Spec spec) {
-    return new RaftwirePeer(spec);
+    return new RaftwirePeer(spec, RaftwirePeer::besideEtcd);
   }
 
   /**

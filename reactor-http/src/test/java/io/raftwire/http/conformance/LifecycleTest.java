@@ -37,15 +37,16 @@ class LifecycleTest {
 
   @Test
   void stoppingLeavesNoThreadAndNoSocket() throws IOException {
-    RaftwirePeer one = RaftwirePeer.create(0x51);
+    // A stop that waited for one of these timeouts would exceed the bound of RaftwirePeer.stop.
+    Duration never = Duration.ofHours(1);
+    RaftwirePeer one =
+        new RaftwirePeer(0x51, config -> config.linkTimeout(never).drainTimeout(never));
     RaftwirePeer other = RaftwirePeer.create(0x52);
     RaftwirePeer.join(one, other);
     one.send(TestMessages.numbered(one.id(), other.id(), 1));
     Await.until("traffic", () -> other.receivedCount() == 1);
     assertThat(threads("raftwire-51")).isNotEmpty();
-    long began = System.nanoTime();
     one.stop();
-    assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(5));
     Await.until("its threads are gone", () -> threads("raftwire-51").isEmpty());
     assertThat(Sockets.established(one.port())).isZero();
     try (ServerSocket again = new ServerSocket(one.port(), 1, InetAddress.getLoopbackAddress())) {
@@ -80,15 +81,13 @@ class LifecycleTest {
               peer.stop();
             })
         .expectComplete()
-        .verify(Duration.ofSeconds(5));
+        .verify(TestHost.BOUND);
     assertThat(peer.offer(TestMessages.numbered(peer.id(), peer.id(), 1)))
         .isEqualTo(SendOutcome.STOPPED);
-    StepVerifier.create(peer.transport().inbound().then())
-        .expectComplete()
-        .verify(Duration.ofSeconds(5));
+    StepVerifier.create(peer.transport().inbound().then()).expectComplete().verify(TestHost.BOUND);
     StepVerifier.create(peer.transport().deliveries(Selection.PROPOSALS).then())
         .expectComplete()
-        .verify(Duration.ofSeconds(5));
+        .verify(TestHost.BOUND);
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.PeerUrls;
 import io.raftwire.SendOutcome;
+import io.raftwire.http.server.testkit.Member;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.raftpb.Message;
 import java.nio.file.Path;
@@ -246,7 +247,7 @@ class LinkIsolationTest {
   @Tag("long")
   void aWriterAdoptsItsReadersTimeoutAndAHalfOpenStreamIsReplaced() {
     try (TestHost patient = new TestHost(1);
-        TestHost eager = new TestHost(2, config -> config.electionTimeout(Duration.ofSeconds(1)));
+        TestHost eager = new TestHost(2, config -> config.electionTimeout(Member.MAX_DELAY));
         TcpProxy proxy = new TcpProxy(patient.url().port())) {
       TestHost.awaitConnected(eager.transport.addPeer(patient.id, PeerUrls.of(proxy.url())));
       TestRecorder.PeerRecords records = patient.recorder.peer(eager.id);
@@ -255,6 +256,7 @@ class LinkIsolationTest {
 
       Await.until(
           "it is replaced",
+          Duration.ofSeconds(40),
           () -> records.closedFor(PeerChannel.MSGAPP, Direction.SEND).contains(Reason.REPLACED));
       assertThat(records.closedFor(PeerChannel.MESSAGE, Direction.SEND)).isEmpty();
     }

@@ -22,6 +22,7 @@ import io.raftwire.SendOutcome;
 import io.raftwire.TransportEvent;
 import io.raftwire.TransportStoppedException;
 import io.raftwire.UnknownPeerException;
+import io.raftwire.http.server.testkit.Member;
 import io.raftwire.raftpb.MessageType;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,9 +82,10 @@ class MultiplexTest {
 
   @Test
   @Tag("long")
+  @Timeout(120)
   void subscribersWithoutDemandPauseThePublishersOnOtherHostsAndLoseNothing() {
     int count = 1000;
-    Duration linkTimeout = Duration.ofSeconds(1);
+    Duration linkTimeout = Member.MAX_DELAY;
     ByteString data = bytes(64 << 10);
     try (TestHost c = new TestHost(3, 2 << 20, config -> config.linkTimeout(linkTimeout));
         TestHost d = new TestHost(4, 2 << 20, config -> config.linkTimeout(linkTimeout))) {

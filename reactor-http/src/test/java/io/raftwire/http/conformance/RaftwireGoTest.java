@@ -32,7 +32,7 @@ class RaftwireGoTest extends TransportConformanceTest {
 
   @Override
   TestPeer newLeft(TestPeer.Spec spec) {
-    return new RaftwirePeer(spec, config -> config.compression(true));
+    return new RaftwirePeer(spec, config -> RaftwirePeer.besideEtcd(config).compression(true));
   }
 
   @Override

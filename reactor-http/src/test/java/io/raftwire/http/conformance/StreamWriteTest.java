@@ -34,7 +34,7 @@ import reactor.core.publisher.Flux;
 import reactor.netty.resources.LoopResources;
 
 /** The writing side of streams, as a peer sees it that reads the bytes by hand. */
-@Timeout(30)
+@Timeout(60)
 class StreamWriteTest {
 
   private static final MemberId ME = MemberId.of(1);
@@ -376,7 +376,7 @@ class StreamWriteTest {
     start();
     RawHttp http = open("msgapp");
     http.send("x".getBytes(StandardCharsets.US_ASCII));
-    assertThat(http.closedWithin(5_000)).isTrue();
+    assertThat(http.closedWithin(8_000)).isTrue();
     Await.until(
         "the stream ended",
         () ->
@@ -484,7 +484,7 @@ class StreamWriteTest {
     }
     open("message");
     Await.until("the first one is closed", () -> connectionsOfMember() == 1);
-    assertThat(first.closedWithin(5_000)).isTrue();
+    assertThat(first.closedWithin(15_000)).isTrue();
   }
 
   private long connectionsOfMember() {

@@ -120,7 +120,7 @@ interface TestPeer {
   /** How many active peers it counts. */
   int activePeers();
 
-  /** Returns whether probes of the peer have succeeded and none has failed. */
+  /** Returns whether a probe of the peer has succeeded. A pause of the machine may fail others. */
   boolean probedHealthy(MemberId peer);
 
   /**

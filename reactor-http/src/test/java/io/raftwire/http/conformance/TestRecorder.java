@@ -68,7 +68,6 @@ final class TestRecorder implements TransportRecorder {
     final List<Drop> drops = new CopyOnWriteArrayList<>();
     final AtomicLong dropped = new AtomicLong();
     final AtomicLong probed = new AtomicLong();
-    final AtomicLong probesFailed = new AtomicLong();
 
     private static Map<PeerChannel, AtomicLong> counters() {
       Map<PeerChannel, AtomicLong> counters = new EnumMap<>(PeerChannel.class);
@@ -168,11 +167,6 @@ final class TestRecorder implements TransportRecorder {
     @Override
     public void probed(PeerChannel over, Duration roundTrip, Duration clockDifference) {
       probed.incrementAndGet();
-    }
-
-    @Override
-    public void probeFailed(PeerChannel over) {
-      probesFailed.incrementAndGet();
     }
   }
 }

@@ -59,7 +59,8 @@ class UnixSocketTest {
   @ValueSource(strings = {"unix", "unixs"})
   void everyChannelWorksWithGo(String scheme) throws Exception {
     Certificates ca = new Certificates(directory);
-    TestPeer java = start(new RaftwirePeer(spec(1, hostAndPort(scheme, "127.0.0.1"), ca)));
+    TestPeer.Spec own = spec(1, hostAndPort(scheme, "127.0.0.1"), ca);
+    TestPeer java = start(new RaftwirePeer(own, RaftwirePeer::besideEtcd));
     TestPeer go = start(new GoPeer(spec(2, hostAndPort(scheme, "127.0.0.1"), ca)));
     exchange(java, go);
     Await.until("Go's probes succeed", () -> go.probedHealthy(java.id()));

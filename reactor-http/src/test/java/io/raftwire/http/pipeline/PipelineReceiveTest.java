@@ -395,7 +395,7 @@ class PipelineReceiveTest {
             client.reset();
           } else if (i == 1) {
             client.end();
-            client.patience(5_000);
+            client.patience(8_000);
             assertThat(client.read()).isIn(-1, (int) 'H');
           }
         }

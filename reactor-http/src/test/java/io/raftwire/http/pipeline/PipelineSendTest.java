@@ -43,10 +43,10 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.test.StepVerifier;
 
 /** Tests the requests of the pipeline against a raw socket server. */
-@Timeout(value = 30, unit = TimeUnit.SECONDS)
+@Timeout(value = 60, unit = TimeUnit.SECONDS)
 class PipelineSendTest {
 
-  private static final Duration WAIT = Duration.ofSeconds(10);
+  private static final Duration WAIT = Duration.ofSeconds(20);
 
   @Test
   void aPostMatchesTheRafthttpFormat() throws Exception {
@@ -491,7 +491,7 @@ class PipelineSendTest {
                       release.await();
                       reply.send(204, "", "");
                     }));
-        Member member = Member.start(1, config -> config.drainTimeout(WAIT))) {
+        Member member = Member.start(1, config -> config.drainTimeout(Duration.ofHours(1)))) {
       member.transport().addPeer(MemberId.of(2), PeerUrls.of(peer.url()));
       for (int i = 1; i <= 10; i++) {
         member.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, i));
@@ -501,7 +501,7 @@ class PipelineSendTest {
       member.transport().stop().doFinally(signal -> stopped.countDown()).subscribe();
       assertThat(stopped.await(200, TimeUnit.MILLISECONDS)).as("stopped early").isFalse();
       release.countDown();
-      assertThat(stopped.await(5, TimeUnit.SECONDS)).as("stopped").isTrue();
+      assertThat(stopped.await(20, TimeUnit.SECONDS)).as("stopped").isTrue();
       assertThat(peer.requests("/raft")).hasSize(10);
       assertThat(member.events(TransportEvent.MessagesDropped.class)).isEmpty();
     }

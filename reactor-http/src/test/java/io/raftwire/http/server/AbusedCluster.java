@@ -22,6 +22,7 @@ import io.raftwire.TransportEvent;
 import io.raftwire.TransportFactory;
 import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.http.server.testkit.Member;
 import io.raftwire.http.server.testkit.Ports;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.RaftHost;
@@ -54,7 +55,7 @@ final class AbusedCluster {
   private static final Duration WAIT = Duration.ofSeconds(60);
 
   // Long enough that the load of the test machine causes no election.
-  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration ELECTION_TIMEOUT = Member.MAX_DELAY;
 
   private static final Map<Integer, ClusterId> clusterIds = new ConcurrentHashMap<>();
 

@@ -134,7 +134,7 @@ class ServerTest {
       member.close();
       // The write triggers a reset, after which writing fails. Lingering would take longer.
       await()
-          .atMost(Duration.ofSeconds(5))
+          .atMost(Duration.ofSeconds(8))
           .until(
               () -> {
                 try {
@@ -217,14 +217,16 @@ class ServerTest {
   @ValueSource(ints = {0, 1})
   @Tag("long")
   void aClientThatTricklesAHeadIsDisconnected(int earlierRequests) throws Exception {
-    try (Member member = Member.start(1, config -> config.linkTimeout(Duration.ofSeconds(1)));
+    // The server waits for each head for two link timeouts.
+    Duration timeout = Member.MAX_DELAY.dividedBy(2);
+    try (Member member = Member.start(1, config -> config.linkTimeout(timeout));
         RawClient client = RawClient.connect(member.port())) {
       for (int i = 0; i < earlierRequests; i++) {
         client.request("POST", "/raft", RawClient.peerHeaders(2), GOOD);
         assertThat(client.response().status()).isEqualTo(204);
       }
       await()
-          .atMost(WAIT)
+          .atMost(WAIT.multipliedBy(2))
           .pollInterval(Duration.ofMillis(50))
           .until(
               () -> {

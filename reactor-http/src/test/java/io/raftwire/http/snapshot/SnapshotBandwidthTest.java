@@ -88,9 +88,11 @@ class SnapshotBandwidthTest {
   @ValueSource(booleans = {false, true})
   @Tag("long")
   void theMinimumRateTriggersNoProgressTimeout(boolean fromFile) throws IOException {
-    int rate = 5 * 1024;
-    int bytes = 4 * rate;
-    Duration linkTimeout = Duration.ofSeconds(1);
+    // Both sides wait for progress for two link timeouts.
+    Duration linkTimeout = Member.MAX_DELAY.dividedBy(2);
+    int bytesPerLinkTimeout = 5 * 1024;
+    int rate = (int) Math.ceil(bytesPerLinkTimeout * 1e9 / linkTimeout.toNanos());
+    int bytes = 4 * bytesPerLinkTimeout;
     Path file = Bodies.write(directory.resolve("body"), bytes);
     try (Member sender =
             Member.start(
@@ -104,7 +106,7 @@ class SnapshotBandwidthTest {
               ? sender.transport().sendSnapshot(Sample.snapshot(1, 2, 7), file)
               : sender.transport().sendSnapshot(Sample.snapshot(1, 2, 7), Bodies.flux(bytes));
 
-      assertThat(time(transfer)).isGreaterThan(Duration.ofMillis(3900));
+      assertThat(time(transfer)).isGreaterThan(linkTimeout.multipliedBy(39).dividedBy(10));
       assertThat(Bodies.digest(store.file(7))).isEqualTo(Bodies.digest(bytes));
     }
   }

@@ -25,6 +25,7 @@ import io.raftwire.LinkFailure.Reason;
 import io.raftwire.PeerUrls;
 import io.raftwire.SnapshotStore;
 import io.raftwire.TransportEvent;
+import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.server.testkit.Member;
 import io.raftwire.http.server.testkit.RawClient;
 import io.raftwire.http.server.testkit.Recording;
@@ -59,7 +60,7 @@ import reactor.test.StepVerifier;
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class TlsTest {
 
-  private static final Duration WAIT = Duration.ofSeconds(10);
+  private static final Duration WAIT = Duration.ofSeconds(30);
 
   private static X509Bundle ca;
   private static X509Bundle member;
@@ -142,11 +143,11 @@ class TlsTest {
     PeerTls unchanged = files(member).tls().build();
     Recording recording = new Recording();
     try (Member one =
-            Member.create(1, "https", config -> config.tls(unchanged).recorder(recording))
+            Member.create(1, "https", config -> patient(config).tls(unchanged).recorder(recording))
                 .takingAll()
                 .started();
         Member two =
-            Member.create(2, "https", config -> config.tls(tls).recorder(recording))
+            Member.create(2, "https", config -> patient(config).tls(tls).recorder(recording))
                 .takingAll()
                 .started()) {
       connect(one, two);
@@ -255,8 +256,8 @@ class TlsTest {
         RawClient halfway = RawClient.connect(two.port())) {
       // The record header of a ClientHello that is never sent.
       halfway.write((byte) 22, (byte) 3, (byte) 1, (byte) 1, (byte) 0);
-      assertThat(silent.patience(4_000).isClosed()).isTrue();
-      assertThat(halfway.patience(4_000).isClosed()).isTrue();
+      assertThat(silent.patience(8_000).isClosed()).isTrue();
+      assertThat(halfway.patience(8_000).isClosed()).isTrue();
     }
   }
 
@@ -281,7 +282,7 @@ class TlsTest {
 
   /** Returns the failure that the client reports. */
   private static LinkFailure refused(PeerTls server, PeerTls client) {
-    try (Member one = Member.start(1, config -> config.tls(client));
+    try (Member one = Member.start(1, config -> patient(config).tls(client));
         Member two = tls(2, server, SnapshotStore.refusing())) {
       one.transport().addPeer(two.id(), two.urls());
       await()
@@ -305,9 +306,14 @@ class TlsTest {
   }
 
   private static Member tls(long id, PeerTls tls, SnapshotStore store) {
-    return Member.create(id, "https", config -> config.tls(tls).snapshotStore(store))
+    return Member.create(id, "https", config -> patient(config).tls(tls).snapshotStore(store))
         .takingAll()
         .started();
+  }
+
+  /** The link timeout also limits the handshake, which takes long in a cold JVM. */
+  private static RaftHttpConfig.Builder patient(RaftHttpConfig.Builder config) {
+    return config.linkTimeout(Member.PATIENT_LINK_TIMEOUT);
   }
 
   private Member withLinkTimeout(Duration timeout) throws Exception {

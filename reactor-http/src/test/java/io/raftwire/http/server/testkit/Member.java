@@ -26,7 +26,13 @@ public final class Member implements AutoCloseable {
   public static final Duration WAIT = Duration.ofSeconds(15);
 
   /** How long a test's thread may be delayed on a busy machine. No timeout may expire earlier. */
-  public static final Duration MAX_DELAY = Duration.ofSeconds(4);
+  public static final Duration MAX_DELAY = Duration.ofSeconds(6);
+
+  /**
+   * A link timeout under which no dial, handshake or stream fails for {@link #MAX_DELAY}. The
+   * shortest of their limits is the dial timeout, which is two fifths of it.
+   */
+  public static final Duration PATIENT_LINK_TIMEOUT = MAX_DELAY.multipliedBy(5).dividedBy(2);
 
   private final RaftHttpTransport transport;
   private final Queue<Message> inbound = new ConcurrentLinkedQueue<>();
