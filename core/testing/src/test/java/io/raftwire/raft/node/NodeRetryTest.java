@@ -354,6 +354,18 @@ class NodeRetryTest extends ClusterFixture {
     assertFails(stopped.proposeAll(numbers(1000)).then(), RequestException.Reason.NOT_RUNNING);
   }
 
+  // The results thread reports the termination while the caller is still subscribing.
+  @Test
+  void everyStreamOfAStoppedNodeFails() {
+    cluster.start(1);
+    RaftNode<Long, Long, Sum> stopped = node(1);
+    cluster.stop(1);
+
+    for (int i = 0; i < 10_000; i++) {
+      assertFails(stopped.proposeAll(numbers(1000)).then(), RequestException.Reason.NOT_RUNNING);
+    }
+  }
+
   @Test
   void aStreamEmitsAllResultsBeforeItFailsWithARejection() {
     cluster.start(1);

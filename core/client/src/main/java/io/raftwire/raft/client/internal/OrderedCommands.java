@@ -5,6 +5,7 @@ package io.raftwire.raft.client.internal;
 import io.raftwire.GroupRequest;
 import io.raftwire.GroupResponse;
 import io.raftwire.GroupResponse.Status;
+import io.raftwire.internal.TakeUntil;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -112,7 +113,7 @@ final class OrderedCommands {
             rejected.asMono(),
             stopped.publishOn(results).doOnSuccess(none -> last = Mono.just(STOPPED)));
     return requests
-        .takeUntilOther(end)
+        .transform(TakeUntil.other(end))
         .doOnError(error -> last = Mono.error(error))
         .onErrorComplete()
         .concatMap(this::add, 0)

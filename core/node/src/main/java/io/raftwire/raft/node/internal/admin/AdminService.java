@@ -13,6 +13,7 @@ import io.raftwire.RaftwireException;
 import io.raftwire.TransportFactory;
 import io.raftwire.internal.CorruptedDataException;
 import io.raftwire.internal.LogLimiter;
+import io.raftwire.internal.TakeUntil;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.Membership;
 import io.raftwire.raft.node.Move;
@@ -391,7 +392,7 @@ public final class AdminService {
                     config.scheduler(Environment.Pool.RAFT, 0))
                 .thenReturn(keepalive)
                 .repeat())
-        .takeUntilOther(terminating.materialize())
+        .transform(TakeUntil.other(terminating.materialize()))
         .concatWith(
             Mono.fromSupplier(() -> failure(new RaftwireException("the member is stopping"))))
         .takeUntil(response -> !response.getMore());
