@@ -167,7 +167,7 @@ class SimulationTest {
       if (value + amount < 0) {
         throw new CommandRejectedException("insufficient funds");
       }
-      index = context.index();
+      index = context.position();
       value += amount;
       return value;
     }

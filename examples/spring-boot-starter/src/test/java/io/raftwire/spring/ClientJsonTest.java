@@ -46,7 +46,7 @@ class ClientJsonTest {
 
     @Override
     public Result apply(Add add, Context context) {
-      state().put(add.job(), context.index());
+      state().put(add.job(), context.position());
       return query(new Size());
     }
 

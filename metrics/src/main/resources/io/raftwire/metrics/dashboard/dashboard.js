@@ -299,7 +299,7 @@ function raftCharts() {
   const mean = name => ({meters}) => [{label: 'mean', values: meters.means(name)}].filter(recorded);
   return grid('thirds',
     chart('Proposals', perSecond, ({meters, isHost}) => [
-      {label: 'committed', values: isHost ? meters.rates(COMMITTED) : meters.advance(COMMITTED)},
+      {label: 'committed entries', values: isHost ? meters.rates(COMMITTED) : meters.advance(COMMITTED)},
       {label: 'local', color: 2, values: meters.rates('raftwire.node.proposal.duration.count')},
       {label: 'failed', color: 4, values: meters.rates('etcd.server.proposals.failed')}]),
     chart('Proposal latency', seconds, mean('raftwire.node.proposal.duration'), {sparse: true}),

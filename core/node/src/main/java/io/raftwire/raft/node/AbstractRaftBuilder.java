@@ -202,7 +202,7 @@ public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B
 
   /**
    * Sets how many of the latest request ids the cluster remembers, at about 200 bytes of heap each.
-   * Each log entry carries its proposer's value, so all members expire the same ids. The ids of
+   * Each command carries its proposer's value, so all members expire the same ids. The ids of
    * handles and clients are also limited by {@link #memoryBytes}, of which all groups together may
    * use as much again. A group keeps fewer beyond its share, but at least 1,000, and logs that.
    * Default 100,000.
@@ -212,9 +212,12 @@ public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B
     return self();
   }
 
-  /** Sets the number of applied entries that triggers a snapshot. Default 100,000. */
-  public B snapshotCount(long entries) {
-    this.snapshotCount = atLeast(1, "snapshotCount", entries);
+  /**
+   * Sets the number of applied commands and other entries that triggers a snapshot. Default
+   * 100,000.
+   */
+  public B snapshotCount(long commands) {
+    this.snapshotCount = atLeast(1, "snapshotCount", commands);
     return self();
   }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>A copy of the state machine that {@linkplain #replay replays} these in order goes through
  * the same states as the replica's.</b> It must start from the state before the first one.
  *
- * @param index the index of its log entry
+ * @param position the {@link StateMachine.Context#position} of the call
  * @param term the term of its log entry
  * @param time the {@link StateMachine.Context#time} of the call
  * @param command the decoded command; empty for a call of {@link StateMachine#onDeadline}
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     from the log
  */
 public record Applied<C, R extends @Nullable Object>(
-    long index, long term, Instant time, Optional<C> command, @Nullable R result) {
+    long position, long term, Instant time, Optional<C> command, @Nullable R result) {
 
   /**
    * Repeats the call on another state machine, and flushes it, on the calling thread.
@@ -29,7 +29,7 @@ public record Applied<C, R extends @Nullable Object>(
    * @throws Exception whatever that state machine throws
    */
   public void replay(StateMachine<? super C, ?> mirror) throws Exception {
-    StateMachine.Context context = new StateMachine.Context(index, term, time, false);
+    StateMachine.Context context = new StateMachine.Context(position, term, time, false);
     if (command.isPresent()) {
       mirror.apply(command.get(), context);
     } else {

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  * are applied. The log is compacted after {@link #sync}; a snapshot is written only when a member
  * or the application needs one.
  *
- * <p>The store must record {@link StateMachine.Context#index} atomically with the changes of each
- * command and of each {@link #onDeadline} call, include it in snapshots, and replace itself
+ * <p>The store must record {@link StateMachine.Context#position} atomically with the changes of
+ * each command and of each {@link #onDeadline} call, include it in snapshots, and replace itself
  * atomically in {@link #restore}. It may make whole commands durable at any time, and must do so in
- * {@link #sync}. A rejected command need not record its index.
+ * {@link #sync}. A rejected command need not record its position.
  *
  * <p>A snapshot may hard-link the files that the store never changes. The node computes their
  * checksums when it takes the snapshot, so the writer should verify them with the store's own. If a
@@ -35,7 +35,7 @@ public interface DurableStateMachine<C, R extends @Nullable Object> extends Stat
    * on its directory.
    *
    * @param directory an existing directory inside the node's, reserved for the store
-   * @return the index of the last command in the store, or 0 if there is none
+   * @return the position of the last command in the store, or 0 if there is none
    * @throws Exception fails {@link RaftNode#start}; {@link #close} is then not called
    */
   long open(Path directory) throws Exception;

@@ -14,8 +14,10 @@ import java.util.Optional;
  *     timeout, or the leader has had none with a quorum. A member of a foreign cluster names the
  *     leader that Raft remembers, as etcd does.
  * @param term its current term
- * @param commitIndex the highest index that it knows to be committed
- * @param appliedIndex the highest index that it has applied
+ * @param commitIndex the highest index that it knows to be committed. It covers all results of this
+ *     member, so another one sees those commands after {@link RaftReplica#awaitApplied}.
+ * @param appliedIndex the highest index whose commands it has all applied. A result may precede the
+ *     later commands of its entry.
  * @param condition whether reads and writes through this member would succeed now, or why not
  * @param readyToLead whether it is the leader, has applied all entries of earlier terms, and does
  *     not lead merely as a last resort with {@linkplain RaftNodeBuilder#priority priority} 0

@@ -160,7 +160,10 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    */
   Mono<Long> readIndex();
 
-  /** Completes when this member has applied an index, or fails after the request timeout. */
+  /**
+   * Completes when this member has applied the entry at an index, or fails after the request
+   * timeout. {@link Positions#entryIndex} returns the index of a command.
+   */
   Mono<Void> awaitApplied(long index);
 
   /**
@@ -172,7 +175,7 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    * <p>The state machine never waits for a subscriber. The commands that a subscriber has not
    * received are queued, up to a quarter of {@code memoryBytes} on a node and a sixteenth on a
    * host, but at least 1 MiB. Beyond that they are dropped, and the flux fails with a {@link
-   * SlowSubscriberException}, even without demand. Pass its index to {@link #applied(long)} to
+   * SlowSubscriberException}, even without demand. Pass its position to {@link #applied(long)} to
    * resume.
    *
    * <p>The flux terminates like {@link #onTermination}. It fails with a {@link CompactedException}
@@ -181,9 +184,9 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
   Flux<Applied<C, R>> applied();
 
   /**
-   * Returns the commands and deadlines that {@link #applied()} emits, from an index on, and
+   * Returns the commands and deadlines that {@link #applied()} emits, from a position on, and
    * continues with those that are applied later. They are read from the log on demand, so they have
-   * no results. The indexes, terms and times are the same on every member.
+   * no results. The positions, terms and times are the same on every member.
    *
    * <p>The flux fails with a {@link CompactedException} if this member no longer has the next
    * command; read the state instead. That applies to commands that were compacted, and to those
@@ -192,10 +195,10 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    * {@link #applied()} can queue. The flux fails with a {@link RequestException} unless the node is
    * running.
    *
-   * @param fromIndex at least 1; usually {@link SlowSubscriberException#resumeIndex}, or the index
-   *     of the last command that was processed plus one
+   * @param fromPosition at least 1; usually {@link SlowSubscriberException#resumePosition}, or the
+   *     position of the last command that was processed plus one
    */
-  Flux<Applied<C, @Nullable Void>> applied(long fromIndex);
+  Flux<Applied<C, @Nullable Void>> applied(long fromPosition);
 
   /**
    * Subscribes to a job whenever this member becomes {@link NodeStatus#readyToLead}, and cancels it

@@ -9,23 +9,23 @@ public final class SlowSubscriberException extends RaftwireException {
 
   private static final long serialVersionUID = 1L;
 
-  private final long resumeIndex;
+  private final long resumePosition;
 
-  /** Creates an exception, given the index of the first command that was not delivered. */
-  public SlowSubscriberException(long resumeIndex) {
+  /** Creates an exception, given the position of the first command that was not delivered. */
+  public SlowSubscriberException(long resumePosition) {
     super(
         "the subscriber of applied() has fallen too far behind; resume with applied("
-            + resumeIndex
+            + resumePosition
             + ")");
-    this.resumeIndex = resumeIndex;
+    this.resumePosition = resumePosition;
   }
 
   /**
-   * Returns the index of the first command that was not delivered, for {@link
+   * Returns the position of the first command that was not delivered, for {@link
    * RaftReplica#applied(long)}. An operator with a queue, such as {@code publishOn}, may drop
    * earlier commands when it receives this error. Catch the error before such an operator.
    */
-  public long resumeIndex() {
-    return resumeIndex;
+  public long resumePosition() {
+    return resumePosition;
   }
 }

@@ -52,7 +52,7 @@ public interface StateMachine<C, R extends @Nullable Object> {
 
   /**
    * Handles the deadlines that are due by {@link Context#time}, and removes them from the state. It
-   * is called on every member at the same index, and only if {@link #nextDeadline} is not after
+   * is called on every member at the same position, and only if {@link #nextDeadline} is not after
    * that time. It must be deterministic, like {@link #apply}.
    *
    * <p>The leader appends an entry for this call, usually within a heartbeat interval after the
@@ -93,7 +93,7 @@ public interface StateMachine<C, R extends @Nullable Object> {
   void restore(Path snapshot) throws Exception;
 
   /**
-   * The log entry of a command or a deadline.
+   * The place of a command or a deadline in the log.
    *
    * <p><b>The time is the same on every member and in every replay, and only {@link
    * RaftNode#resetTime} sets it back.</b> It follows the wall clocks of a majority of the voters,
@@ -104,16 +104,17 @@ public interface StateMachine<C, R extends @Nullable Object> {
    * <p>For example, a client asks for a lock that expires after ten seconds. It holds the lock for
    * ten seconds from when it sent the request, less any forward jump. The client cannot see such a
    * jump, and may itself be paused. So the expiry only guarantees that others get their turn. To
-   * exclude a former holder, give each holder the {@code index} as a fencing token, and have the
+   * exclude a former holder, give each holder the {@code position} as a fencing token, and have the
    * resource refuse a token that is lower than one that it has seen.
    *
-   * @param index its index, at least 1 and increasing, with gaps for other entries
-   * @param term its term
+   * @param position unique in the group, positive, and increasing with gaps. It is the same on
+   *     every member, and needs 64 bits. It is not a log index; see {@link Positions}.
+   * @param term the term of its entry
    * @param time its time, in whole milliseconds; {@link Instant#EPOCH} in a foreign cluster
    * @param awaited whether a caller on this member waits for the result. It differs between
    *     members, so it must not affect the state.
    */
-  record Context(long index, long term, Instant time, boolean awaited) {}
+  record Context(long position, long term, Instant time, boolean awaited) {}
 
   /** Writes a captured state on the snapshot thread, while commands continue to be applied. */
   @FunctionalInterface

@@ -18,9 +18,9 @@ import java.util.PriorityQueue;
 class Alarms implements StateMachine<Long, Long> {
 
   private final PriorityQueue<Long> pending = new PriorityQueue<>();
-  // For each alarm that has fired: the index, the deadline and the time.
+  // For each alarm that has fired: the position, the deadline and the time.
   private final List<String> fired = new ArrayList<>();
-  long index;
+  long position;
 
   @Override
   public Long apply(Long delay, Context context) throws IOException {
@@ -39,12 +39,12 @@ class Alarms implements StateMachine<Long, Long> {
   // One alarm per call, so that the leader has to append further entries.
   @Override
   public void onDeadline(Context context) throws IOException {
-    fired.add(context.index() + " " + pending.remove() + " " + context.time().toEpochMilli());
+    fired.add(context.position() + " " + pending.remove() + " " + context.time().toEpochMilli());
     changed(context);
   }
 
   void changed(Context context) throws IOException {
-    index = context.index();
+    position = context.position();
   }
 
   List<String> fired() {
@@ -58,7 +58,7 @@ class Alarms implements StateMachine<Long, Long> {
   }
 
   List<String> lines() {
-    List<String> lines = new ArrayList<>(List.of(Long.toString(index)));
+    List<String> lines = new ArrayList<>(List.of(Long.toString(position)));
     pending.forEach(deadline -> lines.add(deadline.toString()));
     lines.addAll(fired);
     return lines;
@@ -67,7 +67,7 @@ class Alarms implements StateMachine<Long, Long> {
   @Override
   public void restore(Path file) throws IOException {
     List<String> lines = Files.readAllLines(file);
-    index = Long.parseLong(lines.get(0));
+    position = Long.parseLong(lines.get(0));
     pending.clear();
     fired.clear();
     for (String line : lines.subList(1, lines.size())) {
@@ -90,7 +90,7 @@ class Alarms implements StateMachine<Long, Long> {
       if (Files.exists(file)) {
         restore(file);
       }
-      return index;
+      return position;
     }
 
     @Override

@@ -117,7 +117,12 @@ abstract class ClusterFixture {
     return get(node(id).propose(number));
   }
 
-  /** Adds 1 a number of times, concurrently. */
+  /** Adds 1 a number of times, each in an entry of its own. */
+  final void addOneByOne(int id, int times) {
+    get(Flux.range(0, times).concatMap(each -> node(id).propose(1L)).then());
+  }
+
+  /** Adds 1 a number of times, concurrently. The commands may share entries. */
   final void increment(int id, int times) {
     get(Flux.range(0, times).flatMap(each -> node(id).propose(1L), 64).then());
   }

@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -29,8 +28,6 @@ import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.admin.RaftFiles;
-import io.raftwire.raft.node.internal.apply.SessionCommand;
-import io.raftwire.raft.node.internal.apply.Timestamps;
 import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
 import io.raftwire.raft.node.internal.proto.AdminProto;
 import io.raftwire.raft.node.internal.proto.AdminRequestEnvelope;
@@ -64,7 +61,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
@@ -95,11 +91,12 @@ class FrozenFormatsTest extends HostFixture {
   }
 
   // The node was stopped cleanly. Its snapshot has the removal of member 3, "first" (10) and
-  // "rejected". Its log then has learner 2, "second" (20), and the ordered commands 1, 2 and 3.
+  // "rejected". Its log then has learner 2, "second" (20), a handle's command 1, and one entry with
+  // 2 and 3.
   @Test
   void readsTheDirectoryOfANode() throws IOException {
     // A running member would publish these settings again.
-    DataDirectory data = DataDirectory.open(unpackNode("node", root), 4096, 0);
+    DataDirectory data = DataDirectory.open(unpack("node", root), 4096, 0);
     Member stored =
         NativeMemberFormat.INSTANCE
             .read(data.log().group(0).snapshot().orElseThrow())
@@ -123,15 +120,15 @@ class FrozenFormatsTest extends HostFixture {
     assertThat(members.removed()).containsExactly(id(3));
   }
 
-  // At 1,000 s, the stream "s" has set alarms after 100 ms and 5 s, and an operator has skipped the
+  // At 1,000 s, two commands have set alarms after 100 ms and 5 s, and an operator has skipped the
   // command "poison". A snapshot has those. In the log, the first alarm has fired 200 ms later, and
-  // the stream has set an alarm after 9 s.
+  // a command has set an alarm after 9 s.
   @Test
   void readsTimesDeadlinesAndSkippedCommands() throws IOException {
     AtomicLong millis = new AtomicLong();
     RaftNode<Long, Long, Alarms> node =
         RaftNode.builder(id(1), new Alarms(), Codec.LONG, Codec.LONG)
-            .directory(unpackNode("time", root))
+            .directory(unpack("time", root))
             .initialMembers("1=" + NODE_URL)
             .requestTimeout(Duration.ofSeconds(30))
             .clock(() -> Instant.ofEpochMilli(millis.get()))
@@ -140,9 +137,10 @@ class FrozenFormatsTest extends HostFixture {
     nodes.add(node);
 
     assertThat(get(node.start().then(node.read(Alarms::fired))))
-        .containsExactly("8 1000100 1000200");
+        .containsExactly("7000 1000100 1000200");
     assertThat(get(node.propose(-1L))).isEqualTo(1_000_200);
-    assertFails(node.propose("poison", -7L)).hasMessageContaining("skipped the command at index 6");
+    assertFails(node.propose("poison", -7L))
+        .hasMessageContaining("skipped the command at position 5000");
     millis.set(1_009_200);
     assertThat(get(node.watch(Alarms::fired).filter(fired -> fired.size() == 3).next()).get(2))
         .endsWith(" 1009200 1009200");
@@ -165,37 +163,25 @@ class FrozenFormatsTest extends HostFixture {
     assertFails(host(1).createGroup(2)).hasMessageContaining("was deleted");
   }
 
-  // Without the node's streams, their replay could apply a command that was skipped or fenced.
+  // A store of that format has indexes in the place of positions, so commands would be applied
+  // twice.
   @ParameterizedTest
-  @CsvSource({"node, 2", "time, 4"})
-  void refusesTheCommandsOfANodesOwnStreams(String fixture, int version) throws IOException {
-    StateMachine<Long, Long> machine = fixture.equals("time") ? new Alarms() : new Sum();
-    RaftNode<Long, Long, ?> node =
-        RaftNode.builder(id(1), machine, Codec.LONG, Codec.LONG)
-            .directory(unpack(fixture, root))
-            .initialMembers("1=" + NODE_URL)
-            .transport(network)
-            .build();
-    nodes.add(node);
+  @CsvSource({"earlier-node, 2, 3", "earlier-backup, 1, 2"})
+  void aNodeRefusesAnEarlierFormatAndChangesNothing(String fixture, int found, int supported)
+      throws IOException {
+    Map<Path, ByteString> before = contents(unpack(fixture, root));
 
-    assertFails(node.start().then(node.onTermination()))
-        .hasMessageContaining("format version %d (expected: 1 or 7)", version);
+    assertFails(node(root).build().start())
+        .hasMessageEndingWith("format version %d (expected: %d)", found, supported);
+    assertThat(contents(root)).isEqualTo(before);
   }
 
-  // Two members have proposed a caller's first command (5), and one of them its second (7). Those
-  // entries lack the limits of the sessions, so their replay could filter other commands.
   @Test
-  void refusesTheCommandsOfACallerInFormatVersion5() throws IOException {
-    unpackNode("node", root);
-    for (ByteString command : fixture("caller").values()) {
-      commit(root, Entry.newBuilder().setData(command));
-    }
+  void aHostRefusesAnEarlierFormatAndChangesNothing() throws IOException {
+    Map<Path, ByteString> before = contents(unpack("earlier-host", directory(1)));
 
-    RaftNode<Long, Long, Sum> node = node(root).build();
-    nodes.add(node);
-
-    assertFails(node.start().then(node.onTermination()))
-        .hasMessageContaining("another version of Raftwire: format version 5");
+    assertFails(builder(1).build().start()).hasMessageEndingWith("format version 2 (expected: 3)");
+    assertThat(contents(directory(1))).isEqualTo(before);
   }
 
   @Test
@@ -234,7 +220,7 @@ class FrozenFormatsTest extends HostFixture {
             request,
             "cluster_id: 1 operation {members %s remove: [3, 4]}".formatted(member)),
         Arguments.of(
-            "result-of", request, "cluster_id: 1 result_of {command_crc: 2 request_id: 'a'}"),
+            "result-of", request, "cluster_id: 1 result_of {command_digest: 'd' request_id: 'a'}"),
         Arguments.of("cluster-status", request, "cluster_id: 1 cluster_status: true"),
         Arguments.of(
             "hello-response",
@@ -246,7 +232,8 @@ class FrozenFormatsTest extends HostFixture {
             response,
             "status: PROPOSED message: 'm' leader_urls: 'http://a:1' %s catch_up: -1 cluster_id: 1 members {members %s removed: 3} use_id: 4"
                 .formatted(ticket, member)),
-        Arguments.of("result-response", response, "result {kind: VALUE data: 'r' command_crc: 2}"),
+        Arguments.of(
+            "result-response", response, "result {kind: VALUE data: 'r' command_digest: 'd'}"),
         Arguments.of("status-response", response, "cluster_view " + view),
         Arguments.of("admin-list", admin, "request {kind: LIST local: true}"),
         Arguments.of(
@@ -287,16 +274,12 @@ class FrozenFormatsTest extends HostFixture {
 
   @Test
   void everyFieldAndEnumValueKeepsItsNumberAndType() throws IOException {
-    // Those of a node's own streams are reserved.
-    Pattern removed = Pattern.compile("StreamRecord|\\.streams |Kind\\.(SKIPPED|FENCED|POSITION) ");
-
-    assertThat(schema())
-        .containsAll(lines("schema").stream().filter(removed.asPredicate().negate()).toList());
+    assertThat(schema()).containsAll(lines("schema"));
   }
 
   @Test
   void aNodeAndAHostRespondToFrozenRequests() throws IOException {
-    startNode(node(unpackNode("node", root.resolve("node"))));
+    startNode(node(unpack("node", root.resolve("node"))));
     startHost();
     Map<String, ByteString> requests = fixture("protocol");
 
@@ -313,10 +296,10 @@ class FrozenFormatsTest extends HostFixture {
 
   @ParameterizedTest
   @CsvSource({
-    "node, raft.identity, 2",
+    "node, raft.identity, 3",
     "node, .seg, 2",
     "node, manifest, 1",
-    "backup, raft.backup, 1"
+    "backup, raft.backup, 2"
   })
   void aNodeRefusesANewerFileAndChangesNothing(String fixture, String name, int supported)
       throws IOException {
@@ -344,12 +327,12 @@ class FrozenFormatsTest extends HostFixture {
 
   @Test
   void aNewerCommandStopsTheNodeAndStaysInTheLog() throws IOException {
-    ByteString newer = ByteString.copyFrom(new byte[] {8, 1, 2, 3});
-    long index = commit(unpackNode("node", root), Entry.newBuilder().setData(newer));
+    ByteString newer = ByteString.copyFrom(new byte[] {10, 1, 2, 3});
+    long index = commit(unpack("node", root), Entry.newBuilder().setData(newer));
     RaftNode<Long, Long, Sum> node = node(root).build();
 
     assertFails(node.start().then(node.onTermination()))
-        .hasMessageContainingAll("entry " + index, "format version 8 (expected: 1 or 7)");
+        .hasMessageContainingAll("entry " + index, "format version 10 (expected: 8 or 9)");
     get(node.kill());
     DataDirectory data = DataDirectory.open(root, 4096, 0);
     assertThat(data.log().group(0).entries(index, index + 1, 100).get(0).getData())
@@ -369,7 +352,7 @@ class FrozenFormatsTest extends HostFixture {
         change.setNodeId(5).build().toByteString().concat(ByteString.fromHex("1009"));
     ByteString known =
         change.setNodeId(4).setType(ConfChangeType.ConfChangeAddLearnerNode).build().toByteString();
-    unpackNode("node", root);
+    unpack("node", root);
     for (ByteString data : List.of(unknown, known)) {
       commit(root, Entry.newBuilder().setType(EntryType.EntryConfChange).setData(data));
     }
@@ -381,7 +364,7 @@ class FrozenFormatsTest extends HostFixture {
 
   @Test
   void unknownFieldsAndOutcomesInASnapshotHeaderDoNoHarm() throws Exception {
-    DataDirectory data = DataDirectory.open(unpackNode("node", root), 4096, 0);
+    DataDirectory data = DataDirectory.open(unpack("node", root), 4096, 0);
     SnapshotDirectory snapshots = data.snapshots(0);
     long index = snapshots.indexes().get(0);
     SnapshotHeader.Builder header = SnapshotHeader.parseFrom(snapshots.header(index)).toBuilder();
@@ -399,7 +382,7 @@ class FrozenFormatsTest extends HostFixture {
 
   @Test
   void unknownRequestsAreRefused() throws IOException {
-    RaftNode<Long, Long, Sum> node = startNode(node(unpackNode("node", root.resolve("node"))));
+    RaftNode<Long, Long, Sum> node = startNode(node(unpack("node", root.resolve("node"))));
     startHost();
     Members before = node.status().members();
     long cluster =
@@ -455,7 +438,7 @@ class FrozenFormatsTest extends HostFixture {
 
   @Test
   void aResponseWithAnUnknownSignalDoesNotReachRaft() throws IOException {
-    RaftNode<Long, Long, Sum> node = startNode(node(unpackNode("node", root)));
+    RaftNode<Long, Long, Sum> node = startNode(node(unpack("node", root)));
     ClusterId cluster =
         ClusterId.of(
             ControlResponse.parseFrom(send(NODE_URL, fixture("protocol").get("hello")))
@@ -569,40 +552,6 @@ class FrozenFormatsTest extends HostFixture {
     return contents;
   }
 
-  /** Unpacks a node's directory, and replaces the commands of its streams with unordered ones. */
-  private static Path unpackNode(String name, Path directory) throws IOException {
-    DataDirectory data = DataDirectory.open(unpack(name, directory), 4096, 0);
-    GroupLog log = data.log().group(0);
-    long first = log.snapshot().orElseThrow().getMetadata().getIndex() + 1;
-    List<Entry> entries = new ArrayList<>();
-    for (Entry entry : log.entries(first, log.lastIndex() + 1, Long.MAX_VALUE)) {
-      entries.add(entry.getType() == EntryType.EntryNormal ? unordered(entry) : entry);
-    }
-    log.append(entries, log.hardState());
-    data.close(true);
-    return directory;
-  }
-
-  private static Entry unordered(Entry entry) throws IOException {
-    ByteString old = Timestamps.remove(entry.getData());
-    if (old.isEmpty() || (old.byteAt(0) != 2 && old.byteAt(0) != 4)) {
-      return entry;
-    }
-    CodedInputStream in = old.substring(1).newCodedInput();
-    long session = in.readFixed64();
-    long sequence = in.readUInt64();
-    long floor = sequence - in.readUInt64();
-    long issuedAt = in.readUInt64();
-    int retained = in.readUInt32();
-    ByteString number = old.substring(old.size() - Long.BYTES);
-    ByteString command =
-        new SessionCommand(
-                session, sequence, floor, issuedAt, retained, ByteString.EMPTY, null, number)
-            .encode();
-    ByteString timestamp = entry.getData().substring(0, entry.getData().size() - old.size());
-    return entry.toBuilder().setData(timestamp.concat(command)).build();
-  }
-
   private static Path unpack(String name, Path directory) throws IOException {
     for (Map.Entry<String, ByteString> each : fixture(name).entrySet()) {
       Path file = directory.resolve(each.getKey());
@@ -638,7 +587,7 @@ class FrozenFormatsTest extends HostFixture {
   }
 
   /** Returns a line for each field and enum value. */
-  private static List<String> schema() {
+  static List<String> schema() {
     List<String> lines = new ArrayList<>();
     for (FileDescriptor file : List.of(NodeProto.getDescriptor(), AdminProto.getDescriptor())) {
       describe(file.getMessageTypes(), file.getEnumTypes(), lines);

@@ -28,7 +28,7 @@ class NodeDivergenceTest extends ClusterFixture {
     // The additional election gives the leader's entries a higher term than those of member 2.
     read(1);
     cluster.restart(1);
-    increment(1, 30);
+    addOneByOne(1, 30);
 
     assertStops("has term");
   }
@@ -54,7 +54,7 @@ class NodeDivergenceTest extends ClusterFixture {
   @Test
   void oldMessagesOfTheLeaderStopNoMember() {
     startWithoutElections(1, 0);
-    increment(2, 10);
+    addOneByOne(2, 10);
     NodeStatus status = node(2).status();
     long index = status.commitIndex() - 5;
     Message.Builder old =
@@ -86,7 +86,7 @@ class NodeDivergenceTest extends ClusterFixture {
     Path copy = copies.resolve("1");
     copy(cluster.directory(1), copy);
     cluster.restart(1);
-    increment(1, 20);
+    addOneByOne(1, 20);
     assertThat(read(2)).isEqualTo(120);
     cluster.stop(2);
     cluster.stop(1);

@@ -18,10 +18,11 @@ import reactor.core.publisher.Mono;
 class NodeHealthTest extends ClusterFixture {
 
   @Test
-  void anErrorNamesTheIndexOfTheCommandAlsoWithinABatch() {
+  void anErrorNamesThePositionOfTheCommandAlsoWithinABatch() {
     cluster.start(1);
+    var applied = node(1).applied().take(20).collectList().toFuture();
     increment(1, 20);
-    long last = node(1).status().appliedIndex();
+    long sixteenth = applied.join().get(15).position();
 
     // The replay passes all commands in one batch.
     RaftNode<Long, Long, Sum> node = cluster.create(1, builder -> {});
@@ -34,7 +35,7 @@ class NodeHealthTest extends ClusterFixture {
         };
 
     assertFails(node.start().then(node.onTermination()))
-        .hasMessageContaining("the state machine failed at index " + (last - 4) + ":")
+        .hasMessageContaining("the state machine failed at position " + sixteenth + ",")
         .hasRootCauseMessage("poison");
   }
 
@@ -139,7 +140,7 @@ class NodeHealthTest extends ClusterFixture {
     get(change(node(1).membership().addLearner(id(4), cluster.urls(4))));
     await(() -> get(node(1).clusterStatus()).members().get(id(3)).lag().isPresent());
     cluster.stop(3);
-    increment(1, 10);
+    addOneByOne(1, 10);
     awaitReady(2);
 
     ClusterStatus status = get(node(2).clusterStatus());
@@ -178,7 +179,7 @@ class NodeHealthTest extends ClusterFixture {
     kind = Sum.Kind.DURABLE;
     cluster.configure((id, builder) -> builder.snapshotCount(5).snapshotCatchUpEntries(0));
     startLedByOne(3);
-    increment(1, 200);
+    addOneByOne(1, 200);
     read(3);
     cluster.kill(3);
     increment(1, 30);

@@ -120,7 +120,7 @@ class NodeReadTest extends ClusterFixture {
 
     assertThat(applied.join()).map(each -> each.command().orElseThrow()).containsExactly(1L, 10L);
     assertThat(applied.join()).extracting(Applied::result).containsExactly(1L, 11L);
-    assertThat(applied.join().get(1).index()).isEqualTo(cluster.stateMachine(1).index);
+    assertThat(applied.join().get(1).position()).isEqualTo(cluster.stateMachine(1).position);
   }
 
   @Test

@@ -236,10 +236,10 @@ class NodeRecoveryTest extends ClusterFixture {
     kind = Sum.Kind.DURABLE;
     cluster.start(1);
     RaftNode<Long, Long, Sum> node = cluster.create(1, builder -> builder.directory(elsewhere));
-    cluster.stateMachine(1).index = 50;
+    cluster.stateMachine(1).position = 50_000;
 
     assertFails(node.start().then(node.found()).then(node.onTermination()))
-        .hasMessageContaining("50");
+        .hasMessageContaining("applied position 50000");
   }
 
   @Test

@@ -40,7 +40,8 @@ class NodeSnapshotTest extends ClusterFixture {
     cluster.start(1);
     increment(1, 10);
     SnapshotInfo snapshot = get(node(1).snapshot());
-    assertThat(snapshot.index()).isGreaterThanOrEqualTo(cluster.stateMachine(1).index);
+    assertThat(snapshot.index())
+        .isGreaterThanOrEqualTo(Positions.entryIndex(cluster.stateMachine(1).position));
     assertThat(snapshot.path()).content().startsWith("10 ");
     increment(1, 3);
     cluster.kill(1);
@@ -64,7 +65,7 @@ class NodeSnapshotTest extends ClusterFixture {
     assertThat(get(node(1).log().snapshotCovering(first.index()))).isEqualTo(first);
 
     SnapshotInfo second = get(node(1).log().snapshotCovering(first.index() + 1));
-    assertThat(second.index()).isEqualTo(cluster.stateMachine(1).index);
+    assertThat(second.index()).isEqualTo(Positions.entryIndex(cluster.stateMachine(1).position));
     assertThat(second.path()).content().startsWith("13 ");
   }
 

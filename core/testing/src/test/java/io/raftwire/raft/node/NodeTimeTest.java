@@ -89,7 +89,7 @@ class NodeTimeTest {
 
     for (int seen = 0; seen <= feed.size(); seen++) {
       List<Applied<Long, ?>> calls = new ArrayList<>(feed.subList(0, seen));
-      long next = seen == 0 ? 1 : feed.get(seen - 1).index() + 1;
+      long next = seen == 0 ? 1 : feed.get(seen - 1).position() + 1;
       calls.addAll(get(node.applied(next).take(feed.size() - seen).collectList()));
       Alarms mirror = new Alarms();
       for (Applied<Long, ?> call : calls) {
@@ -265,7 +265,7 @@ class NodeTimeTest {
       millis.addAndGet(HOUR);
 
       assertThat(get(fired.filter(lines -> !lines.isEmpty()).next()))
-          .containsExactly((index + 1) + " " + 2 * HOUR + " " + 2 * HOUR);
+          .containsExactly(Positions.of(index + 1) + " " + 2 * HOUR + " " + 2 * HOUR);
     } finally {
       get(host.kill());
     }

@@ -56,10 +56,10 @@ class SubscriberIsolationTest extends ClusterFixture {
     assertThat(slow.getReceivedOnNext())
         .map(each -> each.command().orElseThrow())
         .containsExactly(1L, 2L);
-    long index = ((SlowSubscriberException) slow.expectTerminalError()).resumeIndex();
+    long position = ((SlowSubscriberException) slow.expectTerminalError()).resumePosition();
     CompletableFuture<List<Long>> resumed =
         node(1)
-            .applied(index)
+            .applied(position)
             .map(each -> each.command().orElseThrow())
             .take(19)
             .collectList()
@@ -73,18 +73,18 @@ class SubscriberIsolationTest extends ClusterFixture {
   void aResumedSubscriberGetsOnlyTheCommandsThatTookEffect() {
     cluster.start(1);
     add(1, 1);
-    long first = cluster.stateMachine(1).index;
+    long first = cluster.stateMachine(1).position;
     assertFails(node(1).propose(Sum.REJECTED));
     get(node(1).propose("a", 10L).then(node(1).propose("a", 10L)));
     add(1, 100);
-    long last = cluster.stateMachine(1).index;
+    long last = cluster.stateMachine(1).position;
     RaftNode<Long, Long, Sum> restarted = cluster.create(1, builder -> {});
     get(restarted.start());
 
     var commands = get(restarted.applied(first).take(3).collectList());
 
     assertThat(commands).map(each -> each.command().orElseThrow()).containsExactly(1L, 10L, 100L);
-    assertThat(commands).extracting(Applied::index).startsWith(first).endsWith(last);
+    assertThat(commands).extracting(Applied::position).startsWith(first).endsWith(last);
     assertFails(Mono.when(restarted.applied(last + 1), restarted.stop()), Reason.NOT_RUNNING);
     assertThatIllegalArgumentException().isThrownBy(() -> restarted.applied(0));
   }
@@ -94,11 +94,11 @@ class SubscriberIsolationTest extends ClusterFixture {
     kind = Sum.Kind.EAGER;
     cluster.start(1);
     add(1, 1);
-    long index = cluster.stateMachine(1).index;
+    long position = cluster.stateMachine(1).position;
     RaftNode<Long, Long, Sum> restarted = cluster.create(1, builder -> {});
     get(restarted.start());
 
-    assertFails(restarted.applied(index).next()).isInstanceOf(CompactedException.class);
+    assertFails(restarted.applied(position).next()).isInstanceOf(CompactedException.class);
   }
 
   @Test
@@ -188,7 +188,7 @@ class SubscriberIsolationTest extends ClusterFixture {
   void anInterruptFlagOfAQueryDoesNotReachACommand() {
     cluster.start(1);
     cluster.stateMachine(1).beforeApply = () -> Thread.sleep(1);
-    long index = get(node(1).readIndex());
+    long position = get(node(1).readIndex());
     CompletableFuture<Long> query =
         node(1)
             .read(
@@ -200,7 +200,7 @@ class SubscriberIsolationTest extends ClusterFixture {
             .toFuture();
     await(() -> blocked.get() == 1);
     CompletableFuture<Long> write = node(1).propose(5L).toFuture();
-    await(() -> node(1).status().commitIndex() > index);
+    await(() -> node(1).status().commitIndex() > position);
 
     gate.countDown();
 

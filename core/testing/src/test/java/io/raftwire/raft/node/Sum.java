@@ -32,7 +32,7 @@ class Sum implements StateMachine<Long, Long>, Queryable<Long, Long> {
   volatile Hook beforeWrite = () -> {};
 
   volatile long value;
-  volatile long index;
+  volatile long position;
   volatile long applyCalls;
 
   static Sum of(Kind kind) {
@@ -52,7 +52,7 @@ class Sum implements StateMachine<Long, Long>, Queryable<Long, Long> {
       throw new CommandRejectedException("number: -1 (expected: any other)");
     }
     value = Math.addExact(value, number);
-    index = context.index();
+    position = context.position();
     return value;
   }
 
@@ -81,13 +81,13 @@ class Sum implements StateMachine<Long, Long>, Queryable<Long, Long> {
   }
 
   final String text() {
-    return value + " " + index;
+    return value + " " + position;
   }
 
   final void load(Path file) throws IOException {
     String[] parts = Files.readString(file).split(" ", 2);
     value = Long.parseLong(parts[0]);
-    index = Long.parseLong(parts[1]);
+    position = Long.parseLong(parts[1]);
   }
 
   static final class Durable extends Sum implements DurableStateMachine<Long, Long> {
@@ -109,7 +109,7 @@ class Sum implements StateMachine<Long, Long>, Queryable<Long, Long> {
         load(file);
       }
       afterOpen.run();
-      return index;
+      return position;
     }
 
     @Override

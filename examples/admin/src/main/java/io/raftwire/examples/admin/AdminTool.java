@@ -390,20 +390,20 @@ public final class AdminTool {
               description = "Only for a host.")
           long group,
       @Option(
-              names = "--index",
+              names = "--position",
               required = true,
-              paramLabel = "INDEX",
+              paramLabel = "POSITION",
               description = "As in the member's error.")
-          long index)
+          long position)
       throws IOException {
     terminal.confirm(
-        "The member of %s skips the command at index %d. If any member has applied it, their states will differ."
-            .formatted(directory, index));
-    RaftFiles.skipCommand(directory, group, index);
+        "The member of %s skips the command at position %d. If any member has applied it, their states will differ."
+            .formatted(directory, position));
+    RaftFiles.skipCommand(directory, group, position);
     terminal.done(
-        "The command at index %d is skipped. Repeat this for the other members that have failed, and start them."
-            .formatted(index),
-        Terminal.object().put("index", index));
+        "The command at position %d is skipped. Repeat this for the other members that have failed, and start them."
+            .formatted(position),
+        Terminal.object().put("position", position));
   }
 
   @Command(

@@ -39,7 +39,8 @@ final class Database {
   static Database open(Path file) throws SQLException {
     Database db = new Database(file);
     db.update("CREATE TABLE IF NOT EXISTS account (name TEXT PRIMARY KEY, balance INTEGER)");
-    db.update("CREATE TABLE IF NOT EXISTS progress AS SELECT 0 applied_index, 0 interest_period");
+    db.update(
+        "CREATE TABLE IF NOT EXISTS progress AS SELECT CAST(0 AS BIGINT) applied_position, 0 interest_period");
     return db;
   }
 
@@ -69,14 +70,15 @@ final class Database {
   Database freeze() throws SQLException {
     commit();
     Database frozen = new Database(file);
-    frozen.number("SELECT applied_index FROM progress"); // The first read starts the transaction.
+    frozen.number(
+        "SELECT applied_position FROM progress"); // The first read starts the transaction.
     return frozen;
   }
 
   /** Writes the progress, and then one line per account. */
   void dump(Path target) throws IOException {
     try (Writer out = Files.newBufferedWriter(target)) {
-      dump(out, "SELECT applied_index || ' ' || interest_period FROM progress");
+      dump(out, "SELECT applied_position || ' ' || interest_period FROM progress");
       dump(out, "SELECT name || ' ' || balance FROM account ORDER BY name");
     }
   }
@@ -94,7 +96,7 @@ final class Database {
     try (BufferedReader in = Files.newBufferedReader(dump)) {
       String[] progress = in.readLine().split(" ", 2);
       update(
-          "UPDATE progress SET applied_index = ?, interest_period = ?",
+          "UPDATE progress SET applied_position = ?, interest_period = ?",
           Long.valueOf(progress[0]),
           Long.valueOf(progress[1]));
       update("DELETE FROM account");

@@ -43,8 +43,9 @@ final class Ledger implements DurableStateMachine<Command, Receipt> {
       account = BANK;
       payInterest(((PayInterest) command).period());
     }
-    db.update("UPDATE progress SET applied_index = ?", context.index()); // the same transaction
-    return new Receipt(context.index(), account, existingBalance(account));
+    db.update(
+        "UPDATE progress SET applied_position = ?", context.position()); // the same transaction
+    return new Receipt(context.position(), account, existingBalance(account));
   }
 
   // A rejection must leave the state unchanged, so all checks precede the first update.
@@ -93,7 +94,7 @@ final class Ledger implements DurableStateMachine<Command, Receipt> {
   public long open(Path directory) throws SQLException {
     db = Database.open(directory.resolve("ledger.db"));
     db.update("INSERT OR IGNORE INTO account VALUES (?, 0)", BANK);
-    return db.number("SELECT applied_index FROM progress").orElseThrow();
+    return db.number("SELECT applied_position FROM progress").orElseThrow();
   }
 
   /** Commits many commands at once. Until then, the Raft log makes them durable. */

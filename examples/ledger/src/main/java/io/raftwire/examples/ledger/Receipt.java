@@ -5,8 +5,8 @@ package io.raftwire.examples.ledger;
 /**
  * The result of a command.
  *
- * @param index the index of the command's log entry, which identifies it
+ * @param position the position of the command in the log, which identifies it
  * @param account the account that was opened or debited
  * @param balance its balance after the command, in cents
  */
-record Receipt(long index, String account, long balance) {}
+record Receipt(long position, String account, long balance) {}

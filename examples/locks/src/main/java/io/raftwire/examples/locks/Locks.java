@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.springframework.stereotype.Component;
 
-/** The replicated state: the locks that are held. A token is the log index of its acquisition. */
+/** The replicated state: the locks that are held. A token is the position of its acquisition. */
 @Component
 class Locks implements StateMachine<Command, Lock> {
 
@@ -48,7 +48,7 @@ class Locks implements StateMachine<Command, Lock> {
       if (!isAvailable(acquire.name(), acquire.owner())) {
         throw new CommandRejectedException(acquire.name() + " is held by another owner");
       }
-      long token = holder(acquire.name()).map(Lock::token).orElse(context.index());
+      long token = holder(acquire.name()).map(Lock::token).orElse(context.position());
       Instant expiry = context.time().plusSeconds(acquire.ttl());
       return put(new Lock(acquire.name(), acquire.owner(), token, expiry));
     }

@@ -24,7 +24,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/** A map in RocksDB. The command "key=value" sets a key, and its result is its index. */
+/** A map in RocksDB. The command "key=value" sets a key, and its result is its position. */
 final class RocksStore implements DurableStateMachine<String, Long> {
 
   static {
@@ -32,7 +32,7 @@ final class RocksStore implements DurableStateMachine<String, Long> {
   }
 
   // No key in UTF-8 has this byte.
-  private static final byte[] APPLIED_INDEX = {(byte) 0xff};
+  private static final byte[] APPLIED_POSITION = {(byte) 0xff};
 
   private final Options options =
       new Options().setCreateIfMissing(true).setAvoidFlushDuringShutdown(true);
@@ -57,8 +57,8 @@ final class RocksStore implements DurableStateMachine<String, Long> {
     }
     db = RocksDB.open(options, database().toString());
     fsync(home);
-    byte[] index = db.get(APPLIED_INDEX);
-    return index == null ? 0 : ByteBuffer.wrap(index).getLong();
+    byte[] position = db.get(APPLIED_POSITION);
+    return position == null ? 0 : ByteBuffer.wrap(position).getLong();
   }
 
   @Override
@@ -69,10 +69,11 @@ final class RocksStore implements DurableStateMachine<String, Long> {
     }
     try (WriteBatch batch = new WriteBatch()) {
       batch.put(pair[0].getBytes(UTF_8), pair[1].getBytes(UTF_8));
-      batch.put(APPLIED_INDEX, ByteBuffer.allocate(Long.BYTES).putLong(context.index()).array());
+      batch.put(
+          APPLIED_POSITION, ByteBuffer.allocate(Long.BYTES).putLong(context.position()).array());
       db.write(writes, batch);
     }
-    return context.index();
+    return context.position();
   }
 
   /** Returns a key's value, for {@code node.read(store -> store.get(key))}. */

@@ -85,15 +85,16 @@ public record Inspection(
       Members members) {}
 
   /**
-   * An entry of a log, or a file of a backup's snapshot.
+   * A command or another entry of a log, or a file of a backup's snapshot.
    *
    * @param group the group's id
-   * @param index its index, or the snapshot's
+   * @param index that of the entry, which several commands may share, or the snapshot's
    * @param term its term, or the snapshot's
    * @param committed whether it is recorded as committed
    * @param type {@code command}, {@code empty}, {@code configuration}, {@code unknown} or {@code
    *     file}
-   * @param detail for people: the session and request id, the change, or the file's name and size
+   * @param detail for people: the position, session and request id, the change, or the file's name
+   *     and size
    * @param data a command as its codec has encoded it, or the bytes of an unknown entry
    */
   public record Item(

@@ -11,6 +11,7 @@ import io.raftwire.raft.node.BackupInfo;
 import io.raftwire.raft.node.DurableStateMachine;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.internal.apply.SessionCommand;
 import io.raftwire.raft.node.internal.apply.Skips;
 import io.raftwire.raft.node.internal.apply.Timestamps;
@@ -36,6 +37,7 @@ import io.raftwire.raftpb.ConfChangeType;
 import io.raftwire.raftpb.ConfChangeV2;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;
+import io.raftwire.raftpb.Snapshot;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
@@ -160,7 +162,7 @@ public final class RaftFiles {
       GroupLog log = wal.group(group);
       long commit = log.hardState().getCommit();
       forEach(
-          log, from, to, entry -> items.accept(toItem(group, entry, entry.getIndex() <= commit)));
+          log, from, to, entry -> toItems(group, entry, entry.getIndex() <= commit).forEach(items));
     }
   }
 
@@ -352,35 +354,37 @@ public final class RaftFiles {
    * call changes nothing.
    *
    * <p>The command counts as rejected: a retry with its request id fails with a {@link
-   * io.raftwire.raft.client.CommandRejectedException} that names the index. A member that was left
-   * out stops at the command again. One that lacks the entry receives a snapshot from after it.
+   * io.raftwire.raft.client.CommandRejectedException} that names the position. A member that was
+   * left out stops at the command again. One that lacks the entry receives a snapshot from after
+   * it.
    *
    * @param group as in the member's error; 0 for a node
-   * @param index as in the member's error
+   * @param position as in the member's error
    * @throws IOException also unless this member's state machine has failed at that command, and has
    *     not passed it since
    */
-  public static void skipCommand(Path directory, long group, long index) throws IOException {
+  public static void skipCommand(Path directory, long group, long position) throws IOException {
     requireDataDirectory(directory);
     DataDirectory data = DataDirectory.open(directory, SEGMENT_BYTES, 0);
     try {
       select(Set.of(group), data.log().groups());
       Skips skips = new Skips(data.snapshots(group));
-      long covered = data.log().group(group).snapshot().orElseThrow().getMetadata().getIndex();
-      if (skips.contains(index) && index != skips.failedIndex()) {
+      Snapshot snapshot = data.log().group(group).snapshot().orElseThrow();
+      long covered = Positions.of(snapshot.getMetadata().getIndex());
+      if (skips.contains(position) && position != skips.failedPosition()) {
         return;
-      } else if (index <= covered) {
+      } else if (position <= covered) {
         throw new IOException(
-            "index: %d (expected: after %d, where the snapshot in %s ends)"
-                .formatted(index, covered, directory));
-      } else if (skips.failedIndex() <= covered) {
+            "position: %d (expected: after %d, where the snapshot in %s ends)"
+                .formatted(position, covered, directory));
+      } else if (skips.failedPosition() <= covered) {
         throw new IOException(
             "the state machine of group %d in %s has failed at no command; start this member, and skip the command if it then fails"
                 .formatted(group, directory));
-      } else if (index != skips.failedIndex()) {
+      } else if (position != skips.failedPosition()) {
         throw new IOException(
-            "index: %d (expected: %d, at which the state machine of group %d in %s has failed)"
-                .formatted(index, skips.failedIndex(), group, directory));
+            "position: %d (expected: %d, at which the state machine of group %d in %s has failed)"
+                .formatted(position, skips.failedPosition(), group, directory));
       }
       skips.skipFailed();
     } finally {
@@ -526,11 +530,12 @@ public final class RaftFiles {
     }
   }
 
-  private static Inspection.Item toItem(long group, Entry entry, boolean committed) {
+  /** Returns an item for each command of an entry, or else one for the entry. */
+  private static List<Inspection.Item> toItems(long group, Entry entry, boolean committed) {
     String type = entry.getData().isEmpty() ? "empty" : "unknown";
     String detail = "";
     ByteString data = entry.getData();
-    SessionCommand command = SessionCommand.decode(Timestamps.remove(data));
+    List<Inspection.Item> items = new ArrayList<>();
     if (entry.getType() != EntryType.EntryNormal) {
       type = "configuration";
       detail = orElse(() -> describeChange(entry), "not in Raftwire's format");
@@ -539,17 +544,37 @@ public final class RaftFiles {
       type = Timestamps.isReset(data) ? "time reset" : "deadline";
       detail = Instant.ofEpochMilli(Timestamps.read(data)).toString();
       data = ByteString.EMPTY;
-    } else if (command != null) {
-      type = "command";
-      detail =
-          "session %x, sequence %d".formatted(command.session(), command.sequence())
-              + (command.requestId().isEmpty()
-                  ? ""
-                  : ", request id " + command.requestId().toStringUtf8());
-      data = command.command();
+    } else {
+      List<SessionCommand> commands = SessionCommand.decode(Timestamps.remove(data));
+      long position = Positions.of(entry.getIndex()) - commands.size();
+      for (SessionCommand command : commands) {
+        String about = describe(command, ++position);
+        items.add(
+            new Inspection.Item(
+                group,
+                entry.getIndex(),
+                entry.getTerm(),
+                committed,
+                "command",
+                about,
+                command.command()));
+      }
     }
-    return new Inspection.Item(
-        group, entry.getIndex(), entry.getTerm(), committed, type, detail, data);
+    return items.isEmpty()
+        ? List.of(
+            new Inspection.Item(
+                group, entry.getIndex(), entry.getTerm(), committed, type, detail, data))
+        : items;
+  }
+
+  private static String describe(SessionCommand command, long position) {
+    String id = command.requestId().toStringUtf8();
+    return "position %d, session %x, sequence %d%s"
+        .formatted(
+            position,
+            command.session(),
+            command.sequence(),
+            id.isEmpty() ? "" : ", request id " + id);
   }
 
   private static String describeChange(Entry entry) {

@@ -12,9 +12,7 @@ import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftReplica;
 import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.StateMachine;
-import io.raftwire.raft.node.internal.apply.SessionCommand;
 import io.raftwire.raft.node.internal.apply.SessionCommand.Caller;
-import io.raftwire.raft.node.internal.apply.Timestamps;
 import io.raftwire.raft.node.internal.cluster.ClusterMode;
 import io.raftwire.raft.node.internal.proposal.EncodedCommand;
 import io.raftwire.raft.node.internal.proposal.Proposal;
@@ -27,11 +25,9 @@ import io.raftwire.raft.node.internal.support.SubscriptionSpan;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.LogAccess;
 import io.raftwire.raft.node.spi.RequestTracer;
-import io.raftwire.raftpb.Entry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -246,27 +242,24 @@ abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMac
   }
 
   @Override
-  public Flux<Applied<C, @Nullable Void>> applied(long fromIndex) {
-    Arguments.atLeast(1, "fromIndex", fromIndex);
+  public Flux<Applied<C, @Nullable Void>> applied(long fromPosition) {
+    Arguments.atLeast(1, "fromPosition", fromPosition);
     return IsolatedSubscriber.protect(
         lifecycle
             .applier
             .feed()
             .from(
-                fromIndex,
+                fromPosition,
                 clusterMode.hasTime(),
+                clusterMode::commands,
                 this::decode,
                 next -> raft.readApplied(next, node.settings().batchBytes())),
         node.settings().environment());
   }
 
-  private Optional<C> decode(Entry entry) {
-    if (clusterMode.hasTime() && Timestamps.isAlone(entry.getData())) {
-      return Optional.empty();
-    }
-    SessionCommand envelope = clusterMode.envelope(entry);
+  private C decode(ByteString command) {
     try {
-      return Optional.of(commands.decode(envelope == null ? entry.getData() : envelope.command()));
+      return commands.decode(command);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

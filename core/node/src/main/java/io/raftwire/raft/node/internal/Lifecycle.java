@@ -121,6 +121,7 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
                 shared.memory().sessions(),
                 shared.memory().requestIds(),
                 shared.remoteLines()),
+            spec.clusterMode().hasSessions(),
             spec.machine(),
             spec.codecs().commands(),
             spec.codecs().results(),
@@ -134,7 +135,7 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
             groups,
             shared.memory().requests(),
             results,
-            applier::appliedIndex,
+            applier::appliedPosition,
             this::fail);
     control = new MembershipService(node, raft, transport, terminating.asMono());
   }

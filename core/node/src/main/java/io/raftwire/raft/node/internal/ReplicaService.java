@@ -9,6 +9,7 @@ import io.raftwire.GroupRequest.Session;
 import io.raftwire.GroupResponse;
 import io.raftwire.GroupResponse.Status;
 import io.raftwire.MemberId;
+import io.raftwire.internal.TakeUntil;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.CommandRejectedException;
@@ -18,6 +19,7 @@ import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.RequestIdReusedException;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.NodeStatus.Condition;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.apply.SessionCommand;
@@ -132,7 +134,9 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
         response.body(),
         // The commit index may include later commands, which the caller's stale queries need not
         // see.
-        applied ? status.appliedIndex() : status.commitIndex(),
+        applied
+            ? Positions.entryIndex(replica.lifecycle.applier.appliedPosition())
+            : status.commitIndex(),
         replica.node.settings().addressing().hostOf(leader).value(),
         null);
   }
@@ -256,7 +260,7 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
     return replica
         .watchDirectly(query.andThen(Watched::new))
         .map(Watched::take)
-        .takeUntilOther(unready)
+        .transform(TakeUntil.other(unready))
         .concatWith(Mono.fromSupplier(() -> notReady(replica.status())))
         .takeUntil(response -> !response.isOk());
   }

@@ -11,7 +11,7 @@
  *   caller   AbstractReplica.propose   encodes the command, and returns a ProposalMono
  *            ProposalMono.subscribe    Mailbox.propose; Requests.admit charges the memory budget
  *   raft     ReadyLoop.propose         the last Decision may refuse; Proposals.add queues it
- *            Proposals.send            within Throttle's window: SessionCommand; RawNode.propose
+ *            Proposals.send            within Throttle's window: one entry; RawNode.propose
  *            ReadyLoop.send            MsgProp (a); a leader skips this line and the next two
  * on the leader
  *   raft     ReadyLoop.step            ForwardedProposals holds it while the log has no capacity

@@ -4,6 +4,7 @@ package io.raftwire.testing.simulation.check;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBufUtil;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;
 import io.raftwire.testing.simulation.kernel.Statistic;
 import java.time.Instant;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * the witness of linearizability: a command takes effect when the first replica applies it, and a
  * read must see every command that took effect before the read began.
  *
- * <p>A replica's <em>position</em> is the index of the last command or deadline in its state.
+ * <p>A replica's <em>position</em> is that of the last command or deadline in its state.
  */
 public final class History {
 
@@ -68,15 +69,15 @@ public final class History {
   }
 
   private static final class Step {
-    final long index;
+    final long at;
     final long term;
     final long operation;
     final long requestIdsBefore;
     @Nullable Outcome outcome;
     @Nullable Instant time;
 
-    Step(long index, long term, long operation, long requestIdsBefore) {
-      this.index = index;
+    Step(long at, long term, long operation, long requestIdsBefore) {
+      this.at = at;
       this.term = term;
       this.operation = operation;
       this.requestIdsBefore = requestIdsBefore;
@@ -137,9 +138,9 @@ public final class History {
     return operation.steps.isEmpty() ? null : operation.steps.get(0).outcome;
   }
 
-  /** Returns the index at which an operation was first applied. */
-  public long index(Operation operation) {
-    return operation.steps.get(0).index;
+  /** Returns the position at which an operation was first applied. */
+  public long position(Operation operation) {
+    return operation.steps.get(0).at;
   }
 
   public void proposed(Operation operation) {
@@ -155,7 +156,7 @@ public final class History {
   public void succeeded(Operation operation, Outcome outcome, long position) {
     for (Step step : operation.steps) {
       if (outcome.equals(step.outcome)) {
-        if (position < step.index && !step.rejected()) {
+        if (position < step.at && !step.rejected()) {
           loop.violation("command " + operation.number + " completed before its member applied it");
         }
         return;
@@ -171,22 +172,22 @@ public final class History {
   }
 
   /** Checks that a replica at a position is about to apply the next command of the sequence. */
-  public void applying(Object replica, long position, long index, long term, long number) {
-    Step next = next(position, index);
-    if (next == null && index > position) {
-      append(index, term, number);
-    } else if (next == null || next.index != index || next.operation != number) {
+  public void applying(Object replica, long position, long at, long term, long number) {
+    Step next = next(position, at);
+    if (next == null && at > position) {
+      append(at, term, number);
+    } else if (next == null || next.at != at || next.operation != number) {
       loop.violation(
           String.format(
               Locale.ROOT,
-              "replicas disagree: after index %d, %s applies %s at index %d (expected: %s)",
+              "replicas disagree: after position %d, %s applies %s at position %d (expected: %s)",
               position,
               replica,
               describe(number),
-              index,
+              at,
               next == null
-                  ? "a later index"
-                  : describe(next.operation) + " at index " + next.index));
+                  ? "a later position"
+                  : describe(next.operation) + " at position " + next.at));
     }
   }
 
@@ -208,8 +209,8 @@ public final class History {
    * Checks the time of the step that a replica is applying, given the milliseconds by which the
    * clocks of a majority have been ahead.
    */
-  public void timed(Object replica, long index, Instant time, LongSupplier quorumOffset) {
-    Step step = steps.get(index);
+  public void timed(Object replica, long at, Instant time, LongSupplier quorumOffset) {
+    Step step = steps.get(at);
     if (step == null) {
       return; // reported by applying()
     }
@@ -218,7 +219,7 @@ public final class History {
       step.time = time;
       latestTime = time;
       timedSteps++;
-      Map.Entry<Long, Step> previous = steps.lowerEntry(index);
+      Map.Entry<Long, Step> previous = steps.lowerEntry(at);
       Instant before = previous == null ? null : previous.getValue().time;
       Instant latest = Instant.ofEpochMilli(loop.millis() + quorumOffset.getAsLong());
       if (before != null && time.isBefore(before)) {
@@ -234,7 +235,7 @@ public final class History {
       problem = "differs from the earlier " + step.time;
     }
     if (problem != null) {
-      loop.violation("at index " + index + " of " + replica + ", the time " + time + " " + problem);
+      loop.violation("at position " + at + " of " + replica + ", the time " + time + " " + problem);
     }
   }
 
@@ -249,25 +250,25 @@ public final class History {
   }
 
   /** Returns the next step. A store need not record rejected commands, so they may be skipped. */
-  private @Nullable Step next(long position, long index) {
+  private @Nullable Step next(long position, long at) {
     Map.Entry<Long, Step> next = steps.higherEntry(position);
-    while (next != null && next.getKey() < index && next.getValue().rejected()) {
+    while (next != null && next.getKey() < at && next.getValue().rejected()) {
       next = steps.higherEntry(next.getKey());
     }
     return next == null ? null : next.getValue();
   }
 
-  private void append(long index, long term, long number) {
+  private void append(long at, long term, long number) {
     if (origin != null) {
       // A store need not record rejected commands, but a new member finds them in the log.
-      origin.steps.headMap(index).values().stream()
+      origin.steps.headMap(at).values().stream()
           .filter(step -> step.rejected() && step.operation < inheritedOperations)
-          .forEach(step -> steps.putIfAbsent(step.index, step));
+          .forEach(step -> steps.putIfAbsent(step.at, step));
       origin = null;
     }
     if (number == DEADLINE) {
       loop.count(Statistic.DEADLINE_FIRED);
-      steps.put(index, new Step(index, term, DEADLINE, requestIds));
+      steps.put(at, new Step(at, term, DEADLINE, requestIds));
       return;
     }
     Operation operation = operations.get((int) number);
@@ -282,12 +283,12 @@ public final class History {
         loop.count(Statistic.REQUEST_ID_EXPIRED);
       } else {
         loop.violation(
-            "command " + operation.number + " was applied twice: " + earlier.index + ", " + index);
+            "command " + operation.number + " was applied twice: " + earlier.at + ", " + at);
       }
     }
-    Step step = new Step(index, term, operation.number, requestIds);
+    Step step = new Step(at, term, operation.number, requestIds);
     requestIds += operation.hasRequestId ? 1 : 0;
-    steps.put(index, step);
+    steps.put(at, step);
     operation.steps.add(step);
     checkPossible(operation);
   }
@@ -301,16 +302,16 @@ public final class History {
     }
   }
 
-  public void applied(Object replica, long index, Outcome outcome) {
-    Step step = steps.get(index);
+  public void applied(Object replica, long at, Outcome outcome) {
+    Step step = steps.get(at);
     if (step == null) {
       return; // reported by applying()
     }
     if (step.outcome == null) {
       step.outcome = outcome;
-      horizon = outcome.rejected ? horizon : Math.max(horizon, index);
+      horizon = outcome.rejected ? horizon : Math.max(horizon, at);
     } else if (!step.outcome.equals(outcome)) {
-      diverged(replica, "result", index, outcome, step.outcome);
+      diverged(replica, "result", at, outcome, step.outcome);
     }
   }
 
@@ -335,10 +336,10 @@ public final class History {
       loop.violation(
           String.format(
               Locale.ROOT,
-              "%s: at index %d, %s has the state %s (expected: %s)",
+              "%s: at position %d, %s has the state %s (expected: %s)",
               fromSnapshot
                   ? "the snapshot is incomplete, or restore does not replace the whole state"
-                  : "the store does not match the index that open returned",
+                  : "the store does not match the position that open returned",
               position,
               replica,
               state,
@@ -350,7 +351,7 @@ public final class History {
     Recorded recorded = states.get(floor(position));
     if (recorded != null && recorded.state.hashCode() != recorded.hash) {
       loop.violation(
-          "the function of Simulation.state returns a live view: its value at index "
+          "the function of Simulation.state returns a live view: its value at position "
               + position
               + " has since changed to "
               + recorded.state
@@ -363,13 +364,13 @@ public final class History {
     return Objects.requireNonNullElse(steps.floorKey(position), 0L);
   }
 
-  private void diverged(Object replica, String what, long index, Object actual, Object expected) {
+  private void diverged(Object replica, String what, long at, Object actual, Object expected) {
     loop.violation(
         String.format(
             Locale.ROOT,
-            "apply is not deterministic%s: at index %d, %s has the %s %s (expected: %s)",
+            "apply is not deterministic%s: at position %d, %s has the %s %s (expected: %s)",
             restored ? ", or depends on something that snapshots and the state's view omit" : "",
-            index,
+            at,
             replica,
             what,
             actual,
@@ -381,10 +382,10 @@ public final class History {
     return horizon;
   }
 
-  /** Returns the position that a read must reach on a copy of the log up to an index. */
-  public long horizon(long index) {
-    Step last = steps.get(floor(Math.min(index, horizon)));
-    return last == null ? 0 : last.rejected() ? horizon(last.index - 1) : last.index;
+  /** Returns the position that a read must reach on a copy of the log up to a position. */
+  public long horizon(long at) {
+    Step last = steps.get(floor(Math.min(at, horizon)));
+    return last == null ? 0 : last.rejected() ? horizon(last.at - 1) : last.at;
   }
 
   public void read(Object replica, String kind, long horizonAtStart, long position) {
@@ -392,7 +393,7 @@ public final class History {
       loop.violation(
           String.format(
               Locale.ROOT,
-              "not linearizable: a %s read on %s saw index %d (expected: at least %d)",
+              "not linearizable: a %s read on %s saw position %d (expected: at least %d)",
               kind,
               replica,
               position,
@@ -404,14 +405,14 @@ public final class History {
   public void readyToLead(Object replica, long position, long term) {
     Step next = next(position, Long.MAX_VALUE);
     if (next != null && next.outcome != null && next.term < term) {
-      loop.violation(replica + " is ready to lead term " + term + " without index " + next.index);
+      loop.violation(replica + " is ready to lead term " + term + " without position " + next.at);
     }
   }
 
   /** Checks an entry that was read from a log. */
   public void logged(Object replica, long index, long term) {
-    Step step = steps.get(index);
-    if (step != null && step.term != term) {
+    Step step = steps.get(floor(Positions.of(index)));
+    if (step != null && Positions.entryIndex(step.at) == index && step.term != term) {
       loop.violation(
           "the log of "
               + replica
@@ -425,11 +426,11 @@ public final class History {
     }
   }
 
-  /** Checks an element of a node's feed, after the previous one's index or 0. */
-  public void published(Object replica, long previous, long index, long number) {
-    Step step = previous == 0 ? steps.get(index) : next(previous, Long.MAX_VALUE);
-    if (step == null || step.index != index || step.operation != number || step.rejected()) {
-      loop.violation("applied() of " + replica + " emitted index " + index + " after " + previous);
+  /** Checks an element of a node's feed, after the previous one's position or 0. */
+  public void published(Object replica, long previous, long at, long number) {
+    Step step = previous == 0 ? steps.get(at) : next(previous, Long.MAX_VALUE);
+    if (step == null || step.at != at || step.operation != number || step.rejected()) {
+      loop.violation("applied() of " + replica + " emitted position " + at + " after " + previous);
     }
   }
 }

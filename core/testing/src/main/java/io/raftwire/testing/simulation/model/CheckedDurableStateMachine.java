@@ -4,6 +4,7 @@ package io.raftwire.testing.simulation.model;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.node.DurableStateMachine;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.testing.simulation.disk.Disk;
 import io.raftwire.testing.simulation.disk.SimulatedPath;
@@ -35,10 +36,10 @@ public final class CheckedDurableStateMachine<
     enter("open");
     injectFault(true);
     disk.store = SimulatedPath.of(directory).names();
-    long index = store.open(application.realFiles() ? cluster.realFiles.store(disk) : directory);
+    long stored = store.open(application.realFiles() ? cluster.realFiles.store(disk) : directory);
     open = true;
-    recovered(index, false);
-    return disk.storeAhead ? index + 1_000_000 : index;
+    recovered(stored, false);
+    return disk.storeAhead ? stored + Positions.of(1_000_000) : stored;
   }
 
   @Override

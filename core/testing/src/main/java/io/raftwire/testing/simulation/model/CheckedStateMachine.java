@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.node.DurableStateMachine;
 import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.spi.RaftEntryListener;
@@ -132,22 +133,22 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
       node.violation("a member whose directory was wiped applies commands");
     }
     if (number(command) == group.poison) {
-      group.onPoison.accept(node, context.index());
+      group.onPoison.accept(node, context.position());
       throwAt(1);
       injectFault(true);
     }
-    group.history.applying(node, position, context.index(), context.term(), number(command));
-    group.history.timed(node, context.index(), context.time(), group::maxQuorumOffset);
+    group.history.applying(node, position, context.position(), context.term(), number(command));
+    group.history.timed(node, context.position(), context.time(), group::maxQuorumOffset);
     injectFault(true);
     inBatch = true;
     try {
       R result =
           machine.apply(application.commands().decode(command.substring(Long.BYTES)), context);
       ByteString encoded = result == null ? null : application.results().encode(result);
-      applied(context.index(), new History.Outcome(false, encoded));
+      applied(context.position(), new History.Outcome(false, encoded));
       return encoded;
     } catch (CommandRejectedException e) {
-      applied(context.index(), rejection(e));
+      applied(context.position(), rejection(e));
       throw e;
     }
   }
@@ -166,22 +167,22 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
       node.violation(
           "onDeadline was called at " + context.time() + ", but the next deadline is " + deadline);
     }
-    group.history.applying(node, position, context.index(), context.term(), History.DEADLINE);
-    group.history.timed(node, context.index(), context.time(), group::maxQuorumOffset);
+    group.history.applying(node, position, context.position(), context.term(), History.DEADLINE);
+    group.history.timed(node, context.position(), context.time(), group::maxQuorumOffset);
     injectFault(true);
     inBatch = true;
     machine.onDeadline(context);
-    applied(context.index(), new History.Outcome(false, null));
+    applied(context.position(), new History.Outcome(false, null));
   }
 
   public static History.Outcome rejection(CommandRejectedException e) {
     return new History.Outcome(true, ByteString.copyFromUtf8(String.valueOf(e.getMessage())));
   }
 
-  private void applied(long index, History.Outcome outcome) {
-    position = index;
-    cluster.loop.hash(index);
-    group.history.applied(node, index, outcome);
+  private void applied(long at, History.Outcome outcome) {
+    position = at;
+    cluster.loop.hash(at);
+    group.history.applied(node, at, outcome);
   }
 
   @Override
@@ -239,9 +240,9 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
     return view;
   }
 
-  final void recovered(long index, boolean fromSnapshot) {
-    position = index;
-    group.history.recovered(node, index, state(), fromSnapshot);
+  final void recovered(long at, boolean fromSnapshot) {
+    position = at;
+    group.history.recovered(node, at, state(), fromSnapshot);
   }
 
   @Override
@@ -257,12 +258,13 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
   public final SnapshotWriter snapshot() throws Exception {
     enter("snapshot");
     injectFault(false);
-    long index = observe("snapshot");
-    if (node.equals(group.node(node.host)) && index > node.raft().status().appliedIndex()) {
-      node.violation("a snapshot during the replay contains the later index " + index);
+    long at = observe("snapshot");
+    if (node.equals(group.node(node.host))
+        && at > Positions.of(node.raft().status().appliedIndex())) {
+      node.violation("a snapshot during the replay contains the later position " + at);
     }
     try {
-      Writer writer = new Writer(machine.snapshot(), index);
+      Writer writer = new Writer(machine.snapshot(), at);
       writers.add(writer);
       node.incarnation.onSnapshot();
       return writer;
@@ -281,7 +283,7 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
     injectFault(true);
     if (machine instanceof HashChain chain) {
       machine.restore(snapshot);
-      recovered(chain.state().index(), true);
+      recovered(chain.state().position(), true);
     } else {
       recovered(cluster.realFiles.restore(snapshot, machine), true);
     }
@@ -305,11 +307,11 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
 
   private final class Writer implements SnapshotWriter {
     private final SnapshotWriter writer;
-    private final long index;
+    private final long at;
 
-    Writer(SnapshotWriter writer, long index) {
+    Writer(SnapshotWriter writer, long at) {
       this.writer = writer;
-      this.index = index;
+      this.at = at;
     }
 
     @Override
@@ -322,7 +324,7 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
       }
       try {
         if (application.realFiles()) {
-          cluster.realFiles.write(target, writer, index);
+          cluster.realFiles.write(target, writer, at);
         } else {
           writer.write(target);
         }

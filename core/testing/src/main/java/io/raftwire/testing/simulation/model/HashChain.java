@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
 
   /**
-   * The whole state. The index is that of the last command that was not rejected, or of the last
+   * The whole state. The position is that of the last command that was not rejected, or of the last
    * deadline. Each timer has its deadline in milliseconds, or 0.
    */
-  record State(long index, long hash, List<Long> timers) {}
+  record State(long position, long hash, List<Long> timers) {}
 
   static final int TIMERS = 3;
 
@@ -64,9 +64,9 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
   @Override
   @SuppressWarnings("NullAway") // It ignores the nullable type argument.
   public @Nullable ByteString apply(ByteString command, Context context) throws IOException {
-    long hash = SimulationLoop.mix(state.hash + context.index(), command.hashCode());
+    long hash = SimulationLoop.mix(state.hash + context.position(), command.hashCode());
     if (hash % 13 == 0) {
-      throw new CommandRejectedException("rejected at " + context.index());
+      throw new CommandRejectedException("rejected at " + context.position());
     }
     List<Long> timers = state.timers;
     if (command.startsWith(TIMER)) {
@@ -76,7 +76,7 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
       timers = new ArrayList<>(timers);
       timers.set(timer, millis == 0 ? 0 : context.time().toEpochMilli() + millis);
     }
-    state = new State(context.index(), hash, timers);
+    state = new State(context.position(), hash, timers);
     if (hash % 11 == 0) {
       return null;
     }
@@ -98,8 +98,8 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
   public void onDeadline(Context context) throws IOException {
     List<Long> timers = new ArrayList<>(state.timers);
     timers.set(timers.indexOf(nextDeadline().orElseThrow().toEpochMilli()), 0L);
-    long hash = SimulationLoop.mix(state.hash + context.index(), context.time().toEpochMilli());
-    state = new State(context.index(), hash, timers);
+    long hash = SimulationLoop.mix(state.hash + context.position(), context.time().toEpochMilli());
+    state = new State(context.position(), hash, timers);
   }
 
   @Override
@@ -131,7 +131,7 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
   private static byte[] encode(State state) {
     byte[] bytes = new byte[Math.max(16 + 8 * TIMERS, 16 + Math.floorMod(state.hash, 1600))];
     Arrays.fill(bytes, (byte) state.hash);
-    ByteBuffer buffer = ByteBuffer.wrap(bytes).putLong(state.index).putLong(state.hash);
+    ByteBuffer buffer = ByteBuffer.wrap(bytes).putLong(state.position).putLong(state.hash);
     state.timers.forEach(buffer::putLong);
     return bytes;
   }
@@ -146,7 +146,7 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
     // Damage to the padding must show too.
     return Arrays.equals(bytes, encode(state))
         ? state
-        : new State(state.index, ~state.hash, state.timers);
+        : new State(state.position, ~state.hash, state.timers);
   }
 
   /** The same with a store of its own, which is one file that is replaced atomically. */
@@ -167,7 +167,7 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
       if (Files.exists(directory.resolve("store"))) {
         super.restore(directory.resolve("store"));
       }
-      return state().index;
+      return state().position;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.RaftwireException;
 import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.admin.Inspection;
 import io.raftwire.raft.node.admin.RaftAdmin;
@@ -477,7 +478,7 @@ final class DeploymentRun {
     for (Inspection.StoredReplica replica : stored) {
       Group group = source.groups.get(replica.group());
       if (group != null && replica.members().all().containsKey(replica.member())) {
-        certain.put(group.id, group.history.horizon(replica.commitIndex()));
+        certain.put(group.id, group.history.horizon(Positions.of(replica.commitIndex())));
       }
     }
     ClusterId ended = clusterOf(founder);

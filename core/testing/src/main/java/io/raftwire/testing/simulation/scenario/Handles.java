@@ -150,7 +150,7 @@ final class Handles {
     }
     long latest = history.horizon();
     cluster.await(
-        () -> "watches do not get the value at index " + latest + ": " + open(),
+        () -> "watches do not get the value at position " + latest + ": " + open(),
         () -> group.deleted || open().stream().allMatch(watcher -> watcher.last >= latest));
     finished = true;
     open().forEach(watcher -> loop.count(Statistic.HANDLE_WATCH_SURVIVED));
@@ -205,7 +205,7 @@ final class Handles {
       history.succeeded(operation, outcome, Long.MAX_VALUE);
       onSuccess.run();
       if (!outcome.rejected() && !finished && loop.chance(0.3)) {
-        read(caller, ReadConsistency.STALE, history.index(operation), () -> {});
+        read(caller, ReadConsistency.STALE, history.position(operation), () -> {});
       }
       if (loop.chance(0.1)) {
         retry();
@@ -347,7 +347,7 @@ final class Handles {
       history.read(caller.process, "watched", horizon, position);
       if (position <= last) {
         caller.process.violation(
-            "a watch emitted the value at index " + position + " after that at " + last);
+            "a watch emitted the value at position " + position + " after that at " + last);
       }
       last = position;
       if (slow) {
@@ -367,7 +367,7 @@ final class Handles {
 
     @Override
     public String toString() {
-      return caller.process + " at index " + last;
+      return caller.process + " at position " + last;
     }
   }
 }

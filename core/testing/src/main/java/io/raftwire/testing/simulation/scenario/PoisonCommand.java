@@ -28,8 +28,8 @@ final class PoisonCommand {
     Cluster cluster = group.cluster;
     SimulationLoop loop = cluster.loop;
     group.onPoison =
-        (node, index) ->
-            loop.after(loop.skewed(cluster.timeouts(6)), () -> skip(group, node.host, index));
+        (node, position) ->
+            loop.after(loop.skewed(cluster.timeouts(6)), () -> skip(group, node.host, position));
     ByteString poison = workload.poison();
     loop.pick(group.up()).raft().propose(poison).onErrorComplete().subscribe();
     Set<MemberId> served = new TreeSet<>();
@@ -41,18 +41,18 @@ final class PoisonCommand {
         });
   }
 
-  private static void skip(Group group, Machine host, long index) {
+  private static void skip(Group group, Machine host, long position) {
     SimulationLoop loop = group.cluster.loop;
     host.crash(loop.chance(0.5));
     loop.after(
         0,
         () -> {
           try {
-            RaftFiles.skipCommand(group.cluster.directory(host.disk), group.id, index);
+            RaftFiles.skipCommand(group.cluster.directory(host.disk), group.id, position);
             loop.count(Statistic.COMMAND_SKIPPED);
           } catch (IOException e) {
             // For example, the member has received a snapshot meanwhile. Otherwise it fails again.
-            loop.note(host.id + " does not skip index " + index + ": " + e.getMessage());
+            loop.note(host.id + " does not skip position " + position + ": " + e.getMessage());
           }
         });
   }

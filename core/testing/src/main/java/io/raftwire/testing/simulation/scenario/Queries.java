@@ -4,6 +4,7 @@ package io.raftwire.testing.simulation.scenario;
 
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;
 import io.raftwire.testing.simulation.kernel.Statistic;
@@ -57,7 +58,7 @@ final class Queries {
   }
 
   private long committed() {
-    long max = group.history.horizon();
+    long max = Positions.entryIndex(group.history.horizon());
     for (NodeInstance node : group.up()) {
       max =
           Math.max(
@@ -70,12 +71,13 @@ final class Queries {
   }
 
   private void awaitApplied(NodeInstance target) {
-    long index = group.history.horizon();
+    long horizon = group.history.horizon();
+    long index = Positions.entryIndex(horizon);
     call(
         target,
         "awaitApplied()",
         target.raft().awaitApplied(index).thenReturn(index),
-        awaited -> group.history.read(target, "awaited", index, target.replica.position()));
+        awaited -> group.history.read(target, "awaited", horizon, target.replica.position()));
   }
 
   private void clusterStatus(NodeInstance target) {

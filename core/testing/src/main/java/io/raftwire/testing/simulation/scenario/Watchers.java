@@ -52,7 +52,7 @@ final class Watchers {
     // A periodic deadline keeps changing the state, so a later value is as good.
     long latest = group.history.horizon();
     cluster.await(
-        () -> "watches do not get the value at index " + latest + ": " + open(),
+        () -> "watches do not get the value at position " + latest + ": " + open(),
         () -> open().stream().allMatch(watcher -> watcher.last >= latest));
     List<NodeInstance> members = group.up().stream().filter(node -> node.running).toList();
     if (loop.chance(0.25) && group.voters().size() > 1 && !members.isEmpty()) {
@@ -126,7 +126,7 @@ final class Watchers {
       group.history.read(target, "watched", horizon, position);
       if (position <= last) {
         target.violation(
-            "a watch emitted the value at index " + position + " after that at " + last);
+            "a watch emitted the value at position " + position + " after that at " + last);
       }
       last = position;
       if (slow) {
@@ -149,7 +149,7 @@ final class Watchers {
 
     @Override
     public String toString() {
-      return target + " at index " + last;
+      return target + " at position " + last;
     }
   }
 }

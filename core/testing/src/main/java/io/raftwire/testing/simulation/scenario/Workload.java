@@ -600,8 +600,8 @@ final class Workload {
     protected void hookOnNext(Applied<ByteString, ?> applied) {
       if (target.process.alive()) {
         long number = applied.command().map(CheckedStateMachine::number).orElse(History.DEADLINE);
-        history.published(target, previous, applied.index(), number);
-        previous = applied.index();
+        history.published(target, previous, applied.position(), number);
+        previous = applied.position();
         loop.after(
             loop.skewed(cluster.settings.heartbeat / 4), () -> target.process.run(this::proceed));
       }
@@ -616,8 +616,8 @@ final class Workload {
       }
     }
 
-    private void resume(long index) {
-      target.raft().applied(index).subscribe(new Feed(target, previous));
+    private void resume(long position) {
+      target.raft().applied(position).subscribe(new Feed(target, previous));
     }
 
     @Override
@@ -625,7 +625,7 @@ final class Workload {
       if (error instanceof CompactedException) {
         target.raft().applied().subscribe(new Feed(target, 0));
       } else if (error instanceof SlowSubscriberException slow) {
-        resume(slow.resumeIndex());
+        resume(slow.resumePosition());
       }
     }
   }

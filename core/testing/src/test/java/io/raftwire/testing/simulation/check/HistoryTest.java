@@ -49,7 +49,7 @@ class HistoryTest {
     History.Operation operation = propose(false);
     apply("a", 0, 3, operation);
     apply("a", 3, 3, operation);
-    assertViolation("expected: a later index");
+    assertViolation("expected: a later position");
   }
 
   @Test

@@ -88,14 +88,16 @@ class QuiescenceTest {
           long follower = s.follower(0).id.value();
           leader.process.scheduler(Pool.RAFT).slowDown(taskMillis * MILLISECOND);
           s.others(leader).forEach(node -> node.process.pause(200 * MILLISECOND));
-          long last = leader.raft().status().appliedIndex() + 10;
+          long before = leader.raft().status().appliedIndex();
           for (int i = 0; i < 10; i++) {
             // The cancellation comes after the test; the workload's other proposals get random
             // ones.
             s.hosts.group(0).workload().proposeAndCancel(leader, 5000 * MILLISECOND);
             s.run(10);
           }
-          s.within(500, "the writes", () -> leader.raft().status().appliedIndex() == last);
+          s.run(500);
+          assertThat(leader.raft().status().appliedIndex() - before)
+              .isBetween((long) min, (long) max);
           assertThat(s.sent)
               .filteredOn(message -> message.getTo() == follower && message.getEntriesCount() > 0)
               .hasSizeBetween(min, max);

@@ -17,6 +17,7 @@ import io.raftwire.raft.ConfChanges;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.DurableStateMachine;
 import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.spi.RaftEntryListener;
@@ -129,16 +130,26 @@ public final class EtcdStateMachine
     digests = true;
   }
 
-  /** Returns the applied index. The store has its own directory, which a snapshot replaces. */
+  /**
+   * Returns the position of the applied index. The store has its own directory, which a snapshot
+   * replaces.
+   */
   @Override
   public long open(Path unused) {
-    return store().appliedIndex();
+    return Positions.of(store().appliedIndex());
   }
 
   @Override
   public Outcome apply(ByteString command, Context context) {
     Outcome outcome =
-        change(() -> store().apply(context.index(), context.term(), command, context.awaited()));
+        change(
+            () ->
+                store()
+                    .apply(
+                        Positions.entryIndex(context.position()),
+                        context.term(),
+                        command,
+                        context.awaited()));
     commandListener.accept(command);
     return outcome;
   }

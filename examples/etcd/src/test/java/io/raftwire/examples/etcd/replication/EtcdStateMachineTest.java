@@ -18,6 +18,7 @@ import io.raftwire.examples.etcd.store.bolt.BoltException;
 import io.raftwire.examples.etcd.store.mvcc.KvRead;
 import io.raftwire.examples.etcd.store.mvcc.Watch;
 import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raftpb.Entry;
 import java.io.IOException;
@@ -246,7 +247,8 @@ class EtcdStateMachineTest {
     PutRequest.Builder put =
         PutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFrom(new byte[bytes]));
     ByteString request = InternalRaftRequest.newBuilder().setPut(put).build().toByteString();
-    stateMachine.apply(request, new StateMachine.Context(index, 1, Instant.EPOCH, false));
+    stateMachine.apply(
+        request, new StateMachine.Context(Positions.of(index), 1, Instant.EPOCH, false));
   }
 
   @Test

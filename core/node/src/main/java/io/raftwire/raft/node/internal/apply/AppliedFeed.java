@@ -2,22 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.apply;
 
+import com.google.protobuf.ByteString;
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.node.Applied;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.RaftReplica;
 import io.raftwire.raft.node.SlowSubscriberException;
+import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raftpb.Entry;
-import io.raftwire.raftpb.EntryType;
-import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -42,13 +38,8 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
   // With less, a single batch of the applier could overflow the queue of a healthy subscriber.
   private static final long MIN_LAG_BYTES = 1 << 20;
 
-  // A time for each entry would take a good part of the heap on a host with many groups.
-  private static final int ANCHOR_DISTANCE = 256;
-
   /** A command, which the queues of all subscribers share. */
   private record Item<C, R extends @Nullable Object>(Applied<C, R> applied, long bytes) {}
-
-  private record Timed(Entry entry, Instant time) {}
 
   private final long maxLagBytes;
   private final Executor results;
@@ -57,17 +48,10 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
   // The next index of each subscriber that reads the log.
   private final List<AtomicLong> cursors = new CopyOnWriteArrayList<>();
 
-  // Guarded by this. The log does not show which commands were duplicates or were rejected, nor
-  // which deadlines were still due. So bit
-  // i is set if the entry at firstIndex + i has taken effect.
-  private BitSet effective = new BitSet(0);
-  // An entry's time depends on earlier entries. So a reader starts at one of these indexes, with
-  // the time
-  // there in milliseconds. One is at or before each entry that has taken effect.
-  private final NavigableMap<Long, Long> anchors = new TreeMap<>();
-  private long firstIndex = 1;
+  private final Effects effects;
 
-  AppliedFeed(long maxLagBytes, Executor results, Mono<Void> terminated) {
+  AppliedFeed(Effects effects, long maxLagBytes, Executor results, Mono<Void> terminated) {
+    this.effects = effects;
     this.maxLagBytes = Math.max(MIN_LAG_BYTES, maxLagBytes);
     this.results = results;
     this.terminated = terminated;
@@ -80,99 +64,51 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
   }
 
   /**
-   * Returns what has taken effect, from an index on.
+   * Returns what has taken effect, from a position on.
    *
-   * @param decode returns the command of an entry, unless it is a deadline's
+   * @param split returns the commands of an entry that is not a deadline's
    * @param read returns at least one entry from the given index on, once they are applied
    */
   @SuppressWarnings("NullAway") // It does not read the type argument of a constructor call.
   public Flux<Applied<C, @Nullable Void>> from(
-      long index,
+      long position,
       boolean hasTime,
-      Function<Entry, Optional<C>> decode,
+      Function<Entry, List<SessionCommand>> split,
+      Function<ByteString, C> decode,
       LongFunction<Mono<List<Entry>>> read) {
+    long index = Positions.entryIndex(position);
     return Flux.defer(
         () -> {
           AtomicLong next = new AtomicLong(index);
-          AtomicLong millis = new AtomicLong();
+          Effects.Reader reader = effects.new Reader(hasTime, split);
           cursors.add(next);
           // The anchor is known once the index is applied.
           return read.apply(index)
-              .doOnNext(entries -> next.set(anchorOf(index)))
+              .doOnNext(entries -> next.set(reader.start(position)))
               .thenMany(Mono.defer(() -> read.apply(next.get())).repeat())
               .concatMap(
                   entries -> {
-                    List<Timed> found = effective(entries, hasTime, millis);
+                    List<Effects.Call> found = reader.read(entries);
                     next.set(entries.get(entries.size() - 1).getIndex() + 1);
                     return Flux.fromIterable(found);
                   },
                   0)
-              .filter(each -> each.entry().getIndex() >= index)
+              .filter(each -> each.position() >= position)
               .map(
                   each ->
                       new Applied<C, @Nullable Void>(
-                          each.entry().getIndex(),
-                          each.entry().getTerm(),
+                          each.position(),
+                          each.term(),
                           each.time(),
-                          decode.apply(each.entry()),
+                          each.command().map(decode),
                           null))
               .doFinally(signal -> cursors.remove(next));
         });
   }
 
-  private synchronized List<Timed> effective(
-      List<Entry> entries, boolean hasTime, AtomicLong millis) {
-    if (entries.get(0).getIndex() < firstIndex) {
-      throw new CompactedException(entries.get(0).getIndex());
-    }
-    List<Timed> found = new ArrayList<>();
-    for (Entry entry : entries) {
-      millis.set(anchors.getOrDefault(entry.getIndex(), millis.get()));
-      if (hasTime && entry.getType() == EntryType.EntryNormal) {
-        long own = Timestamps.read(entry.getData());
-        millis.set(Timestamps.isReset(entry.getData()) ? own : Math.max(millis.get(), own));
-      }
-      if (effective.get(bit(entry.getIndex()))) {
-        found.add(new Timed(entry, Instant.ofEpochMilli(millis.get())));
-      }
-    }
-    return found;
-  }
-
-  private int bit(long index) {
-    return Math.toIntExact(index - firstIndex);
-  }
-
-  private synchronized long anchorOf(long index) {
-    return Objects.requireNonNullElse(anchors.floorKey(index), index);
-  }
-
-  /** Lets readers start at an index, given the time that the earlier entries have reached. */
-  synchronized void anchor(long index, Instant time) {
-    if (index >= firstIndex) {
-      anchors.put(index, time.toEpochMilli());
-    }
-  }
-
-  private synchronized void markEffective(long index, Instant time) {
-    if (index >= firstIndex) {
-      effective.set(bit(index));
-      if (anchors.isEmpty() || index - anchors.lastKey() >= ANCHOR_DISTANCE) {
-        anchor(index, time);
-      }
-    }
-  }
-
-  /** Forgets what precedes the first anchor from an index on. No subscriber can resume there. */
-  public synchronized void forgetBefore(long index) {
-    if (index > firstIndex) {
-      anchors.headMap(index).clear();
-      int length = effective.length();
-      int unanchored = anchors.isEmpty() ? length : bit(anchors.firstKey());
-      long first = Math.max(index, firstIndex + effective.previousSetBit(unanchored - 1) + 1);
-      effective = effective.get((int) Math.min(length, first - firstIndex), length);
-      firstIndex = first;
-    }
+  /** Forgets the commands before an index, and possibly some more. No subscriber resumes there. */
+  public void forgetBefore(long index) {
+    effects.forgetBefore(index);
   }
 
   /**
@@ -182,10 +118,10 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
    */
   public long firstNeededEntry(long snapshotIndex) {
     return LongStream.concat(
-            subscriptions.stream().mapToLong(Subscription::firstQueued),
+            subscriptions.stream().mapToLong(Subscription::firstQueuedIndex),
             cursors.stream().mapToLong(AtomicLong::get))
-        .filter(index -> snapshotIndex - index <= 2 * maxLagBytes / OVERHEAD_BYTES)
-        .map(this::anchorOf)
+        .filter(index -> effects.distance(index, snapshotIndex) <= 2 * maxLagBytes / OVERHEAD_BYTES)
+        .map(effects::anchorOf)
         .min()
         .orElse(Long.MAX_VALUE);
   }
@@ -195,20 +131,18 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
    * flush.
    */
   void stage(
-      Entry entry,
-      Instant time,
+      StateMachine.Context call,
       @Nullable C command,
       @Nullable R result,
-      int resultBytes,
+      long bytes,
       List<Runnable> actions) {
-    markEffective(entry.getIndex(), time);
+    effects.mark(call.position(), call.time());
     if (!subscriptions.isEmpty()) {
-      long bytes = (long) OVERHEAD_BYTES + entry.getData().size() + resultBytes;
       Item<C, R> item =
           new Item<>(
               new Applied<C, R>(
-                  entry.getIndex(), entry.getTerm(), time, Optional.ofNullable(command), result),
-              bytes);
+                  call.position(), call.term(), call.time(), Optional.ofNullable(command), result),
+              OVERHEAD_BYTES + bytes);
       for (Subscription subscription : subscriptions) {
         actions.add(() -> subscription.add(item));
       }
@@ -252,9 +186,9 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
         return;
       }
       if (bytes > maxLagBytes) {
-        long resumeIndex = firstQueued();
+        long resumePosition = queue.element().applied().position();
         queue = new ArrayDeque<>(0);
-        finish(new SlowSubscriberException(resumeIndex));
+        finish(new SlowSubscriberException(resumePosition));
       } else {
         queue.add(item);
         bytes += item.bytes();
@@ -262,8 +196,10 @@ public final class AppliedFeed<C, R extends @Nullable Object> {
       }
     }
 
-    synchronized long firstQueued() {
-      return queue.isEmpty() ? Long.MAX_VALUE : queue.element().applied().index();
+    synchronized long firstQueuedIndex() {
+      return queue.isEmpty()
+          ? Long.MAX_VALUE
+          : Positions.entryIndex(queue.element().applied().position());
     }
 
     /** Terminates the flux after the queued commands. */

@@ -11,6 +11,7 @@ import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.node.DurableStateMachine;
 import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
@@ -72,17 +73,25 @@ public final class Applier<C, R extends @Nullable Object> {
   // A later deadline has no representation in milliseconds.
   private static final Instant NEVER = Instant.ofEpochMilli(Long.MAX_VALUE - 1);
 
-  /** A committed entry. */
+  /** A committed entry, or one of its commands. */
   public sealed interface Item {
     Entry entry();
+
+    default long position() {
+      return Positions.of(entry().getIndex());
+    }
   }
 
   /**
-   * A command; the envelope is null in a foreign cluster, and so is local if another member
-   * proposed it. The timestamp is 0 unless it is the first of a batch.
+   * A command. Its local proposal is null if another member has proposed it. The timestamp is 0
+   * unless the entry is the first of a batch.
    */
   public record Command(
-      Entry entry, long timestamp, @Nullable SessionCommand envelope, @Nullable LocalCommand local)
+      Entry entry,
+      long position,
+      long timestamp,
+      SessionCommand envelope,
+      @Nullable LocalCommand local)
       implements Item {}
 
   /** An entry that the leader has appended because a deadline was due, or to reset the time. */
@@ -116,6 +125,8 @@ public final class Applier<C, R extends @Nullable Object> {
   private final ElasticPool applyPool;
   private final Executor snapshotPool;
   private final SessionBudget budget;
+  // If not, as in a foreign cluster, no command is filtered.
+  private final boolean hasSessions;
   private final StateMachine<C, R> machine;
   private final @Nullable DurableStateMachine<C, R> durable;
   private final Codec<C> commands;
@@ -123,14 +134,16 @@ public final class Applier<C, R extends @Nullable Object> {
   private final Consumer<Throwable> onFailure;
   private final Isolation resultEncoding;
   private final SerialExecutor executor;
+  private final Effects effects = new Effects();
   private final AppliedFeed<C, R> feed;
   private final Watches watches;
   private final ReplicatedTime time;
   private final Queue<Job> jobs = new ConcurrentLinkedQueue<>();
   private final QueryQueue reads;
   private final AtomicLong progress = new AtomicLong();
-  private volatile long appliedIndex;
-  private volatile long skippedIndex;
+  private volatile long appliedPosition;
+  private volatile long appliedCount;
+  private volatile long skippedPosition;
   private volatile long deadlineMillis = Long.MAX_VALUE;
   private volatile boolean reading;
   private volatile boolean working;
@@ -142,14 +155,16 @@ public final class Applier<C, R extends @Nullable Object> {
   // Null until the recovery has ended.
   private @Nullable Skips skips;
   // The command that is being decoded or applied, if an operator could skip it.
-  private @Nullable Entry skippable;
-  private long storedIndex;
-  private long lastCommandIndex;
+  private @Nullable Command skippable;
+  private long storedPosition;
+  private long lastCommandPosition;
   // The deadline that has fired last, and how often in a row.
   private long firedMillis;
   private long firings;
-  // The entry that the state machine is processing, or 0 between two entries.
-  private long currentIndex;
+  // The commands that were applied before another one of their entry.
+  private long sharedCommands;
+  // The item that the state machine is processing, or 0 between two items.
+  private long currentPosition;
   private Mono<Void> written = Mono.empty();
   private @Nullable InterruptibleWriter runningWriter;
   private boolean opened;
@@ -160,6 +175,7 @@ public final class Applier<C, R extends @Nullable Object> {
       ElasticPool applyPool,
       Executor snapshotPool,
       SessionBudget budget,
+      boolean hasSessions,
       StateMachine<C, R> machine,
       Codec<C> commands,
       Codec<R> results,
@@ -169,6 +185,7 @@ public final class Applier<C, R extends @Nullable Object> {
     this.applyPool = applyPool;
     this.snapshotPool = snapshotPool;
     this.budget = budget;
+    this.hasSessions = hasSessions;
     this.reads = new QueryQueue(node);
     this.node = node;
     this.machine = machine;
@@ -178,7 +195,7 @@ public final class Applier<C, R extends @Nullable Object> {
     this.onFailure = onFailure;
     this.resultEncoding = new Isolation(node, "the encoding of a result for retries");
     this.executor = new SerialExecutor(applyPool, this::turn, this::fail);
-    this.feed = new AppliedFeed<>(node.settings().groupBytes(), resultsThread, terminated);
+    this.feed = new AppliedFeed<>(effects, node.settings().groupBytes(), resultsThread, terminated);
     this.watches = new Watches(node, executor);
     this.time = new ReplicatedTime(node);
     this.sessions = new Sessions(budget::resultBytes, SnapshotHeader.getDefaultInstance());
@@ -186,27 +203,28 @@ public final class Applier<C, R extends @Nullable Object> {
 
   // ---- recovery, on the apply thread
 
-  /** Opens a durable state machine and returns its applied index; 0 for any other. */
+  /** Opens a durable state machine and returns its applied position; 0 for any other. */
   public long open(Path directory) throws Exception {
     if (durable == null) {
       return 0;
     }
     DurableFiles.createDirectories(directory);
-    long index = durable.open(directory);
+    long position = durable.open(directory);
     Isolation.clearInterrupt();
     opened = true;
-    return index;
+    return position;
   }
 
-  /** Loads a snapshot's sessions, and returns the index of its last command. */
+  /** Loads a snapshot's sessions, and returns the position of its last command. */
   public long loadHeader(SnapshotDirectory snapshots, long index) throws IOException {
     SnapshotHeader header = SnapshotHeader.parseFrom(snapshots.header(index));
     sessions = new Sessions(budget::resultBytes, header);
     budget.charge(sessions);
     time.set(header.getTimeMillis());
-    skippedIndex = header.getSkippedIndex();
-    lastCommandIndex = header.hasLastCommandIndex() ? header.getLastCommandIndex() : index;
-    return lastCommandIndex;
+    skippedPosition = header.getSkippedPosition();
+    lastCommandPosition =
+        header.hasLastCommandPosition() ? header.getLastCommandPosition() : Positions.of(index);
+    return lastCommandPosition;
   }
 
   public void restore(SnapshotDirectory snapshots, long index) throws Exception {
@@ -226,9 +244,11 @@ public final class Applier<C, R extends @Nullable Object> {
   /** Continues after a snapshot, and skips the commands that the state machine has stored. */
   public void resumeAfter(long snapshotIndex, long stored, Skips skipped) {
     skips = skipped;
-    appliedIndex = snapshotIndex;
-    storedIndex = stored;
-    feed.forgetBefore(Math.max(snapshotIndex, stored) + 1);
+    appliedPosition = Positions.of(snapshotIndex);
+    appliedCount = snapshotIndex;
+    storedPosition = stored;
+    node.probe("STORE_WITHIN_ENTRY", stored % Positions.PER_ENTRY != 0);
+    effects.startAfter(Math.max(appliedPosition, stored));
   }
 
   // ---- from any thread; callbacks run on the apply thread
@@ -242,8 +262,8 @@ public final class Applier<C, R extends @Nullable Object> {
   }
 
   /** Returns the last command that was skipped; it changes before the applied index does. */
-  public long skippedIndex() {
-    return skippedIndex;
+  public long skippedPosition() {
+    return skippedPosition;
   }
 
   public Watches watches() {
@@ -269,8 +289,19 @@ public final class Applier<C, R extends @Nullable Object> {
     return deadlineMillis;
   }
 
+  /** Returns the last entry whose commands are all applied. */
   public long appliedIndex() {
-    return appliedIndex;
+    return appliedPosition / Positions.PER_ENTRY;
+  }
+
+  /** Returns the position that covers all results so far. It may be within an entry. */
+  public long appliedPosition() {
+    return appliedPosition;
+  }
+
+  /** Returns the applied index that a log with an entry for each command would have. */
+  public long appliedCount() {
+    return appliedCount;
   }
 
   /** Returns a count that changes with each unit of work, or -1 if there is no work. */
@@ -299,11 +330,11 @@ public final class Applier<C, R extends @Nullable Object> {
     submit(
         () -> {
           Isolation.clearInterrupt();
-          feed.skip(appliedIndex + 1, index);
+          feed.skip(appliedIndex() + 1, index);
           node.probe("WATCH_AFTER_SNAPSHOT", !watches.isEmpty());
           loadHeader(snapshots, index);
           restore(snapshots, index);
-          reached(index);
+          reached(Positions.of(index));
           onInstalled.run();
           return true;
         });
@@ -321,13 +352,13 @@ public final class Applier<C, R extends @Nullable Object> {
           if (durable != null) {
             durable.sync();
           }
-          feed.anchor(appliedIndex + 1, time.applied());
+          effects.anchor(appliedIndex() + 1, time.applied());
           Supplier<ByteString> header =
               sessions.capture(
                   SnapshotHeader.newBuilder()
-                      .setLastCommandIndex(lastCommandIndex)
+                      .setLastCommandPosition(lastCommandPosition)
                       .setTimeMillis(time.applied().toEpochMilli())
-                      .setSkippedIndex(skippedIndex));
+                      .setSkippedPosition(skippedPosition));
           InterruptibleWriter writer;
           try {
             writer =
@@ -526,11 +557,18 @@ public final class Applier<C, R extends @Nullable Object> {
   private void fail(Throwable cause) {
     halted = true;
     failed = true;
-    String place = currentIndex != 0 ? "at index " + currentIndex : "after index " + appliedIndex;
-    String remedy = skips == null || skippable == null ? "" : skips.failed(node, skippable);
+    String place =
+        currentPosition != 0
+            ? "at position %d, in the entry at index %d"
+                .formatted(currentPosition, Positions.entryIndex(currentPosition))
+            : "after position " + appliedPosition;
+    String remedy =
+        skips == null || skippable == null
+            ? ""
+            : skips.failed(node, skippable.position(), skippable.entry().getTerm());
     onFailure.accept(
         cause instanceof RestoreException
-                || (cause instanceof CorruptedDataException && currentIndex == 0)
+                || (cause instanceof CorruptedDataException && currentPosition == 0)
             ? cause
             : new RaftwireException(
                 "the state machine failed " + place + ": " + Termination.describe(cause) + remedy,
@@ -540,31 +578,37 @@ public final class Applier<C, R extends @Nullable Object> {
   /** Applies some items, and returns whether there was at least one. */
   private boolean applySlice(Iterator<Item> items) throws Exception {
     long deadline = node.now() + SLICE_NANOS;
-    long index = 0;
-    while (items.hasNext() && !halted && (index == 0 || node.now() - deadline < 0)) {
+    long position = 0;
+    // No time passes in a simulation, so this limit ends its slices within an entry.
+    int left = node.limit("slice", Integer.MAX_VALUE);
+    while (left-- > 0
+        && items.hasNext()
+        && !halted
+        && (position == 0 || node.now() - deadline < 0)) {
       Item item = items.next();
-      index = item.entry().getIndex();
-      currentIndex = index;
+      position = item.position();
+      currentPosition = position;
       if (item instanceof Command command) {
         time.advance(command.timestamp());
         apply(command);
+        sharedCommands = effects.passed(position);
       } else if (item instanceof Deadline && Timestamps.isReset(item.entry().getData())) {
         time.set(Timestamps.read(item.entry().getData()));
       } else if (item instanceof Deadline) {
-        fire(item.entry());
+        fire(item);
       } else if (item instanceof RaftEntry other) {
-        if (index > storedIndex && machine instanceof RaftEntryListener listener) {
+        if (position > storedPosition && machine instanceof RaftEntryListener listener) {
           listener.onRaftEntry(other.entry(), other.members());
         }
         afterFlush.add(other.onApplied());
       }
     }
-    currentIndex = 0;
-    if (index == 0) {
+    currentPosition = 0;
+    if (position == 0) {
       return false;
     }
     machine.flush();
-    reached(index);
+    reached(position);
     progress.incrementAndGet();
     Wakeups.batch(() -> afterFlush.forEach(Runnable::run));
     afterFlush.clear();
@@ -572,12 +616,13 @@ public final class Applier<C, R extends @Nullable Object> {
   }
 
   // The deadline is published first, so that the leader never sees one that has fired already.
-  private void reached(long index) throws Exception {
+  private void reached(long position) throws Exception {
     // Sessions expire in steps, so that many of them need few entries.
     long expiry = sessions.callers().nextExpiryMillis();
     deadlineMillis = Math.min(nextDeadlineMillis(), expiry | (EXPIRY_STEP_MILLIS - 1));
     budget.charge(sessions);
-    appliedIndex = index;
+    appliedPosition = position;
+    appliedCount = appliedIndex() + sharedCommands;
     watches.changed();
   }
 
@@ -590,14 +635,15 @@ public final class Applier<C, R extends @Nullable Object> {
   }
 
   // A command since the leader's decision may have removed the deadline.
-  private void fire(Entry entry) throws Exception {
+  private void fire(Item item) throws Exception {
+    Entry entry = item.entry();
     time.advance(Timestamps.read(entry.getData()));
     node.probe(
         "CALLER_TIMED_OUT", sessions.callers().nextExpiryMillis() <= time.applied().toEpochMilli());
     sessions.callers().expire(time.applied().toEpochMilli());
-    if (entry.getIndex() <= storedIndex) {
+    if (item.position() <= storedPosition) {
       node.probe("DEADLINE_IN_STORE", true);
-      lastCommandIndex = entry.getIndex();
+      lastCommandPosition = item.position();
       return;
     }
     // A store may buffer that command's change. Batches differ between members, so without this
@@ -617,26 +663,25 @@ public final class Applier<C, R extends @Nullable Object> {
             firings,
             Instant.ofEpochMilli(due));
       }
-      machine.onDeadline(
-          new StateMachine.Context(entry.getIndex(), entry.getTerm(), time.applied(), false));
-      feed.stage(entry, time.applied(), null, null, 0, afterFlush);
-      lastCommandIndex = entry.getIndex();
+      StateMachine.Context context =
+          new StateMachine.Context(item.position(), entry.getTerm(), time.applied(), false);
+      machine.onDeadline(context);
+      feed.stage(context, null, null, 0, afterFlush);
+      lastCommandPosition = item.position();
     }
   }
 
   private void apply(Command item) throws Exception {
-    long index = item.entry().getIndex();
+    long position = item.position();
     SessionCommand envelope = item.envelope();
     LocalCommand local = item.local();
     long millis = time.applied().toEpochMilli();
     Outcome earlier =
-        envelope == null ? null : sessions.findDuplicate(envelope, index, millis, node.recorder());
+        hasSessions ? sessions.findDuplicate(envelope, position, millis, node.recorder()) : null;
     if (earlier != null) {
       node.probe("SESSION_EVICTED", earlier.kind() == OutcomeRecord.Kind.EXPIRED);
       node.probe("CALLER_EVICTED", earlier.kind() == OutcomeRecord.Kind.CALLER_EXPIRED);
-      node.probe(
-          "CALLER_CLOSED",
-          envelope != null && envelope.caller() != null && envelope.caller().closes());
+      node.probe("CALLER_CLOSED", envelope.caller() != null && envelope.caller().closes());
       node.probe("PREDECESSOR_MISSING", earlier.kind() == OutcomeRecord.Kind.OUT_OF_ORDER);
       node.probe("RESULT_EVICTED", earlier.kind() == OutcomeRecord.Kind.UNAVAILABLE);
       if (local != null) {
@@ -646,32 +691,30 @@ public final class Applier<C, R extends @Nullable Object> {
     }
     Outcome outcome = Outcome.UNAVAILABLE;
     Skips skipped = Objects.requireNonNull(skips);
-    if (skipped.contains(item.entry())) {
+    if (skipped.contains(position, item.entry().getTerm())) {
       // No local proposal waits for it, because the replica has been restarted since it failed.
       String message =
-          "an operator has skipped the command at index "
-              + index
+          "an operator has skipped the command at position "
+              + position
               + ", at which the state machine failed";
       log.warn("{}: {}", node, message);
       outcome = Outcome.rejected(message);
-      skippedIndex = index;
-    } else if (index <= storedIndex) {
+      skippedPosition = position;
+    } else if (position <= storedPosition) {
       node.probe("COMMAND_IN_STORE", true);
-      lastCommandIndex = index;
+      lastCommandPosition = position;
     } else {
       // The members of a foreign cluster would not skip it, and the hosts need their whole catalog.
-      skippable = envelope != null && node.group() >= 0 ? item.entry() : null;
-      C command = commands.decode(envelope == null ? item.entry().getData() : envelope.command());
+      skippable = hasSessions && node.group() >= 0 ? item : null;
+      C command = commands.decode(envelope.ownCommand());
+      StateMachine.Context context =
+          new StateMachine.Context(position, item.entry().getTerm(), time.applied(), local != null);
       try {
-        R result =
-            machine.apply(
-                command,
-                new StateMachine.Context(
-                    index, item.entry().getTerm(), time.applied(), local != null));
-        lastCommandIndex = index;
-        outcome = envelope == null ? outcome : encode(result);
-        feed.stage(
-            item.entry(), time.applied(), command, result, outcome.data().size(), afterFlush);
+        R result = machine.apply(command, context);
+        lastCommandPosition = position;
+        outcome = hasSessions ? encode(result) : outcome;
+        long bytes = (long) envelope.command().size() + outcome.data().size();
+        feed.stage(context, command, result, bytes, afterFlush);
         if (local != null) {
           afterFlush.add(() -> local.applied(result, null));
         }
@@ -683,9 +726,9 @@ public final class Applier<C, R extends @Nullable Object> {
       }
       skippable = null;
     }
-    skipped.passed(index);
-    if (envelope != null) {
-      sessions.record(envelope, index, millis, outcome);
+    skipped.passed(position);
+    if (hasSessions) {
+      sessions.record(envelope, position, millis, outcome);
     }
   }
 

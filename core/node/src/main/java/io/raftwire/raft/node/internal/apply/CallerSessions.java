@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.apply;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.GroupRequest;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.internal.apply.SessionCommand.Caller;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SessionRecord;
@@ -67,12 +68,13 @@ final class CallerSessions {
     }
   }
 
-  private record Applied(Session session, long sequence, long index, ResultCache.Stored stored) {}
+  private record Applied(
+      Session session, long sequence, long position, ResultCache.Stored stored) {}
 
   private final ResultCache results;
   // Sorted, so that all members choose the same one among equals.
   private final Map<Integer, Owner> owners = new TreeMap<>();
-  private final SequenceMap<Applied> byIndex = new SequenceMap<>();
+  private final SequenceMap<Applied> byPosition = new SequenceMap<>();
   // That of the owners that have no session.
   private long evictedThrough;
   private int sessionCount;
@@ -92,10 +94,10 @@ final class CallerSessions {
       sessionCount++;
       for (OutcomeRecord one : stored.getOutcomesList()) {
         sorted.put(
-            one.getIndex(), add(session, one.getSequence(), one.getIndex(), Outcome.of(one)));
+            one.getPosition(), add(session, one.getSequence(), one.getPosition(), Outcome.of(one)));
       }
     }
-    sorted.forEach(byIndex::put);
+    sorted.forEach(byPosition::put);
   }
 
   private Owner owner(long id) {
@@ -141,8 +143,8 @@ final class CallerSessions {
     return previous != null && previous.stored().outcome.kind() != OutcomeRecord.Kind.OUT_OF_ORDER;
   }
 
-  /** Stores the outcome of a new command, given the index and the time of its entry. */
-  void record(Caller caller, long index, long millis, Outcome outcome) {
+  /** Stores the outcome of a new command, given its position and its time. */
+  void record(Caller caller, long position, long millis, Outcome outcome) {
     GroupRequest.Session number = caller.number();
     Owner owner = owner(number.id());
     Session session = owner.sessions.remove(number.id());
@@ -151,12 +153,12 @@ final class CallerSessions {
       sessionCount++;
     }
     owner.sessions.put(number.id(), session);
-    session.lastUsed = index;
+    session.lastUsed = Positions.entryIndex(position);
     session.expiresMillis = millis + caller.limits().timeoutMillis();
     raiseFloor(session, number.floor());
-    byIndex.put(index, add(session, number.sequence(), index, outcome));
-    while (byIndex.size() > caller.limits().outcomes()) {
-      drop(Objects.requireNonNull(byIndex.get(byIndex.firstKey())));
+    byPosition.put(position, add(session, number.sequence(), position, outcome));
+    while (byPosition.size() > caller.limits().outcomes()) {
+      drop(Objects.requireNonNull(byPosition.get(byPosition.firstKey())));
     }
     while (sessionCount > caller.limits().sessions()) {
       evictOldest(
@@ -167,15 +169,15 @@ final class CallerSessions {
     }
   }
 
-  private Applied add(Session session, long sequence, long index, Outcome outcome) {
-    Applied applied = new Applied(session, sequence, index, results.retain(outcome));
+  private Applied add(Session session, long sequence, long position, Outcome outcome) {
+    Applied applied = new Applied(session, sequence, position, results.retain(outcome));
     session.outcomes.put(sequence, applied);
     return applied;
   }
 
   private void remove(Applied applied) {
     applied.session().outcomes.remove(applied.sequence());
-    byIndex.remove(applied.index());
+    byPosition.remove(applied.position());
     results.release(applied.stored());
   }
 
@@ -253,7 +255,7 @@ final class CallerSessions {
   }
 
   int outcomeCount() {
-    return byIndex.size();
+    return byPosition.size();
   }
 
   void capture(SnapshotHeader.Builder header) {
@@ -276,7 +278,7 @@ final class CallerSessions {
     session.outcomes.forEach(
         (one, sequence) ->
             stored.addOutcomes(
-                one.stored().outcome.toRecord().setSequence(sequence).setIndex(one.index())));
+                one.stored().outcome.toRecord().setSequence(sequence).setPosition(one.position())));
     return stored;
   }
 }

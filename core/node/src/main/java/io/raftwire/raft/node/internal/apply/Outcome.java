@@ -8,9 +8,6 @@ import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.RequestIdReusedException;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
-import io.raftwire.raft.node.internal.support.Digests;
-import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +25,7 @@ public record Outcome(OutcomeRecord.Kind kind, ByteString data, ByteString diges
   }
 
   public static Outcome of(OutcomeRecord stored) {
-    ByteString digest =
-        stored.getCommandCrc() != 0 ? crc(stored.getCommandCrc()) : stored.getCommandDigest();
+    ByteString digest = stored.getCommandDigest();
     return stored.getKind() == OutcomeRecord.Kind.UNRECOGNIZED
         ? new Outcome(OutcomeRecord.Kind.UNAVAILABLE, ByteString.EMPTY, digest)
         : new Outcome(stored.getKind(), stored.getData(), digest);
@@ -41,20 +37,6 @@ public record Outcome(OutcomeRecord.Kind kind, ByteString data, ByteString diges
 
   OutcomeRecord.Builder toRecord() {
     return OutcomeRecord.newBuilder().setKind(kind).setData(data).setCommandDigest(digest);
-  }
-
-  /** Returns whether this is the outcome of a command. An earlier snapshot has only its CRC. */
-  boolean belongsTo(ByteString command) {
-    if (digest.size() != Integer.BYTES) {
-      return digest.equals(Digests.of(command));
-    }
-    CRC32C crc = new CRC32C();
-    command.asReadOnlyByteBufferList().forEach(crc::update);
-    return digest.equals(crc((int) crc.getValue()));
-  }
-
-  private static ByteString crc(int value) {
-    return ByteString.copyFrom(ByteBuffer.allocate(Integer.BYTES).putInt(0, value));
   }
 
   /** Returns the result, or throws the exception that the proposer receives. */

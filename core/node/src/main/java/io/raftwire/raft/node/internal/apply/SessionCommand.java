@@ -8,15 +8,19 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftwire.GroupRequest.Session;
 import io.raftwire.internal.Varints;
+import io.raftwire.raft.node.Positions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command in the log, with what {@link Sessions} needs to filter its duplicates. Encoded as a
- * version byte, the session in eight bytes, varints, and the length-prefixed request id; the
- * command takes the rest. A leader drops a proposal of an unknown version. A member stops at such a
- * committed entry, because it would differ from the others if it skipped the entry.
+ * A command in the log, with what {@link Sessions} needs to filter its duplicates. An entry has one
+ * or more of them. Each is encoded as a version byte, the session in eight bytes, varints, and the
+ * length-prefixed request id and command. A leader drops a proposal of an unknown version. A member
+ * stops at such a committed entry, because it would differ from the others if it skipped the entry.
  *
  * @param session random for each start of the proposing node
  * @param sequence counts the session's commands, from 1
@@ -25,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param retained how many request ids to remember
  * @param requestId the caller's id, or empty
  * @param caller the session of a client or a host that may send the command to any replica. It
- *     follows the request id, in version 7 only.
+ *     follows the request id, in version 9 only.
  */
 public record SessionCommand(
     long session,
@@ -76,12 +80,14 @@ public record SessionCommand(
   public record Limits(int sessions, int outcomes, int timeoutMillis) {}
 
   public static final int MAX_REQUEST_ID_BYTES = 256;
-  public static final int MAX_HEADER_BYTES = 96 + MAX_REQUEST_ID_BYTES;
-  private static final byte VERSION = 1;
-  private static final byte CALLER_VERSION = 7;
+  public static final int MAX_HEADER_BYTES = 128 + MAX_REQUEST_ID_BYTES;
+  private static final byte VERSION = 8;
+  private static final byte CALLER_VERSION = 9;
 
-  // Larger commands are not copied.
+  // Larger commands are not copied, and have an entry of their own.
   private static final int MAX_COPY_BYTES = 4096;
+  // Beyond this size, the cost of an entry no longer matters.
+  private static final int MAX_SHARED_BYTES = 64 << 10;
 
   public ByteString encode() {
     boolean copy = command.size() <= MAX_COPY_BYTES;
@@ -92,7 +98,8 @@ public record SessionCommand(
             + CodedOutputStream.computeUInt64SizeNoTag(sequence - floor)
             + CodedOutputStream.computeUInt64SizeNoTag(issuedAt)
             + CodedOutputStream.computeUInt32SizeNoTag(retained)
-            + CodedOutputStream.computeBytesSizeNoTag(requestId);
+            + CodedOutputStream.computeBytesSizeNoTag(requestId)
+            + CodedOutputStream.computeUInt32SizeNoTag(command.size());
     if (caller != null) {
       Session number = caller.number();
       size +=
@@ -126,6 +133,7 @@ public record SessionCommand(
         out.writeUInt32NoTag(caller.limits().outcomes());
         out.writeUInt32NoTag(caller.limits().timeoutMillis());
       }
+      out.writeUInt32NoTag(command.size());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -136,29 +144,76 @@ public record SessionCommand(
     return UnsafeByteOperations.unsafeWrap(bytes);
   }
 
-  /** Decodes an entry's data; returns null if it is malformed. */
-  public static @Nullable SessionCommand decode(ByteString data) {
-    CodedInputStream in = data.newCodedInput();
-    try {
-      byte version = in.readRawByte();
-      if (version != VERSION && version != CALLER_VERSION) {
-        return null;
+  /** Joins encoded commands, in order, and returns the data of the entries. */
+  public static List<ByteString> join(List<ByteString> commands) {
+    List<ByteString> entries = new ArrayList<>(1);
+    for (int from = 0, to = 0; from < commands.size(); from = to) {
+      int bytes = commands.get(to++).size();
+      while (to < commands.size()
+          && to - from < Positions.PER_ENTRY
+          && Math.max(commands.get(from).size(), commands.get(to).size()) <= MAX_COPY_BYTES
+          && bytes + commands.get(to).size() <= MAX_SHARED_BYTES) {
+        bytes += commands.get(to++).size();
       }
-      long session = in.readFixed64();
-      long sequence = in.readUInt64();
-      long floor = sequence - in.readUInt64();
-      long issuedAt = in.readUInt64();
-      int retained = Varints.readInt(in);
-      ByteString requestId = readId(in);
-      Caller caller = version == CALLER_VERSION ? readCaller(in) : null;
-      ByteString command = data.substring(in.getTotalBytesRead());
-      return retained < 1 || requestId.size() > MAX_REQUEST_ID_BYTES
-          ? null
-          : new SessionCommand(
-              session, sequence, floor, issuedAt, retained, requestId, caller, command);
-    } catch (IOException e) {
-      return null;
+      entries.add(to - from == 1 ? commands.get(from) : copy(commands.subList(from, to), bytes));
     }
+    return entries;
+  }
+
+  private static ByteString copy(List<ByteString> commands, int bytes) {
+    ByteBuffer data = ByteBuffer.allocate(bytes);
+    commands.forEach(command -> command.copyTo(data));
+    return UnsafeByteOperations.unsafeWrap(data.array());
+  }
+
+  /** Decodes the commands of an entry's data; returns none if it is malformed. */
+  public static List<SessionCommand> decode(ByteString data) {
+    CodedInputStream in = data.newCodedInput();
+    List<SessionCommand> commands = new ArrayList<>();
+    try {
+      // Further commands would have the positions of the previous entry.
+      while (commands.size() < Positions.PER_ENTRY) {
+        SessionCommand next = read(in, data);
+        commands.add(next);
+        if (in.getTotalBytesRead() + next.command.size() == data.size()) {
+          return commands;
+        }
+        in.skipRawBytes(next.command.size());
+      }
+      return List.of();
+    } catch (IOException e) {
+      return List.of();
+    }
+  }
+
+  // It stops before the command's bytes.
+  private static SessionCommand read(CodedInputStream in, ByteString data) throws IOException {
+    byte version = in.readRawByte();
+    if (version != VERSION && version != CALLER_VERSION) {
+      throw new IOException("an unknown version");
+    }
+    long session = in.readFixed64();
+    long sequence = in.readUInt64();
+    long floor = sequence - in.readUInt64();
+    long issuedAt = in.readUInt64();
+    int retained = Varints.readInt(in);
+    ByteString requestId = readId(in);
+    Caller caller = version == CALLER_VERSION ? readCaller(in) : null;
+    int size = Varints.readInt(in);
+    int start = in.getTotalBytesRead();
+    if (retained < 1 || requestId.size() > MAX_REQUEST_ID_BYTES || size > data.size() - start) {
+      throw new IOException("a field is out of range");
+    }
+    ByteString command = data.substring(start, start + size);
+    return new SessionCommand(
+        session, sequence, floor, issuedAt, retained, requestId, caller, command);
+  }
+
+  /** Returns the command for the application, which must not keep a shared entry on the heap. */
+  ByteString ownCommand() {
+    return command.size() <= MAX_COPY_BYTES
+        ? UnsafeByteOperations.unsafeWrap(command.toByteArray())
+        : command;
   }
 
   private static ByteString readId(CodedInputStream in) throws IOException {

@@ -3,7 +3,7 @@
 package io.raftwire.raft.node.internal.apply;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.RaftwireException;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.internal.apply.ResultCache.Stored;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SessionRecord;
@@ -57,12 +57,6 @@ public final class Sessions {
     callers = new CallerSessions(results, header);
     evictedThrough = header.getEvictedThrough();
     for (SessionRecord stored : header.getSessionsList()) {
-      if (stored.getId() < 0) {
-        // The commands of that version's callers would be applied again.
-        throw new RaftwireException(
-            "the snapshot was written by another version of Raftwire: it has the sessions of"
-                + " commands in format version 5 (expected: 7)");
-      }
       Session session = new Session();
       session.floor = stored.getFloor();
       session.lastUsed = stored.getLastUsed();
@@ -92,7 +86,8 @@ public final class Sessions {
    * #record}.
    */
   @Nullable Outcome findDuplicate(
-      SessionCommand command, long index, long millis, NodeRecorder recorder) {
+      SessionCommand command, long position, long millis, NodeRecorder recorder) {
+    long index = Positions.entryIndex(position);
     Session session = sessions.get(command.session());
     Outcome earlier = use(session, command.sequence(), index);
     if (earlier == null && command.issuedAt() < evictedThrough) {
@@ -116,18 +111,18 @@ public final class Sessions {
       } else if (!callers.isInOrder(caller.number())) {
         // The refusal is stored, so that a delayed duplicate is refused too. The caller retries
         // with a new number.
-        recordInSession(command, index, millis, Outcome.OUT_OF_ORDER);
+        recordInSession(command, position, millis, Outcome.OUT_OF_ORDER);
         return Outcome.OUT_OF_ORDER;
       }
     }
     if (earlier == null && !command.requestId().isEmpty()) {
       earlier = outcome(requests.get(command.requestId()));
       if (earlier != null) {
-        if (!earlier.belongsTo(command.command())) {
+        if (!earlier.digest().equals(Digests.of(command.command()))) {
           earlier = Outcome.of(OutcomeRecord.Kind.REUSED, ByteString.EMPTY);
         }
         // The request id may expire before the node's own retry arrives.
-        recordInSession(command, index, millis, earlier);
+        recordInSession(command, position, millis, earlier);
       }
     }
     if (earlier != null) {
@@ -145,9 +140,9 @@ public final class Sessions {
     return sequence < session.floor ? Outcome.UNAVAILABLE : outcome(session.outcomes.get(sequence));
   }
 
-  void record(SessionCommand command, long index, long millis, Outcome outcome) {
+  void record(SessionCommand command, long position, long millis, Outcome outcome) {
     results.trim();
-    recordInSession(command, index, millis, outcome);
+    recordInSession(command, position, millis, outcome);
     if (!command.requestId().isEmpty()) {
       addRequest(
           command.requestId(),
@@ -164,11 +159,12 @@ public final class Sessions {
     requestIdBytes += id.size();
   }
 
-  private void recordInSession(SessionCommand command, long index, long millis, Outcome outcome) {
+  private void recordInSession(
+      SessionCommand command, long position, long millis, Outcome outcome) {
     SessionCommand.Caller caller = command.caller();
-    store(command, index, caller == null ? outcome : null);
+    store(command, Positions.entryIndex(position), caller == null ? outcome : null);
     if (caller != null) {
-      callers.record(caller, index, millis, outcome);
+      callers.record(caller, position, millis, outcome);
     }
   }
 

@@ -7,31 +7,30 @@ import io.raftwire.raft.node.internal.support.Addressing;
 import io.raftwire.raft.node.internal.support.Isolation;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
-import io.raftwire.raftpb.Entry;
 import java.io.IOException;
 import java.util.Collections;
 
 /**
  * The commands that an operator has skipped on one replica, and the command at which its state
- * machine has last failed. Only that one can be skipped. So a wrong index, group or directory is
+ * machine has last failed. Only that one can be skipped. So a wrong position, group or directory is
  * refused, instead of removing a command that other members have applied.
  *
- * <p>A command is identified by its index and its term, because a forced cluster may use an index
- * again. Accessed on the apply thread, or while the directory has no running member.
+ * <p>A command is identified by its position and its term, because a forced cluster may use a
+ * position again. Accessed on the apply thread, or while the directory has no running member.
  */
 public final class Skips {
 
   private final SnapshotDirectory directory;
   private SkipsRecord stored;
-  private long lastIndex;
+  private long lastPosition;
 
   public Skips(SnapshotDirectory directory) throws IOException {
     this.directory = directory;
     this.stored = SkipsRecord.parseFrom(directory.skips());
-    this.lastIndex = lastIndexOf(stored);
+    this.lastPosition = lastPositionOf(stored);
   }
 
-  private static long lastIndexOf(SkipsRecord skips) {
+  private static long lastPositionOf(SkipsRecord skips) {
     return skips.getSkippedCount() == 0 ? 0 : Collections.max(skips.getSkippedMap().keySet());
   }
 
@@ -41,53 +40,52 @@ public final class Skips {
     Isolation.clearInterrupt();
     directory.saveSkips(next.toByteString());
     stored = next;
-    lastIndex = lastIndexOf(next);
+    lastPosition = lastPositionOf(next);
   }
 
-  /** Returns the index of the last skipped command, or 0. */
-  public long lastIndex() {
-    return lastIndex;
+  /** Returns the position of the last skipped command, or 0. */
+  public long lastPosition() {
+    return lastPosition;
   }
 
-  /** Returns the index of the command at which the state machine has failed, or 0. */
-  public long failedIndex() {
-    return stored.getFailedIndex();
+  /** Returns the position of the command at which the state machine has failed, or 0. */
+  public long failedPosition() {
+    return stored.getFailedPosition();
   }
 
-  /** Returns whether a command at an index is skipped. */
-  public boolean contains(long index) {
-    return stored.containsSkipped(index);
+  /** Returns whether a command at a position is skipped. */
+  public boolean contains(long position) {
+    return stored.containsSkipped(position);
   }
 
-  boolean contains(Entry entry) {
-    return entry.getIndex() <= lastIndex
-        && stored.getSkippedOrDefault(entry.getIndex(), 0) == entry.getTerm();
+  boolean contains(long position, long term) {
+    return position <= lastPosition && stored.getSkippedOrDefault(position, 0) == term;
   }
 
-  /** Skips the command at the {@link #failedIndex}. */
+  /** Skips the command at the {@link #failedPosition}. */
   public void skipFailed() throws IOException {
     save(
         stored.toBuilder()
-            .clearFailedIndex()
-            .putSkipped(stored.getFailedIndex(), stored.getFailedTerm()));
+            .clearFailedPosition()
+            .putSkipped(stored.getFailedPosition(), stored.getFailedTerm()));
   }
 
   /** Undoes a skip. */
-  public void withdraw(long index) throws IOException {
-    save(stored.toBuilder().removeSkipped(index));
+  public void withdraw(long position) throws IOException {
+    save(stored.toBuilder().removeSkipped(position));
   }
 
   /** Notes that the state machine has a command, which must then no longer be skipped. */
-  void passed(long index) throws IOException {
-    if (failedIndex() != 0 && index >= failedIndex()) {
-      save(stored.toBuilder().clearFailedIndex());
+  void passed(long position) throws IOException {
+    if (failedPosition() != 0 && position >= failedPosition()) {
+      save(stored.toBuilder().clearFailedPosition());
     }
   }
 
   /** Notes that the state machine has failed at a command, and returns the end of the message. */
-  String failed(NodeContext node, Entry entry) {
+  String failed(NodeContext node, long position, long term) {
     try {
-      save(stored.toBuilder().setFailedIndex(entry.getIndex()).setFailedTerm(entry.getTerm()));
+      save(stored.toBuilder().setFailedPosition(position).setFailedTerm(term));
     } catch (IOException | RuntimeException e) {
       return "; that failure could not be recorded: " + e;
     }
@@ -95,8 +93,8 @@ public final class Skips {
         + " RaftFiles.skipCommand or \"raftwire-admin skip-command "
         + node.settings().directory()
         + (node.settings().addressing() == Addressing.BY_HOST ? " --group " + node.group() : "")
-        + " --index "
-        + entry.getIndex()
+        + " --position "
+        + position
         + "\"";
   }
 }

@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
  */
 public final class Timestamps {
 
-  // It follows the versions of SessionCommand, so an older member stops at such an entry.
+  // These differ from the versions of SessionCommand, which are in the same place.
   private static final byte VERSION = 3;
   private static final byte RESET_VERSION = 4;
   private static final int BYTES = 1 + Long.BYTES;

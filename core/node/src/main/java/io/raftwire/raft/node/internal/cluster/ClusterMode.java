@@ -14,6 +14,7 @@ import io.raftwire.raft.node.spi.MemberFormat;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What depends on the implementation of the other members. The defaults are Raftwire's own. */
@@ -90,28 +91,33 @@ public interface ClusterMode {
     return ProposalDelivery.AT_LEAST_ONCE;
   }
 
-  /** Returns the data of a command's entry. */
+  /** Encodes one command for the log. */
   default ByteString encode(SessionCommand command) {
     return command.encode();
   }
 
-  /** Decodes a command's entry; returns null if the entry's whole data is the command. */
-  default @Nullable SessionCommand envelope(Entry entry) {
+  /** Returns the data of the entries for some encoded commands. */
+  default List<ByteString> join(List<ByteString> commands) {
+    return SessionCommand.join(commands);
+  }
+
+  /** Decodes the commands of an entry that has at least one. */
+  default List<SessionCommand> commands(Entry entry) {
     ByteString data = Timestamps.remove(entry.getData());
-    SessionCommand envelope = SessionCommand.decode(data);
-    if (envelope == null) {
+    List<SessionCommand> commands = SessionCommand.decode(data);
+    if (commands.isEmpty()) {
       throw new RaftwireException(
           "entry %d is malformed, or was written by another version of Raftwire: %s"
               .formatted(entry.getIndex(), SessionCommand.describeVersion(data)));
     }
-    return envelope;
+    return commands;
   }
 
   /**
    * Returns a command's number in a session, or a number that is not pending if it is another's.
    */
-  default long sequence(Entry entry, @Nullable SessionCommand envelope, long session) {
-    return envelope != null && envelope.session() == session ? envelope.sequence() : 0;
+  default long sequence(SessionCommand command, long session) {
+    return command.session() == session ? command.sequence() : 0;
   }
 
   /** Returns whether a forwarded entry is one that all members can apply. */
@@ -119,7 +125,7 @@ public interface ClusterMode {
     return entry.getType() == EntryType.EntryNormal
         && entry.getData().size()
             <= HostConfig.acceptedBytes(maxCommandBytes) + SessionCommand.MAX_HEADER_BYTES
-        && SessionCommand.decode(entry.getData()) != null;
+        && !SessionCommand.decode(entry.getData()).isEmpty();
   }
 
   /** A cluster of another implementation, such as etcd. */
@@ -193,13 +199,19 @@ public interface ClusterMode {
     }
 
     @Override
-    public @Nullable SessionCommand envelope(Entry entry) {
-      return null;
+    public List<ByteString> join(List<ByteString> commands) {
+      return commands;
+    }
+
+    // The entry's whole data is the command, and it has no session.
+    @Override
+    public List<SessionCommand> commands(Entry entry) {
+      return List.of(new SessionCommand(0, 0, 0, 0, 0, ByteString.EMPTY, null, entry.getData()));
     }
 
     @Override
-    public long sequence(Entry entry, @Nullable SessionCommand envelope, long session) {
-      return entry.getData().isEmpty() ? 0 : cluster.proposals().id(entry.getData()) - session;
+    public long sequence(SessionCommand command, long session) {
+      return command.command().isEmpty() ? 0 : cluster.proposals().id(command.command()) - session;
     }
 
     @Override

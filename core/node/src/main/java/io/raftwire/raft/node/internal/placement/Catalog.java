@@ -16,6 +16,7 @@ import io.raftwire.RaftwireException;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
@@ -82,7 +83,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
   private final Set<MemberId> lost = new ConcurrentSkipListSet<>();
   private final Map<MemberId, HostRemoval> removals = new ConcurrentSkipListMap<>();
   private final Map<MemberId, Integer> load = new ConcurrentHashMap<>();
-  private long index;
+  private long position;
 
   /** Creates an empty catalog, which passes the id of each changed group to a callback. */
   public Catalog(LongConsumer onChange, BiConsumer<String, Boolean> probe) {
@@ -175,7 +176,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
 
   @Override
   public ByteString apply(CatalogCommand command, Context context) {
-    index = context.index();
+    position = context.position();
     MemberId from = MemberId.of(command.getFrom());
     MemberId to = MemberId.of(command.getTo());
     switch (command.getKind()) {
@@ -269,7 +270,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
           .setReplaces(command.getReplaces())
           .addVoters(command.getMember())
           .clearPinned()
-          .setVersion(index);
+          .setVersion(position);
     }
     put(group.setGroup(command.getGroup()));
   }
@@ -427,7 +428,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
 
   @Override
   public void onRaftEntry(Entry entry, Members members) {
-    index = entry.getIndex();
+    position = Positions.of(entry.getIndex());
     hosts.forEach(
         (id, host) -> {
           if (!members.all().containsKey(host.id())) {
@@ -452,7 +453,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
       hosts.put(id, host);
       if (!before.urls().equals(host.urls())
           || before.applicationVersion() != host.applicationVersion()) {
-        groupsOn(id).forEach(group -> put(group.toBuilder().setVersion(index)));
+        groupsOn(id).forEach(group -> put(group.toBuilder().setVersion(position)));
       }
     }
   }
@@ -536,7 +537,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
       // The ids would start over, and a former member would vote again.
       return false;
     }
-    group.addJoining(member).setVersion(index);
+    group.addJoining(member).setVersion(position);
     return true;
   }
 
@@ -561,7 +562,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
   private void drop(GroupRecord.Builder group, MemberId host) {
     if (isOn(group, host)) {
       GroupRecord before = group.build();
-      group.clearVoters().clearJoining().clearLeaving().setVersion(index);
+      group.clearVoters().clearJoining().clearLeaving().setVersion(position);
       Predicate<Long> stays = member -> !hostOf(member).equals(host);
       before.getVotersList().stream().filter(stays).forEach(group::addVoters);
       before.getJoiningList().stream().filter(stays).forEach(group::addJoining);
@@ -572,7 +573,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
   private void put(GroupRecord.Builder changed) {
     GroupRecord before = groups.get(changed.getGroup());
     if (before == null || !changed.setRevision(before.getRevision()).build().equals(before)) {
-      store(changed.setRevision(index).build());
+      store(changed.setRevision(position).build());
     }
   }
 

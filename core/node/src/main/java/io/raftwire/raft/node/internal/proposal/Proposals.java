@@ -127,7 +127,7 @@ public final class Proposals {
       NodeContext node,
       ClusterMode clusterMode,
       RaftState state,
-      LongSupplier appliedIndex,
+      LongSupplier appliedCount,
       IntSupplier minVersion,
       LinkWindows.Share window,
       Supplier<List<MemberId>> voters,
@@ -142,7 +142,7 @@ public final class Proposals {
     this.throttledSince = probedAt;
     this.clusterMode = clusterMode;
     this.delivery = clusterMode.delivery();
-    this.throttle = new Throttle(node, appliedIndex);
+    this.throttle = new Throttle(node, appliedCount);
     this.node = node;
     this.state = state;
 
@@ -351,7 +351,7 @@ public final class Proposals {
     List<Proposal> batch = new ArrayList<>();
     long floor = floor();
     long bytes = 0;
-    long capacity = throttle.capacity(state.commitIndex, pending.size() - queue.size());
+    long capacity = throttle.capacity(state.committedCount(), pending.size() - queue.size());
     long capacityBytes = throttle.windowBytes() - bytesInFlight;
     // The leader passes on a batch only once it has all of it. So one that filled the window would
     // leave each link idle while it crosses the other.
@@ -415,7 +415,7 @@ public final class Proposals {
     if (first.change == null) {
       List<ByteString> data = new ArrayList<>(batch.size());
       batch.forEach(proposal -> data.add(proposal.data));
-      return state.raft.propose(data);
+      return state.raft.propose(clusterMode.join(data));
     }
     proposing = first;
     try {
@@ -554,7 +554,9 @@ public final class Proposals {
       if (entry.getType() != EntryType.EntryNormal) {
         sequences.add(sequenceOfChange(entry));
       } else {
-        sequences.add(clusterMode.sequence(entry, clusterMode.envelope(entry), session));
+        clusterMode
+            .commands(entry)
+            .forEach(command -> sequences.add(clusterMode.sequence(command, session)));
       }
     }
     sendAgain(proposal -> sequences.contains(proposal.sequence));
@@ -589,21 +591,23 @@ public final class Proposals {
     return bytes;
   }
 
-  /** Removes and returns the local proposal of a committed command. */
-  public @Nullable Proposal committed(Entry entry, @Nullable SessionCommand envelope) {
+  /**
+   * Removes and returns the local proposal of a committed command, given its share of the entry.
+   */
+  public @Nullable Proposal committed(SessionCommand command, int bytes) {
     if (pending.isEmpty() && dormant.isEmpty()) {
       return null;
     }
-    Proposal proposal = take(clusterMode.sequence(entry, envelope, session));
-    if (envelope != null && envelope.session() == session) {
-      committedSequence = Math.max(committedSequence, envelope.sequence());
-      committedFloor = Math.max(committedFloor, envelope.floor());
+    Proposal proposal = take(clusterMode.sequence(command, session));
+    if (command.session() == session) {
+      committedSequence = Math.max(committedSequence, command.sequence());
+      committedFloor = Math.max(committedFloor, command.floor());
       skipBelowFloor(pending);
       skipBelowFloor(dormant);
     }
     if (proposal != null) {
-      throttle.committed(entry.getData().size());
-      window.committed(entry.getData().size());
+      throttle.committed(bytes);
+      window.committed(bytes);
       hasCommitted = true;
       proposal.committed();
     }

@@ -18,16 +18,16 @@ final class Throttle {
   private static final int MIN_WINDOW = 64;
   private static final int MIN_WINDOW_BYTES = 128 << 10;
 
-  private record Sample(long time, long appliedIndex, long committedBytes) {}
+  private record Sample(long time, long appliedCount, long committedBytes) {}
 
   private final NodeContext node;
-  private final LongSupplier appliedIndex;
+  private final LongSupplier appliedCount;
   private final ArrayDeque<Sample> samples = new ArrayDeque<>(0);
   private long committedBytes;
 
-  Throttle(NodeContext node, LongSupplier appliedIndex) {
+  Throttle(NodeContext node, LongSupplier appliedCount) {
     this.node = node;
-    this.appliedIndex = appliedIndex;
+    this.appliedCount = appliedCount;
     tick();
   }
 
@@ -38,7 +38,7 @@ final class Throttle {
 
   void tick() {
     long now = node.now();
-    samples.add(new Sample(now, appliedIndex.getAsLong(), committedBytes));
+    samples.add(new Sample(now, appliedCount.getAsLong(), committedBytes));
     while (now - samples.element().time() > period()) {
       samples.remove();
     }
@@ -48,12 +48,15 @@ final class Throttle {
     committedBytes += bytes;
   }
 
-  /** Returns how many more proposals may be sent now; possibly less than 0. */
-  long capacity(long commitIndex, int inFlight) {
-    long applied = appliedIndex.getAsLong();
+  /**
+   * Returns how many more proposals may be sent now; possibly less than 0. The counts are indexes
+   * plus the commands that have shared an entry.
+   */
+  long capacity(long committedCount, int inFlight) {
+    long applied = appliedCount.getAsLong();
     long window =
-        Math.max(node.limit("window", MIN_WINDOW), applied - samples.element().appliedIndex());
-    return window - (commitIndex - applied) - inFlight;
+        Math.max(node.limit("window", MIN_WINDOW), applied - samples.element().appliedCount());
+    return window - (committedCount - applied) - inFlight;
   }
 
   /** Returns the bytes in flight at which no further command is sent. */

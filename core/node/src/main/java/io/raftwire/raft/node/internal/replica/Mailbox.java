@@ -14,6 +14,7 @@ import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.NodeStatus;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.internal.host.HostedGroup;
 import io.raftwire.raft.node.internal.host.RaftWorker;
@@ -67,7 +68,7 @@ public final class Mailbox
   private final RaftWorker worker;
   private final RunningGroups groups;
   private final Consumer<Throwable> onFailure;
-  private final LongSupplier appliedIndex;
+  private final LongSupplier appliedPosition;
   private final RaftWorker.GroupExecutor executor;
   private final Requests requests;
 
@@ -86,12 +87,12 @@ public final class Mailbox
       RunningGroups groups,
       MemoryBudget requestBytes,
       Executor results,
-      LongSupplier appliedIndex,
+      LongSupplier appliedPosition,
       Consumer<Throwable> onFailure) {
     this.worker = worker;
     this.groups = groups;
     this.node = node;
-    this.appliedIndex = appliedIndex;
+    this.appliedPosition = appliedPosition;
     this.onFailure = onFailure;
     this.executor = worker.new GroupExecutor(this::afterBurst, this::failed);
 
@@ -532,15 +533,17 @@ public final class Mailbox
   @Override
   public NodeStatus status() {
     // A result reaches its caller before the Raft thread learns that it was applied.
-    long applied = appliedIndex.getAsLong();
+    long position = appliedPosition.getAsLong();
     NodeStatus last = status;
-    return applied <= last.appliedIndex()
+    long applied = Math.max(position / Positions.PER_ENTRY, last.appliedIndex());
+    long committed = Math.max(Positions.entryIndex(position), last.commitIndex());
+    return applied == last.appliedIndex() && committed == last.commitIndex()
         ? last
         : new NodeStatus(
             last.role(),
             last.leader(),
             last.term(),
-            Math.max(applied, last.commitIndex()),
+            committed,
             applied,
             last.condition(),
             last.readyToLead(),

@@ -22,6 +22,7 @@ import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.NodeStatus.Condition;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.apply.SessionCommand;
@@ -102,7 +103,7 @@ final class ReadyLoop {
 
   private static final Logger log = LoggerFactory.getLogger(ReadyLoop.class);
 
-  // The heap of an entry on its way to the applier, besides its data.
+  // The heap of a command or another entry on its way to the applier, besides its data.
   private static final int ENTRY_OVERHEAD_BYTES = 200;
 
   /**
@@ -204,7 +205,7 @@ final class ReadyLoop {
             node,
             clusterMode,
             state,
-            applier::appliedIndex,
+            applier::appliedCount,
             this::minVersion,
             shared.windows().share(() -> raftThread.execute(() -> {})),
             peers::voters,
@@ -736,10 +737,7 @@ final class ReadyLoop {
       } else if (clusterMode.hasTime() && Timestamps.isAlone(entry.getData())) {
         items.add(new Applier.Deadline(entry));
       } else {
-        SessionCommand envelope = clusterMode.envelope(entry);
-        long timestamp = clusterMode.hasTime() ? Timestamps.read(entry.getData()) : 0;
-        items.add(
-            new Applier.Command(entry, timestamp, envelope, proposals.committed(entry, envelope)));
+        addCommands(entry, items);
       }
     }
     boolean changed = hasChange;
@@ -751,7 +749,19 @@ final class ReadyLoop {
     applier.apply(
         items, finished -> raftThread.execute(() -> applied(entries, heap, finished, changed)));
     peers.reached(state.dispatchedIndex);
-    snapshots.dispatched(bytes);
+    snapshots.dispatched(items.size(), bytes);
+  }
+
+  private void addCommands(Entry entry, List<Applier.Item> items) {
+    List<SessionCommand> commands = clusterMode.commands(entry);
+    long timestamp = clusterMode.hasTime() ? Timestamps.read(entry.getData()) : 0;
+    long position = Positions.of(entry.getIndex()) - commands.size();
+    int bytes = entry.getData().size() / commands.size();
+    for (SessionCommand command : commands) {
+      Proposal local = proposals.committed(command, bytes);
+      items.add(new Applier.Command(entry, ++position, timestamp, command, local));
+    }
+    state.dispatchedCommands(commands.size());
   }
 
   private void membersChanged() {

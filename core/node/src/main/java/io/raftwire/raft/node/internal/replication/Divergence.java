@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.replication;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.StepResult;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
 import io.raftwire.raft.node.internal.state.RaftState;
@@ -83,7 +84,7 @@ public final class Divergence {
 
   /** Adds to a leader's heartbeat which command it has last skipped. */
   public void describe(HeartbeatExtension.Builder report) {
-    report.setAppliedIndex(applier.appliedIndex()).setSkippedIndex(applier.skippedIndex());
+    report.setAppliedIndex(applier.appliedIndex()).setSkippedPosition(applier.skippedPosition());
   }
 
   /**
@@ -96,11 +97,11 @@ public final class Divergence {
     leaderLags = report.getReadIndex() != 0 && report.getReadIndex() < commitAtReport;
     commitAtReport = state.commitIndex;
     long applied = Math.min(applier.appliedIndex(), report.getAppliedIndex());
-    long own = applier.skippedIndex();
-    long last = Math.max(own, report.getSkippedIndex());
-    if (own != report.getSkippedIndex() && last <= applied) {
+    long own = applier.skippedPosition();
+    long last = Math.max(own, report.getSkippedPosition());
+    if (own != report.getSkippedPosition() && Positions.entryIndex(last) <= applied) {
       throw node.refusal(
-          "it has %s the command at index %d, unlike its leader"
+          "it has %s the command at position %d, unlike its leader"
               .formatted(own == last ? "skipped" : "applied", last));
     }
   }

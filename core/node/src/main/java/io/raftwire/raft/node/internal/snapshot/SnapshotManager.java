@@ -93,6 +93,8 @@ public final class SnapshotManager {
   // When to warn next of the snapshot in progress.
   private long warnAt;
   private Snapshot latest;
+  // Each other entry counts as one command.
+  private long commandsSince;
   private long bytesSince;
   private final AtomicBoolean listing = new AtomicBoolean();
   private final AtomicBoolean deleting = new AtomicBoolean();
@@ -199,7 +201,8 @@ public final class SnapshotManager {
     raftThread.execute(this::serve);
   }
 
-  public void dispatched(long bytes) {
+  public void dispatched(int commands, long bytes) {
+    commandsSince += commands;
     bytesSince += bytes;
     serve();
   }
@@ -235,7 +238,7 @@ public final class SnapshotManager {
       return;
     }
     boolean due =
-        entriesSince >= node.settings().snapshotCount()
+        Math.max(entriesSince, commandsSince) >= node.settings().snapshotCount()
             || (entriesSince > 0 && (shrinks || retries.due || bytesSince >= volume.logLimit() / 8))
             || (latestIndex() < skippedIndex && skippedIndex <= state.dispatchedIndex)
             || onFinalCheckpoint != null;
@@ -283,6 +286,7 @@ public final class SnapshotManager {
     node.probe("DAMAGED_SNAPSHOT_REPLACED", directory.hasDamage());
     inProgress = true;
     warnLater();
+    commandsSince = 0;
     bytesSince = 0;
     retries.due = false;
     Snapshot snapshot =
@@ -507,6 +511,7 @@ public final class SnapshotManager {
   public void install(Snapshot snapshot, Runnable onApplied) {
     long index = snapshot.getMetadata().getIndex();
     latest = snapshot;
+    commandsSince = 0;
     bytesSince = 0;
     retries.due = false;
     installing.add(index);

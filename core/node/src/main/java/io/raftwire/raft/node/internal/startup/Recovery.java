@@ -8,6 +8,7 @@ import io.raftwire.MemberId;
 import io.raftwire.RaftwireException;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.apply.Skips;
 import io.raftwire.raft.node.internal.cluster.ClusterMode;
@@ -42,8 +43,8 @@ public final class Recovery {
    * A group's recovered state.
    *
    * @param members as of the log's snapshot
-   * @param storedIndex the state machine already contains the commands up to this index
-   * @param skippedIndex the last command that an operator has skipped, or 0
+   * @param storedIndex the state machine already contains commands of the entries up to this index
+   * @param skippedIndex the entry of the last command that an operator has skipped, or 0
    */
   public record Recovered(
       GroupLog log,
@@ -69,31 +70,32 @@ public final class Recovery {
     long snapshotIndex = snapshot.getMetadata().getIndex();
     Members members = snapshotIndex == 0 ? Members.NONE : clusterMode.memberFormat().read(snapshot);
 
-    long storedIndex = applier.open(node.stateDirectory().apply(node.id()));
-    if (Long.compareUnsigned(storedIndex, log.lastIndex()) > 0) {
+    long stored = applier.open(node.stateDirectory().apply(node.id()));
+    long logged = Positions.of(log.lastIndex());
+    if (Long.compareUnsigned(stored, logged) > 0) {
       node.probe("STORE_AHEAD_OF_LOG", true);
       throw node.refusal(
-          "the store is ahead of the log, which has lost entries (applied index %s, expected: at most %d)"
-              .formatted(Long.toUnsignedString(storedIndex), log.lastIndex()));
+          "the store is ahead of the log, which has lost entries (applied position %s, expected: at most %d)"
+              .formatted(Long.toUnsignedString(stored), logged));
     }
     Skips skips = new Skips(snapshots);
     // The store may have made the command durable before the state machine failed.
-    if (skips.contains(storedIndex)) {
-      skips.withdraw(storedIndex);
+    if (skips.contains(stored)) {
+      skips.withdraw(stored);
       throw node.refusal(
-          "the store has the command at index %d, so its skip is withdrawn; start this member again unless other members have skipped it, and otherwise replace it"
-              .formatted(storedIndex));
+          "the store has the command at position %d, so its skip is withdrawn; start this member again unless other members have skipped it, and otherwise replace it"
+              .formatted(stored));
     }
     if (snapshotIndex > 0) {
       long needed = applier.loadHeader(snapshots, snapshotIndex);
       // A backup replaces whatever the store has.
       boolean founding =
           log.lastIndex() == identity.stored().getBackupIndex() && snapshots.hasData(snapshotIndex);
-      if (storedIndex < needed || !applier.isDurable() || founding) {
+      if (stored < needed || !applier.isDurable() || founding) {
         if (applier.isDurable() && !snapshots.hasData(snapshotIndex)) {
           throw node.refusal(
-              "the store is missing or behind the compacted log (applied index %d, expected: at least %d)"
-                  .formatted(storedIndex, needed));
+              "the store is missing or behind the compacted log (applied position %d, expected: at least %d)"
+                  .formatted(stored, needed));
         }
         node.probe("STORE_BEHIND_SNAPSHOT", applier.isDurable() && !founding);
         applier.restore(snapshots, snapshotIndex);
@@ -103,8 +105,13 @@ public final class Recovery {
     // A snapshot that was received but never installed may be from before a force. It would take
     // the place of this replica's own snapshot at its index, which has another state.
     snapshots.deleteAfter(snapshotIndex);
-    applier.resumeAfter(snapshotIndex, storedIndex, skips);
-    return new Recovered(log, snapshots, members, storedIndex, skips.lastIndex());
+    applier.resumeAfter(snapshotIndex, stored, skips);
+    return new Recovered(
+        log,
+        snapshots,
+        members,
+        Positions.entryIndex(stored),
+        Positions.entryIndex(skips.lastPosition()));
   }
 
   /**

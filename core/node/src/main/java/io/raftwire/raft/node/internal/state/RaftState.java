@@ -25,6 +25,10 @@ public final class RaftState {
   /** The term of the last entry that Raft knows to be applied. */
   public long appliedTerm;
 
+  // The dispatched commands that precede another one in their entry, and the latest entry's share.
+  private long sharedCommands;
+  private int lastShared;
+
   public RaftState(RawNode raft, HardState hardState, SnapshotMetadata snapshot) {
     this.raft = raft;
     term = hardState.getTerm();
@@ -42,6 +46,20 @@ public final class RaftState {
       role = ready.softState().role();
       leader = ready.softState().leader();
     }
+  }
+
+  /** Notes the number of commands in an entry that was passed to the applier. */
+  public void dispatchedCommands(int count) {
+    lastShared = count - 1;
+    sharedCommands += lastShared;
+  }
+
+  /**
+   * Returns the commit index that a log with an entry for each command would have. It assumes that
+   * the entries that wait for the applier's budget are like the latest one before them.
+   */
+  public long committedCount() {
+    return commitIndex + sharedCommands + Math.max(0, commitIndex - dispatchedIndex) * lastShared;
   }
 
   public boolean isLeader() {

@@ -3,13 +3,12 @@
 package io.raftwire.raft.node.internal.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.GroupRequest;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord.Kind;
-import io.raftwire.raft.node.internal.proto.SessionRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
 import io.raftwire.raft.node.internal.support.Digests;
 import io.raftwire.raft.node.spi.NodeRecorder;
@@ -111,7 +110,7 @@ class SessionsTest {
                   () -> budget,
                   SnapshotHeader.parseFrom(
                       sessions
-                          .capture(SnapshotHeader.newBuilder().setLastCommandIndex(index))
+                          .capture(SnapshotHeader.newBuilder().setLastCommandPosition(index))
                           .get()));
         }
       }
@@ -134,28 +133,7 @@ class SessionsTest {
             caller ? caller("-9.300.200.5", after) : null,
             ByteString.copyFromUtf8("c".repeat(bytes)));
 
-    assertThat(SessionCommand.decode(command.encode())).isEqualTo(command);
-  }
-
-  /** The version, the session, four varints of which the last is "retained", and the request id. */
-  @ParameterizedTest
-  @CsvSource({
-    "01 0000000000000000 01000101 00, 0, true",
-    "01 0000000000000000 01000100 00, 0, false",
-    "01 0000000000000000 01000101 01, 0, false",
-    "01 0000000000000000 01000101 8102, 257, false",
-    "02 0000000000000000 0100010101 00, 0, false",
-    "04 0000000000000000 0100010101 00, 10, false",
-    "05 0000000000000000 0100010101 00, 11, false",
-    "06 0000000000000000 0100010101 00, 14, false",
-    "07 0000000000000000 01000101 00, 15, true",
-    "07 0000000000000000 01000101 00, 14, false",
-    "08 0000000000000000 01000101 00, 15, false"
-  })
-  void aMalformedCommandIsNotDecoded(String hex, int zeros, boolean valid) {
-    ByteString data = ByteString.fromHex(hex.replace(" ", "") + "00".repeat(zeros));
-
-    assertThat(SessionCommand.decode(data) != null).isEqualTo(valid);
+    assertThat(SessionCommand.decode(command.encode())).containsExactly(command);
   }
 
   @Test
@@ -174,14 +152,6 @@ class SessionsTest {
 
     assertThat(apply(sessions, "1.1 id=a command=" + earlier, 1, "1")).isEqualTo("new");
     assertThat(apply(sessions, "1.2 id=a command=" + command, 2, "2")).isEqualTo("REUSED");
-  }
-
-  @Test
-  void aSnapshotWithTheCallersOfFormatVersion5IsRefused() {
-    SnapshotHeader header =
-        SnapshotHeader.newBuilder().addSessions(SessionRecord.newBuilder().setId(-7)).build();
-
-    assertThatThrownBy(() -> new Sessions(() -> 0, header)).hasMessageContaining("version 5");
   }
 
   /** Each step of making space reads the budget, so the reads count the steps. */
@@ -248,11 +218,13 @@ class SessionsTest {
                   command.session(), command.sequence(), command.issuedAt(), command.caller());
       return found == null ? "none" : describe(found);
     }
-    Outcome earlier = sessions.findDuplicate(command, index, index, NodeRecorder.NONE);
+    long position = Positions.of(index);
+    Outcome earlier = sessions.findDuplicate(command, position, index, NodeRecorder.NONE);
     if (earlier != null) {
       return describe(earlier);
     }
-    sessions.record(command, index, index, Outcome.of(Kind.VALUE, ByteString.copyFromUtf8(result)));
+    sessions.record(
+        command, position, index, Outcome.of(Kind.VALUE, ByteString.copyFromUtf8(result)));
     return "new";
   }
 

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * "full". "overtake" commits the commands after "a", up to a sequence number.
  *
  * <p>The events are the batches that were sent, as "a#sequence/floor", and the outcomes of
- * attempts. A question mark means indeterminate.
+ * attempts. Commands that "&" joins share an entry. A question mark means indeterminate.
  */
 class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
 
@@ -104,7 +104,7 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
           a change travels alone       | leader, propose a + change b + propose c, commit b | a#1/1 b c#3/1 b=ok
           a dropped change is sent again | leader, change a, propose b, drop a, 1       | a b#2/1 a
           a change is never dormant    | leader, change a, timeout a, wait, propose b   | a a=TIMEOUT? b#2/2
-          a drop blocks the queue      | leader, propose a, drop a, propose b, unblock  | a#1/1 a#1/1+b#2/1
+          a drop blocks the queue      | leader, propose a, drop a, propose b, unblock  | a#1/1 a#1/1&b#2/1
           a blocked queue says so      | leader, send, propose a, drop a + send         | true a#1/1 false
           it needs a commit index      | leader, uncommitted, propose a                 | ''
           garbage is not forwarded     | leader, propose a, forward a, forward garbage  | a#1/1 true false
@@ -112,8 +112,10 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
           a full link is overload      | leader, hog 2, hog 2, propose a 4, 2501        | a=OVERLOADED
           an old rate does not count   | window 1, leader, propose a 9, commit a, wait, propose b, propose c, wait, wait, propose d 1 | a#1/1 a=ok b#2/2 probe probe d=OVERLOADED
           a batch is bounded           | leader, propose a 15 + propose b 15 + propose c 15 | a#1/1+b#2/1 c#3/1
+          small commands share an entry | leader, propose a + propose b + propose c 5 + propose d + propose e | a#1/1&b#2/1+c#3/1+d#4/1&e#5/1
+          a dropped entry is sent again | leader, propose a + propose b, drop all, 1    | a#1/1&b#2/1 a#1/1&b#2/1
           a small batch may wait       | leader, propose a + collects, propose b + collects, propose c 64 + collects, collects | false a#1/1 true b#2/1 false c#3/1 false
-          the window counts commands   | window 2, leader, propose a + propose b + propose c, commit a | a#1/1+b#2/1 a=ok c#3/2
+          the window counts commands   | window 2, leader, propose a + propose b + propose c, commit a | a#1/1&b#2/1 a=ok c#3/2
           the window counts bytes      | leader, propose a 99, propose b 99, propose c, commit a, propose d 99, propose e 99, propose f | a#1/1 b#2/1 a=ok c#3/2 d#4/2
           stored outcomes are bounded  | leader, propose a, overtake 65535, propose b, propose c, commit a | a#1/1 b#65536/1 a=ok c#65537/65536
           a long wait is refused       | window 1, leader, propose a, propose b, wait, 1500, 1, 333 | a#1/1 probe probe b=OVERLOADED probe
@@ -204,12 +206,10 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
                   .build());
       case "overtake" -> {
         ByteString none = ByteString.EMPTY;
-        long session = envelope(entries.get("a")).session();
+        long session = commands(entries.get("a")).get(0).session();
         for (long next = 2; next <= Long.parseLong(name); next++) {
           proposals.add(request(name), new Proposal(none, null, 0), none);
-          proposals.committed(
-              Entry.getDefaultInstance(),
-              new SessionCommand(session, next, 1, 1, 1, none, null, none));
+          proposals.committed(new SessionCommand(session, next, 1, 1, 1, none, null, none), 0);
         }
       }
       case "commit" -> commit(entries.get(name)).applied("ok", null);
@@ -288,7 +288,7 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
 
   private Proposal commit(Entry entry) {
     return entry.getType() == EntryType.EntryNormal
-        ? proposals.committed(entry, envelope(entry))
+        ? proposals.committed(commands(entry).get(0), entry.getData().size())
         : proposals.committedChange(entry);
   }
 
@@ -305,13 +305,19 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
   }
 
   private String describe(Entry entry) {
-    SessionCommand sent = entry.getType() == EntryType.EntryNormal ? envelope(entry) : null;
-    String name =
-        (sent == null ? MemberChanges.decode(entry).getContext() : sent.command())
-            .toStringUtf8()
-            .strip();
-    entries.put(name, entry);
-    return sent == null ? name : name + "#" + sent.sequence() + "/" + sent.floor();
+    if (entry.getType() != EntryType.EntryNormal) {
+      String name = MemberChanges.decode(entry).getContext().toStringUtf8();
+      entries.put(name, entry);
+      return name;
+    }
+    entries.put("all", entry);
+    return commands(entry).stream().map(this::describe).collect(Collectors.joining("&"));
+  }
+
+  private String describe(SessionCommand sent) {
+    String name = sent.command().toStringUtf8().strip();
+    entries.put(name, Entry.newBuilder().setData(sent.encode()).build());
+    return name + "#" + sent.sequence() + "/" + sent.floor();
   }
 
   @Override
