@@ -6,6 +6,8 @@ import io.netty.buffer.ByteBuf;
 import io.raftwire.raftpb.Message;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -172,6 +174,19 @@ public interface RaftTransport {
    * called on event loops and must not block.
    */
   void removedMembers(Predicate<MemberId> removed);
+
+  /**
+   * Puts all streams on one event loop, and returns it. A Raft engine that runs there saves two
+   * changes of the thread for each message. Call it before {@link #start}, from a thread whose
+   * context class loader and inheritable thread-local values the loop may keep.
+   *
+   * @return an executor whose tasks must not block. It runs each task that it accepts, and throws a
+   *     {@link java.util.concurrent.RejectedExecutionException} once the transport stops. Empty if
+   *     the transport has no event loop of its own, which is the default.
+   */
+  default Optional<Executor> shareEventLoop() {
+    return Optional.empty();
+  }
 
   /** The messages that {@link #deliveries} emits. */
   enum Selection {

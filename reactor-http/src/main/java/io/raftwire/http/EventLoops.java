@@ -5,6 +5,10 @@ package io.raftwire.http;
 import io.netty.channel.EventLoop;
 import io.raftwire.http.client.OwnLoops;
 import io.raftwire.http.config.RaftHttpConfig;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -23,6 +27,7 @@ final class EventLoops {
   private final LoopResources requests;
   private final LoopResources streams;
   private final LinkThread links;
+  private volatile @Nullable EventLoop shared;
 
   EventLoops(RaftHttpConfig config) {
     this.provided = config.loopResources();
@@ -42,7 +47,38 @@ final class EventLoops {
   }
 
   EventLoop nextForStream() {
-    return streams.onServer(LoopResources.DEFAULT_NATIVE).next();
+    EventLoop only = shared;
+    return only != null ? only : streams.onServer(LoopResources.DEFAULT_NATIVE).next();
+  }
+
+  /** Puts all further streams on one loop. The application's loops may be busy with other work. */
+  Optional<Executor> share() {
+    if (provided != null) {
+      return Optional.empty();
+    }
+    EventLoop loop = nextForStream();
+    shared = loop;
+    // The thread would otherwise inherit the context of whichever caller has the first task.
+    loop.execute(() -> {});
+    return Optional.of(task -> execute(loop, task));
+  }
+
+  private static void execute(EventLoop loop, Runnable task) {
+    if (loop.isShuttingDown()) {
+      throw new RejectedExecutionException("the transport has stopped");
+    } else if (!loop.inEventLoop()) {
+      loop.execute(task);
+      return;
+    }
+    // With execute, a chain of tasks would keep the loop from reading its streams. A loop that
+    // shuts down cancels its scheduled tasks, however.
+    loop.schedule(task, 0, TimeUnit.NANOSECONDS)
+        .addListener(
+            scheduled -> {
+              if (scheduled.isCancelled()) {
+                task.run();
+              }
+            });
   }
 
   Mono<Void> close() {

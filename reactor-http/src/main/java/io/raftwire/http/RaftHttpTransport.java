@@ -46,6 +46,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -79,6 +80,7 @@ public final class RaftHttpTransport implements RaftTransport {
   private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
   private final RaftHttpConfig config;
+  private final EventLoops loops;
   private final EventBus events = new EventBus();
   private final Inbox inbox;
   private final PeerRegistry members;
@@ -93,6 +95,7 @@ public final class RaftHttpTransport implements RaftTransport {
     TransportResources resources = TransportResources.create(config, "");
     StreamLoops streams = resources.streamLoops();
     this.config = config;
+    this.loops = resources.loops();
     this.inbox = new Inbox(config.laneBytes(), config.recorder());
     this.members = new PeerRegistry(config, resources.connector(), streams, inbox, events);
     RequestGuard guard =
@@ -424,6 +427,12 @@ public final class RaftHttpTransport implements RaftTransport {
   @Override
   public Collection<Peer> peers() {
     return List.copyOf(members.peers());
+  }
+
+  /** {@inheritDoc} It is empty if the configuration has {@code loopResources}. */
+  @Override
+  public Optional<Executor> shareEventLoop() {
+    return loops.share();
   }
 
   @Override

@@ -30,6 +30,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.reactivestreams.Publisher;
@@ -410,5 +411,10 @@ public final class FaultyTransport implements RaftTransport {
   public void removedMembers(Predicate<MemberId> removed) {
     Objects.requireNonNull(removed, "removed");
     transport.removedMembers(removed);
+  }
+
+  @Override
+  public Optional<Executor> shareEventLoop() {
+    return transport.shareEventLoop();
   }
 }

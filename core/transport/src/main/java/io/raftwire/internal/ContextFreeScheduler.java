@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.internal;
 
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.Exceptions;
@@ -21,11 +23,19 @@ import reactor.core.scheduler.Scheduler;
  */
 public final class ContextFreeScheduler implements Scheduler {
 
-  private final ScheduledExecutorService executor;
+  private final ScheduledExecutorService timer;
+  private final @Nullable Executor relay;
 
   /** Creates a scheduler on an executor with one thread, which the caller shuts down. */
   public ContextFreeScheduler(ScheduledExecutorService executor) {
-    this.executor = executor;
+    this.timer = executor;
+    this.relay = null;
+  }
+
+  /** Creates a scheduler whose tasks run on an executor, one at a time, once they are due. */
+  public ContextFreeScheduler(ScheduledExecutorService timer, Executor relay) {
+    this.timer = timer;
+    this.relay = relay;
   }
 
   /**
@@ -49,16 +59,55 @@ public final class ContextFreeScheduler implements Scheduler {
 
   @Override
   public Disposable schedule(Runnable task, long delay, TimeUnit unit) {
-    return disposable(executor.schedule(() -> run(task), delay, unit));
+    Task timed = new Task(task);
+    if (relay != null && delay <= 0) {
+      timed.due();
+    } else {
+      timed.future = timer.schedule(timed::due, delay, unit);
+    }
+    return timed;
   }
 
   @Override
   public Disposable schedulePeriodically(Runnable task, long delay, long period, TimeUnit unit) {
-    return disposable(executor.scheduleAtFixedRate(() -> run(task), delay, period, unit));
+    Task timed = new Task(task);
+    timed.future = timer.scheduleAtFixedRate(timed::due, delay, period, unit);
+    return timed;
   }
 
-  private static Disposable disposable(Future<?> future) {
-    return () -> future.cancel(false);
+  /** A task that can still be disposed of while it waits for the relay. */
+  private final class Task implements Runnable, Disposable {
+    private final Runnable action;
+    private volatile @Nullable Future<?> future;
+    private volatile boolean disposed;
+
+    Task(Runnable action) {
+      this.action = action;
+    }
+
+    void due() {
+      if (relay == null) {
+        run();
+      } else {
+        relay.execute(this);
+      }
+    }
+
+    @Override
+    public void run() {
+      if (!disposed) {
+        ContextFreeScheduler.run(action);
+      }
+    }
+
+    @Override
+    public void dispose() {
+      disposed = true;
+      Future<?> timed = future;
+      if (timed != null) {
+        timed.cancel(false);
+      }
+    }
   }
 
   private static void run(Runnable task) {

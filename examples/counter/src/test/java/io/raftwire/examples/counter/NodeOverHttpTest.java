@@ -12,6 +12,7 @@ import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
+import io.raftwire.raft.node.spi.NodeRecorder;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -74,6 +76,26 @@ class NodeOverHttpTest {
     RaftNode<Long, Long, Counter> next = build(builder(4, "new").urls(url).initialMembers(members));
     assertThat(next.start().then(next.propose(1L)).block()).isEqualTo(2);
     assertThat(next.status().members().removed()).containsExactly(MemberId.of(3));
+  }
+
+  @Test
+  void raftRunsOnTheEventLoopOfTheStreamsAndTheStateMachineDoesNot() throws IOException {
+    CompletableFuture<Thread> raft = new CompletableFuture<>();
+    NodeRecorder recorder =
+        new NodeRecorder() {
+          @Override
+          public void leaderChanged() {
+            raft.complete(Thread.currentThread());
+          }
+        };
+    RaftNode<Long, Long, Counter> node =
+        build(builder(1, "a").initialMembers("1=" + freeUrl()).recorder(recorder));
+
+    Thread apply =
+        node.start().then(node.found()).then(node.read(any -> Thread.currentThread())).block();
+
+    assertThat(raft.join().getName()).startsWith("raftwire-1-stream-");
+    assertThat(apply.getName()).startsWith("raftwire-apply-");
   }
 
   @Test

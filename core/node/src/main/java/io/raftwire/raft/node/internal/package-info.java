@@ -43,9 +43,10 @@
  * </pre>
  *
  * <p>The first column names the thread. A change of the thread is a queued task, so no thread waits
- * for another. A {@code RaftWorker} runs a burst of tasks, and then calls {@code
- * ReadyLoop.afterBurst} for each group that they have touched. That call sends the proposals and
- * processes the {@code Ready}, so the writes of one burst share messages and an fsync.
+ * for another. On a single node, raft and netty are the same thread. A {@code RaftWorker} runs a
+ * burst of tasks, and then calls {@code ReadyLoop.afterBurst} for each group that they have
+ * touched. That call sends the proposals and processes the {@code Ready}, so the writes of one
+ * burst share messages and an fsync.
  *
  * <h2>Who leads, refuses, and is ready</h2>
  *

@@ -3,6 +3,7 @@
 package io.raftwire.raft.node.spi;
 
 import java.time.InstantSource;
+import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import reactor.core.scheduler.Scheduler;
 
@@ -50,6 +51,13 @@ public interface Environment {
   default Scheduler scheduler(Pool pool, int worker) {
     return scheduler(pool);
   }
+
+  /**
+   * Offers the {@linkplain io.raftwire.RaftTransport#shareEventLoop event loop} of a single node's
+   * transport. The tasks of {@code RAFT} may run there until it rejects one, still one at a time
+   * and in order. By default, the offer is ignored.
+   */
+  default void offerEventLoop(Executor eventLoop) {}
 
   /** Returns a monotonic time in nanoseconds, with an arbitrary origin. */
   long nanoTime();

@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.host;
 
 import io.raftwire.internal.ContextFreeScheduler;
 import io.raftwire.raft.node.internal.support.Isolation;
+import io.raftwire.raft.node.internal.support.SerialExecutor;
 import io.raftwire.raft.node.spi.Environment;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandleProxies;
@@ -15,12 +16,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -28,6 +33,9 @@ import reactor.core.scheduler.Schedulers;
  * The system's clock and randomness, and one daemon thread per worker, started on demand. No
  * caller's thread-local values reach the threads, and their context class loader is that of the
  * thread that has built the node.
+ *
+ * <p>The first Raft worker runs its tasks on an offered event loop. Its own thread then only keeps
+ * the timers, and takes over again when the transport stops.
  */
 public final class SystemEnvironment implements Environment {
 
@@ -42,6 +50,7 @@ public final class SystemEnvironment implements Environment {
   private final String owner;
   private final ThreadFactory threads = ContextFreeScheduler.threads("raftwire");
   private final Map<Integer, Scheduler> schedulers = new ConcurrentHashMap<>();
+  private final AtomicReference<@Nullable Executor> eventLoop = new AtomicReference<>();
 
   // Guarded by this.
   private final List<ScheduledThreadPoolExecutor> executors = new ArrayList<>();
@@ -129,9 +138,33 @@ public final class SystemEnvironment implements Environment {
     // The state machine of a single node may be confined to its thread.
     executor.allowCoreThreadTimeOut(released || pool != Pool.APPLY || worker > 0);
     executors.add(executor);
-    scheduler = new ContextFreeScheduler(executor);
+    scheduler =
+        pool == Pool.RAFT && worker == 0
+            ? new ContextFreeScheduler(executor, onEventLoopOr(executor))
+            : new ContextFreeScheduler(executor);
     schedulers.put(slot, scheduler);
     return scheduler;
+  }
+
+  @Override
+  public void offerEventLoop(Executor offered) {
+    eventLoop.set(offered);
+  }
+
+  // Each turn has one task, so that the event loop reads its streams between two bursts.
+  // The scheduler has already handled what a task throws.
+  private Executor onEventLoopOr(Executor own) {
+    return new SerialExecutor(turn -> submit(turn, own), 1, () -> {}, error -> {});
+  }
+
+  private void submit(Runnable turn, Executor own) {
+    Executor loop = eventLoop.get();
+    try {
+      (loop != null ? loop : own).execute(turn);
+    } catch (RejectedExecutionException stopped) {
+      eventLoop.compareAndSet(loop, null);
+      own.execute(turn);
+    }
   }
 
   @Override

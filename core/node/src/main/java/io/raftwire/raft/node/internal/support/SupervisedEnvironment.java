@@ -6,6 +6,7 @@ import io.raftwire.raft.node.spi.Environment;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -96,6 +97,11 @@ public final class SupervisedEnvironment implements Environment, ElasticPool.Thr
     return supervised != null
         ? supervised
         : schedulers.computeIfAbsent(scheduler, SupervisedScheduler::new);
+  }
+
+  @Override
+  public void offerEventLoop(Executor eventLoop) {
+    delegate.offerEventLoop(eventLoop);
   }
 
   @Override

@@ -78,6 +78,7 @@ public final class MemberTransport implements HostTransport {
                 config.electionTimeout()));
     connection =
         new Connection(created, RaftBinding.bind(replica.raft(), created, INBOUND_MESSAGES));
+    created.shareEventLoop().ifPresent(config.environment()::offerEventLoop);
     return created;
   }
 
