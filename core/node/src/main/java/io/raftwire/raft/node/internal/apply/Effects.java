@@ -46,6 +46,7 @@ final class Effects {
   private final NavigableMap<Long, Anchor> anchors = new TreeMap<>();
   private BitSet effective = new BitSet(0);
   private long firstCount;
+  private long lastAnchorCount;
   private long firstIndex = 1;
   private long lastEffectiveIndex;
   // The state had everything up to this position when this member started.
@@ -71,8 +72,7 @@ final class Effects {
   synchronized void mark(long position, Instant time) {
     long index = Positions.entryIndex(position);
     if (index >= firstIndex) {
-      if (anchors.isEmpty()
-          || index + sharedBeforeEntry - anchors.lastEntry().getValue().count >= ANCHOR_DISTANCE) {
+      if (anchors.isEmpty() || index + sharedBeforeEntry - lastAnchorCount >= ANCHOR_DISTANCE) {
         anchor(index, time);
       }
       effective.set(Math.toIntExact(index + shared - firstCount));
@@ -83,9 +83,9 @@ final class Effects {
   /** Lets readers start at the entry that is applied now or next, given the time there. */
   synchronized void anchor(long index, Instant time) {
     if (index >= firstIndex) {
-      long count = index + sharedBeforeEntry;
-      firstCount = anchors.isEmpty() ? count : firstCount;
-      anchors.put(index, new Anchor(count, time.toEpochMilli(), lastEffectiveIndex + 1));
+      lastAnchorCount = index + sharedBeforeEntry;
+      firstCount = anchors.isEmpty() ? lastAnchorCount : firstCount;
+      anchors.put(index, new Anchor(lastAnchorCount, time.toEpochMilli(), lastEffectiveIndex + 1));
     }
   }
 
