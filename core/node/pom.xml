@@ -55,6 +55,7 @@
             <configuration>
               <targetClasses>
                 <param>io.raftwire.raft.node.internal.apply.CallerSessions*</param>
+                <param>io.raftwire.raft.node.internal.apply.Effects*</param>
                 <param>io.raftwire.raft.node.internal.apply.Outcome</param>
                 <param>io.raftwire.raft.node.internal.apply.QueryQueue</param>
                 <param>io.raftwire.raft.node.internal.apply.ReplicatedTime*</param>
