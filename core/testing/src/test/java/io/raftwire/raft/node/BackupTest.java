@@ -263,9 +263,9 @@ class BackupTest extends ClusterFixture {
     }
     assertRefused(Arrays.copyOf(intact, intact.length + 1), "trailing bytes");
     assertRefused(new byte[100], "is not a backup");
-    ByteBuffer newer = ByteBuffer.wrap(intact).putInt(4, 2);
+    ByteBuffer newer = ByteBuffer.wrap(intact).putInt(4, 3);
     newer.putInt(60, Envelope.checksum(newer, 0, 60));
-    assertRefused(intact, "format version 2 (expected: 1)");
+    assertRefused(intact, "format version 3 (expected: 2)");
   }
 
   private void assertRefused(byte[] content, String reason) throws IOException {

@@ -225,7 +225,7 @@ class NodeIdentityTest {
     stop("a");
     ClusterFixture.force(copy(root.resolve("a"), root.resolve("x")));
     start("a");
-    get(Flux.range(0, 20).flatMap(each -> node("a").propose(1000L)).then());
+    get(Flux.range(0, 20).concatMap(each -> node("a").propose(1000L)).then());
     SnapshotInfo former = get(node("a").snapshot());
     stop("a");
     // The survivor had received this snapshot, but had yet to install it.

@@ -67,7 +67,8 @@ class SkipCommandTest extends ClusterFixture {
     cluster.restart(2);
 
     assertThat(get(node(1).propose(1L).retryWhen(AFTER_PAUSE))).isEqualTo(6);
-    await(() -> RaftFiles.inspect(cluster.directory(1)).groups().get(0).firstIndex() > position);
+    long index = Positions.entryIndex(position);
+    await(() -> RaftFiles.inspect(cluster.directory(1)).groups().get(0).firstIndex() > index);
     cluster.restart(3);
     int joined = cluster.join();
     for (int id : new int[] {1, 2, 3, joined}) {
