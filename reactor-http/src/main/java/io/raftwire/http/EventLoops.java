@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -67,7 +68,7 @@ final class EventLoops {
     if (loop.isShuttingDown()) {
       throw new RejectedExecutionException("the transport has stopped");
     } else if (!loop.inEventLoop()) {
-      loop.execute(task);
+      executeFromOutside(loop, task);
       return;
     }
     // With execute, a chain of tasks would keep the loop from reading its streams. A loop that
@@ -79,6 +80,20 @@ final class EventLoops {
                 task.run();
               }
             });
+  }
+
+  // Netty accepts a task that it will never run if the loop shuts down during the call.
+  private static void executeFromOutside(EventLoop loop, Runnable task) {
+    AtomicBoolean claimed = new AtomicBoolean();
+    loop.execute(
+        () -> {
+          if (!claimed.getAndSet(true)) {
+            task.run();
+          }
+        });
+    if (loop.isShutdown() && !claimed.getAndSet(true)) {
+      throw new RejectedExecutionException("the transport has stopped");
+    }
   }
 
   Mono<Void> close() {

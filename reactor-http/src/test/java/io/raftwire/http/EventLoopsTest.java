@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import reactor.netty.resources.LoopResources;
@@ -40,6 +41,31 @@ class EventLoopsTest {
     loops.close().block();
     assertThatThrownBy(() -> shared.execute(() -> {}))
         .isInstanceOf(RejectedExecutionException.class);
+  }
+
+  @Test
+  void eachTaskFromAnotherThreadIsRunOrRejectedWhileTheLoopShutsDown() {
+    for (int round = 0; round < 100; round++) {
+      EventLoops loops = new EventLoops(config.build());
+      Executor shared = loops.share().orElseThrow();
+      EventLoop loop = loops.nextForStream();
+      AtomicLong waiting = new AtomicLong();
+      loop.schedule(
+          () -> loop.shutdownGracefully(0, 0, TimeUnit.SECONDS), 1, TimeUnit.MILLISECONDS);
+
+      assertThatThrownBy(
+              () -> {
+                while (true) {
+                  shared.execute(waiting::decrementAndGet);
+                  waiting.incrementAndGet();
+                }
+              })
+          .isInstanceOf(RejectedExecutionException.class);
+
+      loop.terminationFuture().syncUninterruptibly();
+      loops.close().block();
+      assertThat(waiting).hasValue(0);
+    }
   }
 
   @Test

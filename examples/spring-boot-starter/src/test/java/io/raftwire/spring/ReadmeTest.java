@@ -106,6 +106,7 @@ class ReadmeTest {
     for (String url : web) {
       eventually()
           .pollInterval(Duration.ofMillis(500))
+          .failFast("a member has exited", () -> !processes.stream().allMatch(Process::isAlive))
           .ignoreExceptions()
           .until(() -> send("GET", url + "/actuator/health/readiness").statusCode() == 200);
     }

@@ -78,7 +78,10 @@ public final class MemberTransport implements HostTransport {
                 config.electionTimeout()));
     connection =
         new Connection(created, RaftBinding.bind(replica.raft(), created, INBOUND_MESSAGES));
-    created.shareEventLoop().ifPresent(config.environment()::offerEventLoop);
+    // The transport of a member that waits for a cluster has no streams, and is soon replaced.
+    if (replica.cluster().value() != 0) {
+      created.shareEventLoop().ifPresent(config.environment()::offerEventLoop);
+    }
     return created;
   }
 
