@@ -347,7 +347,11 @@ class DashboardInteropTest {
         .hasText(new String[] {"this host", "host 2", "host 3"});
     page.waitForCondition(
         () ->
-            page.locator("#leaders td").allTextContents().stream().mapToInt(Integer::parseInt).sum()
+            page.locator("#leaders td").allTextContents().stream()
+                    // The page shows a dash until a host has reported.
+                    .filter(cell -> !cell.equals("–"))
+                    .mapToInt(Integer::parseInt)
+                    .sum()
                 == 12);
 
     hosts.subList(1, 3).forEach(host -> host.kill().block(SOON));

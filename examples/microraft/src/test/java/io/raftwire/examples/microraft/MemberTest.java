@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.microraft.QueryPolicy;
 import io.microraft.RaftConfig;
+import io.microraft.exception.IndeterminateStateException;
 import io.microraft.exception.NotLeaderException;
 import io.raftwire.Payloads;
 import io.raftwire.PeerUrls;
@@ -41,6 +42,7 @@ class MemberTest {
           .build();
 
   private final List<Member> members = new ArrayList<>();
+  private long total;
 
   @BeforeEach
   void start() throws IOException {
@@ -101,11 +103,23 @@ class MemberTest {
     members.forEach(member -> await().atMost(BOUND).until(() -> sum(member) == 111));
   }
 
-  /** A member that has just lost its leadership has not appended the number, so this retries. */
+  /** Adds a number once, also if a pause of the machine causes an election. */
   private Object add(long number) {
-    return Member.add(members, number)
-        .retryWhen(Retry.max(10).filter(NotLeaderException.class::isInstance))
-        .block(BOUND);
+    total += number;
+    // A member that has just lost its leadership has not appended the number.
+    Retry notLeader = Retry.max(10).filter(NotLeaderException.class::isInstance);
+    Retry deposed = Retry.max(10).filter(IndeterminateStateException.class::isInstance);
+    while (true) {
+      try {
+        return Member.add(members, number).retryWhen(notLeader).block(BOUND);
+      } catch (IndeterminateStateException e) {
+        // Once a later entry is committed, the number has been added or never will be.
+        Object sum = Member.add(members, 0).retryWhen(notLeader).retryWhen(deposed).block(BOUND);
+        if (!sum.equals(total - number)) {
+          return sum;
+        }
+      }
+    }
   }
 
   private Member leader() {
