@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
           + " which sends commands of 128 bytes or linearizable reads to the leader. With 1 command in flight, Raftwire's local"
           + " proposal and the round trip of a PING are also measured. A failed request aborts the"
           + " run, and so does a member that has not applied as many as were acknowledged. The"
-          + " defaults take about four minutes.",
+          + " defaults take about seven minutes.",
       ""
     },
     sortOptions = false,

@@ -5,6 +5,7 @@ package io.raftwire.examples.bench.node;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -42,13 +43,14 @@ interface Cluster {
 
   /**
    * Responds to {@code commands IN_FLIGHT MILLISECONDS}, to {@code reads} with the same arguments,
-   * and to {@code applied}.
+   * to {@code applied}, and to {@code jit} with the milliseconds that the JIT compiler has used.
    */
   default String respond(String... request) throws IOException, InterruptedException {
     return switch (request[0]) {
       case "commands" -> load(awaitLeader(Operation.COMMANDS), request);
       case "reads" -> load(awaitLeader(Operation.READS), request);
       case "applied" -> applied().stream().map(String::valueOf).collect(Collectors.joining(" "));
+      case "jit" -> "" + ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
       default -> throw new IOException("unknown request: " + request[0]);
     };
   }

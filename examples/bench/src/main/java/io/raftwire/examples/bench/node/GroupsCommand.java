@@ -49,7 +49,7 @@ public final class GroupsCommand implements Callable<Integer> {
   private static final int MAX_JIT_SECONDS = 20;
 
   /** The compilation time per second, of all hosts together, that counts as none. */
-  private static final int IDLE_JIT_MILLIS = 50;
+  static final int IDLE_JIT_MILLIS = 50;
 
   private static final int DEFAULT_IN_FLIGHT = 1024;
 
@@ -265,6 +265,10 @@ public final class GroupsCommand implements Callable<Integer> {
       idle = millisPerSecond > IDLE_JIT_MILLIS ? 0 : idle + 1;
       before = after;
     }
+    reportWarmUp(library, start, millisPerSecond);
+  }
+
+  static void reportWarmUp(Library library, long start, long millisPerSecond) {
     System.err.printf(
         Locale.ROOT,
         "%s: warmed up for %.0f s, at last compiling for %d ms per second (settled: up to %d)%n",
@@ -395,7 +399,7 @@ public final class GroupsCommand implements Callable<Integer> {
         Hosts.sum(lost, 1));
   }
 
-  private static double since(long startNanos) {
+  static double since(long startNanos) {
     return (System.nanoTime() - startNanos) / 1e9;
   }
 }

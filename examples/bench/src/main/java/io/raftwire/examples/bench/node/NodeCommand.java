@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
       "Each contender is one process with three members that communicate over TCP and call fsync"
           + " before they acknowledge. Commands of 128 bytes are proposed at the leader. The"
           + " processes stay alive, and their rounds alternate. Compare ratios within one run. A"
-          + " failed proposal aborts the run. The defaults take about four minutes.",
+          + " failed proposal aborts the run. The defaults take about six minutes.",
       ""
     },
     subcommands = {HeapCommand.class, FailoverCommand.class},

@@ -60,6 +60,16 @@ final class Processes {
         (cpuNanos() - cpuBefore) / 1e3 / count);
   }
 
+  /** Returns the milliseconds that the JIT compilers of the members and any client have used. */
+  long compilationMillis() throws IOException {
+    long millis = 0;
+    for (Jvm jvm : Stream.of(members, proposer).distinct().toList()) {
+      jvm.send("jit");
+      millis += Long.parseLong(jvm.receive().get(0));
+    }
+    return millis;
+  }
+
   private long cpuNanos() {
     return Stream.of(members, proposer).distinct().mapToLong(Jvm::cpuNanos).sum();
   }

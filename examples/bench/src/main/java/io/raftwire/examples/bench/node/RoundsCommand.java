@@ -62,8 +62,10 @@ abstract class RoundsCommand implements Callable<Integer> {
   @Option(
       names = "--warmup",
       paramLabel = "N",
-      description = "Warm-up of each contender and operation in seconds. Default: ${DEFAULT-VALUE}")
-  private int warmup = 24;
+      description =
+          "Longest warm-up of a contender in seconds; it ends when compilation has settled."
+              + " Default: ${DEFAULT-VALUE}")
+  private int warmup = 120;
 
   @Option(
       names = "--jvm-option",
@@ -153,14 +155,19 @@ abstract class RoundsCommand implements Callable<Integer> {
   private Processes startAndWarmUp(Library library, Workspace workspace)
       throws IOException, InterruptedException {
     Processes processes = start(library, workspace);
-    // Twice, because the code paths of each new concurrency invalidate compiled code.
-    int steps = 2 * workloads.size();
-    long millis = warmup * 1000L * operations.size() / steps;
-    for (int step = 0; step < steps; step++) {
-      Workload workload = workloads.get(step % workloads.size());
-      Measurement measurement = processes.load(workload.operation(), workload.inFlight(), millis);
-      after(processes, workload, measurement, false);
-    }
+    // Each load has code paths of its own, which invalidate compiled code. So they take turns.
+    long start = System.nanoTime();
+    long millisPerSecond;
+    do {
+      long before = processes.compilationMillis();
+      for (Workload workload : workloads) {
+        Measurement result = processes.load(workload.operation(), workload.inFlight(), 1000);
+        after(processes, workload, result, false);
+      }
+      millisPerSecond = (processes.compilationMillis() - before) / workloads.size();
+    } while (millisPerSecond > GroupsCommand.IDLE_JIT_MILLIS
+        && GroupsCommand.since(start) < warmup);
+    GroupsCommand.reportWarmUp(library, start, millisPerSecond);
     return processes;
   }
 

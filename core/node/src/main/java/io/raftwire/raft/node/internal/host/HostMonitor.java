@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -97,6 +98,8 @@ public final class HostMonitor {
   private volatile MemberReport own;
   private volatile String clientUrl = "";
 
+  private final AtomicLong revision = new AtomicLong();
+
   // Accessed on the first worker.
   private long generations;
 
@@ -151,6 +154,14 @@ public final class HostMonitor {
   /** Returns this process's report as of its last tick. */
   public MemberReport own() {
     return own;
+  }
+
+  /**
+   * Returns a number that increases after any report has changed, apart from its clock and its
+   * counters. Read it before the reports.
+   */
+  public long revision() {
+    return revision.get();
   }
 
   /** Returns the latest report of a member's process, or null if that is silent or unknown. */
@@ -269,6 +280,7 @@ public final class HostMonitor {
 
   public void remove(MemberId peer) {
     remotes.remove(peer);
+    revision.incrementAndGet();
   }
 
   /** Processes a report or a probe. */
@@ -334,6 +346,7 @@ public final class HostMonitor {
     merge(report.getStoppedGroups(), remote.stopped);
     remote.zone = report.getZone();
     remote.report = report;
+    revise(before, report);
     if (before == null || generation != remote.generation || differ(before, report)) {
       changed();
     }
@@ -361,6 +374,16 @@ public final class HostMonitor {
         || !before.getVerifiedList().equals(now.getVerifiedList());
   }
 
+  private void revise(@Nullable MemberReport before, MemberReport now) {
+    if (before == null || !withoutCounters(before).equals(withoutCounters(now))) {
+      revision.incrementAndGet();
+    }
+  }
+
+  private static MemberReport withoutCounters(MemberReport report) {
+    return report.toBuilder().clearClockMillis().clearReceiveProgress().clearLeaders().build();
+  }
+
   private void changed() {
     workers.forEach(worker -> worker.ticker.hostsChanged());
   }
@@ -372,6 +395,7 @@ public final class HostMonitor {
     boolean survey = isDisputed(before) || liveHosts().values().stream().anyMatch(this::isDisputed);
     remotes.forEach((peer, remote) -> observe(peer, remote, survey, report));
     own = describe(report).build();
+    revise(before, own);
     if (differ(before, own)) {
       changed();
     }

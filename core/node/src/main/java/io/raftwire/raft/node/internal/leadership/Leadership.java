@@ -60,6 +60,8 @@ public final class Leadership implements Reconfiguration.Succession {
   private Decision decision =
       new Decision(Condition.NO_LEADER, false, false, false, null, false, History.NONE);
   private History history = History.NONE;
+  // The monitor's revision at the last decision, or -1 if time alone could change that decision.
+  private long settledRevision = -1;
   private long calmSince;
   private long previousCommit;
   // The ticks since this member first refused its vote to a candidate with a shorter log; -1 if it
@@ -117,6 +119,7 @@ public final class Leadership implements Reconfiguration.Succession {
 
   // ---- deciding
 
+  /** Decides again, unless the facts are unchanged. A new leader or member decides at once. */
   public void tick() {
     transfers.removeIf(this::advance);
     if (blockingTicks >= 0 && ++blockingTicks > LAST_RESORT_WINDOW * node.electionTicks()) {
@@ -126,8 +129,19 @@ public final class Leadership implements Reconfiguration.Succession {
       stalled = !stalled;
       groups.setStalled(node.group(), stalled);
     }
-    decide();
+    if (settledRevision != monitor.revision() || !isSettled() || progress() != Condition.READY) {
+      decide();
+    }
     previousCommit = state.commitIndex;
+  }
+
+  /** Returns whether this member's own facts are those of a ready member with nothing to do. */
+  private boolean isSettled() {
+    return decision.condition() == Condition.READY
+        && isIdle()
+        && !stalled
+        && !groups.isStopping()
+        && !writer.volume().isShort();
   }
 
   /** Decides from the present facts, and acts on the result. */
@@ -136,8 +150,13 @@ public final class Leadership implements Reconfiguration.Succession {
   }
 
   private void decide(Decision.Request request) {
-    decision = Decision.of(facts(request), history);
+    long revision = monitor.revision();
+    Facts facts = facts(request);
+    decision = Decision.of(facts, history);
     history = decision.history();
+    // A member that the leader has no contact with may be the better leader once it responds.
+    boolean complete = !state.isLeader() || facts.members().stream().allMatch(Replica::inContact);
+    settledRevision = complete && isSettled() ? revision : -1;
     state.raft.setMayLead(decision.mayCampaign());
     MemberId to = decision.successor();
     if (decision.stepsDown()) {

@@ -39,6 +39,7 @@ import io.raftwire.raftpb.Message;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -524,7 +525,7 @@ public final class Mailbox
         || now.condition() != before.condition()
         || now.readyToLead() != before.readyToLead()
         || !now.leader().equals(before.leader())
-        || !now.members().equals(before.members())) {
+        || !Objects.equals(now.members(), before.members())) {
       statuses.tryEmitNext(now);
     }
     node.recorder().status(now);

@@ -85,6 +85,7 @@ import io.raftwire.raftpb.SnapshotMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -343,6 +344,7 @@ final class ReadyLoop {
       state.raft.tick();
     }
     process();
+    storage.evict(state.raft.releasableIndex());
   }
 
   private void tickApplier() {
@@ -531,7 +533,7 @@ final class ReadyLoop {
     log.debug("{}: {}", node, event);
   }
 
-  /** Does all pending work; called after each burst of tasks. */
+  /** Sends and processes what a burst of tasks has caused. The rest waits for a tick. */
   void afterBurst() {
     process();
     // A ready member decides only on its ticks. Any other should become ready without a delay.
@@ -543,7 +545,6 @@ final class ReadyLoop {
       reads.send();
     } while (process());
     logReads.serve(state.dispatchedIndex);
-    storage.evict(state.raft.releasableIndex());
     node.recorder().pending(proposals.size());
   }
 
@@ -818,6 +819,7 @@ final class ReadyLoop {
     if (finished) {
       applying.release(heap);
       state.raft.applied(entries);
+      storage.evict(state.raft.releasableIndex());
       state.appliedTerm = entries.get(entries.size() - 1).getTerm();
       proposals.unblock();
       if (hasChange) {
@@ -1053,7 +1055,7 @@ final class ReadyLoop {
         || last.appliedIndex() != applied
         || last.condition() != condition
         || last.readyToLead() != readyToLead
-        || !last.members().equals(peers.members())) {
+        || !Objects.equals(last.members(), peers.members())) {
       Optional<MemberId> leader = named ? Optional.of(MemberId.of(state.leader)) : Optional.empty();
       last =
           new NodeStatus(
