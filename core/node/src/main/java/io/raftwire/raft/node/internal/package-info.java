@@ -7,31 +7,18 @@
  * <h2>The path of one write</h2>
  *
  * <pre>
- * on the proposer, here a follower
- *   caller   AbstractReplica.propose   encodes the command, and returns a ProposalMono
- *            ProposalMono.subscribe    Mailbox.propose; Requests.admit charges the memory budget
- *   raft     ReadyLoop.propose         the last Decision may refuse; Proposals.add queues it
- *            Proposals.send            within Throttle's window: one entry; RawNode.propose
- *            ReadyLoop.send            MsgProp (a); a leader skips this line and the next two
- * on the leader
- *   raft     ReadyLoop.step            ForwardedProposals holds it while the log has no capacity
- *            ReadyLoop.stepForwarded   RawNode.step stamps the batch with the time, and appends it
- *            ReadyLoop.process         MsgApp (a); meanwhile, LogAppender.append queues the entry
+ * on the proposer
+ *   caller   AbstractReplica.propose   encodes the command; each subscription is Mailbox.propose
+ *   raft     Proposals.add, send       within Throttle's window, a batch becomes one entry
+ *            ReadyLoop.send            only on a follower: MsgProp (a), then ForwardedProposals
+ * on the leader, and then on each follower
+ *   raft     ReadyLoop.process         the leader sends MsgApp (a); LogAppender queues the entry
  *   log      LogWriter.write, commit   GroupLog.append; one fsync for the writes of all groups
- *   raft     ReadyLoop.appended        RawNode.stepLocal counts the leader's own copy
- * on each follower
- *   raft     ReadyLoop.step, process   RawNode.step; LogAppender and LogWriter as above
- *            ReadyLoop.appended        MsgAppResp (a)
- * on the leader, at a quorum
- *   raft     ReadyLoop.step, appended  commits; a MsgApp or heartbeat (a) has the index
- * on each member, once the entry is committed and in its own log
+ *   raft     ReadyLoop.appended        MsgAppResp (a); the leader commits at a quorum
+ * on each member, once a MsgApp or a heartbeat (a) has brought the commit index
  *   raft     ReadyLoop.dispatch        on the proposer, Proposals.committed finds the Proposal
  *   apply    Applier.applySlice        Sessions filters duplicates; StateMachine.apply, flush
- *            Proposal.applied          on the proposer, Request.finish
- *            Watches.run               runs the queries of watch
- * then, concurrently
- *   results  Request.run               releases the budget; ProposalMono.done signals the result
- *   raft     ReadyLoop.applied         RawNode.applied; releases memory and waiting reads
+ *   results  ProposalMono.done         on the proposer, signals the result
  *
  * (a) from Peers.send on one member to ReadyLoop.step on another
  *            a single node                       a host of many groups
@@ -50,9 +37,9 @@
  *
  * <h2>Who leads, refuses, and is ready</h2>
  *
- * <p>{@code HostMonitor} exchanges one report per process with all peers. On each tick, {@code
- * Leadership} passes the reports and the replica's own observations to the pure function {@code
- * Decision.of}, and carries out the result. The path of a write only reads that result.
+ * <p>{@code HostMonitor} exchanges one report per process with all peers. When a fact changes,
+ * {@code Leadership} passes the reports and the replica's own observations to the pure function
+ * {@code Decision.of}, and carries out the result. The path of a write only reads that result.
  *
  * <h2>Packages</h2>
  *

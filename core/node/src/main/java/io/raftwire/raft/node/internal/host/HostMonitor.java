@@ -94,11 +94,10 @@ public final class HostMonitor {
   private final LogLimiter warnings;
   private final Map<MemberId, Remote> remotes = new ConcurrentSkipListMap<>();
   private final Disposable.Swap ticks = Disposables.swap();
+  private final AtomicLong revision = new AtomicLong();
   private volatile @Nullable Transport transport;
   private volatile MemberReport own;
   private volatile String clientUrl = "";
-
-  private final AtomicLong revision = new AtomicLong();
 
   // Accessed on the first worker.
   private long generations;

@@ -536,7 +536,7 @@ final class ReadyLoop {
   /** Sends and processes what a burst of tasks has caused. The rest waits for a tick. */
   void afterBurst() {
     process();
-    // A ready member decides only on its ticks. Any other should become ready without a delay.
+    // A ready member decides at most on its ticks. Any other should become ready without a delay.
     if (leadership.condition() != Condition.READY) {
       leadership.decide();
     }
