@@ -160,11 +160,13 @@ abstract class RoundsCommand implements Callable<Integer> {
     long millisPerSecond;
     do {
       long before = processes.compilationMillis();
+      long passStart = System.nanoTime();
       for (Workload workload : workloads) {
         Measurement result = processes.load(workload.operation(), workload.inFlight(), 1000);
         after(processes, workload, result, false);
       }
-      millisPerSecond = (processes.compilationMillis() - before) / workloads.size();
+      millisPerSecond =
+          Math.round((processes.compilationMillis() - before) / GroupsCommand.since(passStart));
     } while (millisPerSecond > GroupsCommand.IDLE_JIT_MILLIS
         && GroupsCommand.since(start) < warmup);
     GroupsCommand.reportWarmUp(library, start, millisPerSecond);

@@ -1187,6 +1187,8 @@ final class ReadyLoop {
     public void setAsleep(boolean asleep) {
       contact.setAsleep(asleep);
       if (asleep) {
+        // No tick follows that would release the entries of a follower that has caught up late.
+        storage.evict(state.raft.releasableIndex());
         worker.ticker.suspend(ticks);
         if (timekeeper.hasDeadline()) {
           worker.ticker.setAlarm(ticks, timekeeper::isDue);
