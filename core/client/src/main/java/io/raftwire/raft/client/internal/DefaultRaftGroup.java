@@ -82,9 +82,7 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
 
   private Mono<R> command(String requestId, C command) {
     Objects.requireNonNull(command, "command");
-    return exchange(Kind.COMMAND, codecs.commands(), command, "", requestId)
-        .single()
-        .publishOn(results)
+    return singleResponse(exchange(Kind.COMMAND, codecs.commands(), command, "", requestId))
         .mapNotNull(response -> decode(codecs.results(), response, true));
   }
 
@@ -106,10 +104,15 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
           case LEASE -> "lease";
           case STALE -> "stale";
         };
-    return exchange(Kind.QUERY, codecs.queries(), Objects.requireNonNull(query, "query"), name, "")
-        .single()
-        .publishOn(results)
+    Objects.requireNonNull(query, "query");
+    return singleResponse(exchange(Kind.QUERY, codecs.queries(), query, name, ""))
         .mapNotNull(response -> decode(codecs.values(), response, false));
+  }
+
+  // For a constant, such as a refusal, publishOn relies on the scheduler to cancel its task. A
+  // node's does not, so the error would reach a subscriber that has cancelled, and be logged.
+  private Mono<GroupResponse> singleResponse(Flux<GroupResponse> responses) {
+    return responses.single().hide().publishOn(results);
   }
 
   @Override

@@ -557,6 +557,11 @@ public final class DefaultRaftHost implements Host.Groups {
     }
 
     @Override
+    public boolean isDeleted(long group) {
+      return catalog.group(group) != null && !knows(group);
+    }
+
+    @Override
     public Codecs<?, ?, ?, ?> codecs(long group) {
       return groups.typeOf(group).codecs();
     }

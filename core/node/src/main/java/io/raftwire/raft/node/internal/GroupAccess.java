@@ -48,6 +48,11 @@ final class GroupAccess {
     /** Returns whether a group is known to exist, without a request. */
     boolean knows(long group);
 
+    /** Returns whether a group is known to be deleted, without a request. */
+    default boolean isDeleted(long group) {
+      return false;
+    }
+
     /** Returns the codecs of a group, which need not exist. It may run the application's code. */
     Codecs<?, ?, ?, ?> codecs(long group);
 
@@ -190,7 +195,7 @@ final class GroupAccess {
             boolean direct = request.retried() && isServedLocally(request);
             // The group may be deleted while the request waits.
             return (direct ? serveLocally(request) : router.exchange(request))
-                .map(one -> one.isOk() || one.indeterminate() ? one : unlessUnknown(request, one));
+                .map(one -> one.isOk() || one.indeterminate() ? one : unlessDeleted(request, one));
           }
           // Requests to unknown groups must not use up the memory of the catalog's own requests.
           if (!refreshes.tryAcquire()) {
@@ -208,8 +213,9 @@ final class GroupAccess {
         });
   }
 
-  private GroupResponse unlessUnknown(GroupRequest request, GroupResponse failure) {
-    return failure.status() == Status.NO_LEADER && !directory.knows(request.group())
+  private GroupResponse unlessDeleted(GroupRequest request, GroupResponse failure) {
+    // A host whose catalog lags also ceases to know a group when its replica stops.
+    return failure.status() == Status.NO_LEADER && directory.isDeleted(request.group())
         ? unknown(request)
         : failure;
   }

@@ -336,7 +336,8 @@ public final class Network {
   void delivered(SimulatedEndpoint sender, SimulatedEndpoint receiver, GroupMessage message) {
     trace("delivered", message.group(), message.message());
     // A single node's reports travel in its group, but are no sign that its replica runs.
-    long group = Payloads.isPayload(message.message()) ? REPORTS : message.group();
+    boolean notice = Payloads.isPayload(message.message()) && !message.message().hasSnapshot();
+    long group = notice ? REPORTS : message.group();
     lastReceived.put(new Route(sender.address(), receiver.address(), group), loop.now());
   }
 

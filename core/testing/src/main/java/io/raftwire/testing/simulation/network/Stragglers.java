@@ -39,6 +39,7 @@ final class Stragglers {
 
   private final Network network;
   private final Map<Key, ArrayDeque<Copy>> copies = new HashMap<>();
+  private boolean repeating;
 
   Stragglers(Network network) {
     this.network = network;
@@ -49,6 +50,11 @@ final class Stragglers {
       SimulatedEndpoint sender, SimulatedEndpoint receiver, MemberId to, GroupMessage message) {
     // Copies of copies would let a stopped leader send appends forever, which prevents elections.
     if (!network.faulty || network.settings.stragglers == 0 || !sender.running()) {
+      return;
+    }
+    // A request without a term always counts as old. In a large cluster, each delivery of its copy
+    // would cause more than one further delivery.
+    if (repeating && message.message().getTerm() == 0) {
       return;
     }
     Key key = new Key(receiver.address(), message.group(), message.message().getType());
@@ -109,12 +115,16 @@ final class Stragglers {
       }
       long delay = network.loop.skewed(network.settings.networkLatency);
       network.arrivesLate(delay);
-      network.loop.after(
-          delay,
-          () ->
-              member
-                  .process()
-                  .run(() -> network.receive(copy.sender, member, copy.to, copy.message)));
+      network.loop.after(delay, () -> member.process().run(() -> repeat(copy, member)));
+    }
+  }
+
+  private void repeat(Copy copy, SimulatedEndpoint receiver) {
+    repeating = true;
+    try {
+      network.receive(copy.sender, receiver, copy.to, copy.message);
+    } finally {
+      repeating = false;
     }
   }
 }

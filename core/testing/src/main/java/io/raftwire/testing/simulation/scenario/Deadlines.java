@@ -185,7 +185,8 @@ final class Deadlines {
     advance(cluster.hosts, wrong);
     cluster.await(() -> group + ": the time ignores the clocks", () -> timeOfCommand() >= wrong);
     cluster.hosts.forEach(host -> host.setWallClock(loop.millis()));
-    loop.run(cluster.timeouts(3));
+    // A duplicate of a report carries the wrong clock for up to 13 election timeouts.
+    loop.run(cluster.timeouts(cluster.network.hasLateMessages() ? 16 : 3));
     group.history.expectReset(true);
     cluster.await(
         () -> group + ": resetTime() does not set the time back",

@@ -150,9 +150,15 @@ final class HostOperator {
         });
   }
 
-  /** Returns the command that admits a removed host, given the id that its error names. */
+  /**
+   * Returns the command that admits a removed host, given the id that its error names. It is also
+   * done if it is rejected, since an earlier call may have taken effect without a result. A host
+   * that is not admitted after all keeps the cluster from settling.
+   */
   Command admission(MemberId id) {
-    return command("the admission of host " + id, raft -> raft.admitHost(id));
+    return command(
+        "the admission of host " + id,
+        raft -> raft.admitHost(id).onErrorComplete(IllegalArgumentException.class));
   }
 
   /** Returns whether the cluster has settled, and no move has changed a number of replicas. */
@@ -174,13 +180,20 @@ final class HostOperator {
     return group.initialMembers.isEmpty() ? 3 : group.initialMembers.size();
   }
 
-  /** Returns whether the next disk may be replaced: all are ready, and no group has stopped. */
+  /**
+   * Returns whether the next disk may be replaced: all are ready, and no group has stopped.
+   * Readiness does not await the replicas that other hosts have taken over from a dead one.
+   */
   boolean mayReplace() {
     return cluster.isReady()
         && (!cluster.hosted
             || placements().stream()
                 .flatMap(all -> all.values().stream())
-                .noneMatch(placement -> placement.health() == GroupHealth.STOPPED));
+                .noneMatch(one -> one.health() == GroupHealth.STOPPED || mayBeHealing(one)));
+  }
+
+  private boolean mayBeHealing(Placement placement) {
+    return cluster.settings.deadHostTimeout < loop.now() && !placement.joining().isEmpty();
   }
 
   private List<Map<Long, Placement>> placements() {

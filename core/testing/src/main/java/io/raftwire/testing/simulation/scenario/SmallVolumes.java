@@ -5,6 +5,7 @@ package io.raftwire.testing.simulation.scenario;
 import io.raftwire.MemberId;
 import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.node.spi.Environment.Pool;
+import io.raftwire.raftpb.MessageType;
 import io.raftwire.testing.simulation.disk.Disk;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;
 import io.raftwire.testing.simulation.model.Cluster;
@@ -15,6 +16,7 @@ import io.raftwire.testing.simulation.model.NodeInstance;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Gives the disks a {@linkplain Disk#capacity capacity}. A write beyond it is not an injected
@@ -70,12 +72,24 @@ final class SmallVolumes {
     hangSnapshots(cluster);
     // A member measures its volume at least once per election timeout.
     loop.run(cluster.timeouts(2));
+    AtomicLong lastIndex = new AtomicLong();
+    group.onSend =
+        (sender, message) ->
+            message.getEntriesList().stream()
+                .filter(entry -> message.getType() == MessageType.MsgApp)
+                .forEach(entry -> lastIndex.accumulateAndGet(entry.getIndex(), Math::max));
     fill(group, workload);
+    // These volumes are so small that one heartbeat interval's commands may exceed their margin.
+    boolean dropped =
+        group.up().stream().allMatch(node -> node.raft().status().commitIndex() < lastIndex.get());
+    group.onSend = (sender, message) -> {};
     if (loop.chance(0.5)) {
       // The next leader serves reads only after it has committed an entry.
       group.leaders().forEach(leader -> leader.host.crash(loop.chance(0.5)));
     }
-    awaitReads(group, workload);
+    if (!dropped) {
+      awaitReads(group, workload);
+    }
     cluster.heal();
     awaitWrites(group, workload);
   }

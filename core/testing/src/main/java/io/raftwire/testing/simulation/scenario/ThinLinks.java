@@ -56,6 +56,8 @@ final class ThinLinks {
     limit(Statistic.LASTING_LARGE_ENTRY, via, 2 * COMMAND_BYTES);
     // A follower's command crosses two links within the request timeout.
     write(via, loop.pick(via.leads() ? List.of(3, 8, 10) : List.of(2, 5)) * 2 * COMMAND_BYTES);
+    // A command that exceeds the group's memory is refused at once while a client's is pending.
+    undisturbed &= pending > 0;
     awaitWrites(via);
     if (undisturbed && succeeded == 0) {
       via.violation("a large command on a thin link has failed with " + failures);

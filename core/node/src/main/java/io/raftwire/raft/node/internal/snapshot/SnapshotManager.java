@@ -514,6 +514,8 @@ public final class SnapshotManager {
     commandsSince = 0;
     bytesSince = 0;
     retries.due = false;
+    // No retry follows that would clear this count, and the replica could never sleep.
+    retries.failures = 0;
     installing.add(index);
     applier.install(
         directory,
