@@ -22,4 +22,28 @@
       <artifactId>raftwire-transport</artifactId>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <id>mutation</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <targetClasses>
+                <param>io.raftwire.raft.client.internal.ClientSession*</param>
+                <param>io.raftwire.raft.client.internal.DefaultRaftGroup*</param>
+                <param>io.raftwire.raft.client.internal.OrderedCommands*</param>
+              </targetClasses>
+              <targetTests>
+                <param>io.raftwire.raft.client.internal.*</param>
+              </targetTests>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

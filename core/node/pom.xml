@@ -71,6 +71,8 @@
                 <param>io.raftwire.raft.node.internal.placement.HostReadiness*</param>
                 <param>io.raftwire.raft.node.internal.placement.Planner*</param>
                 <param>io.raftwire.raft.node.internal.proposal.ForwardedProposals</param>
+                <param>io.raftwire.raft.node.internal.proposal.LinkWindows*</param>
+                <param>io.raftwire.raft.node.internal.proposal.Proposal</param>
                 <param>io.raftwire.raft.node.internal.proposal.Proposals*</param>
                 <param>io.raftwire.raft.node.internal.proposal.Throttle*</param>
                 <param>io.raftwire.raft.node.internal.read.Lease</param>

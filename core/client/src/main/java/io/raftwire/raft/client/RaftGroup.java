@@ -76,7 +76,9 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
    * <p>After a failure or a cancellation, the commands that reach the state machine are a prefix of
    * the stream, without gaps. That prefix may include commands whose results were not emitted,
    * unless the failure is definite. Each subscription subscribes to the commands again, so {@code
-   * retry} would apply that prefix again. To resume, let the state machine store the position.
+   * retry} would apply that prefix again. The prefix may still grow after a cancellation, even
+   * after a linearizable read. To resume, number the commands, and let the state machine ignore
+   * each one that does not have the next number.
    *
    * @param commands requested on the threads that signal commands, results or demand. A producer
    *     that blocks needs {@code subscribeOn}, as it does before {@code flatMap}.

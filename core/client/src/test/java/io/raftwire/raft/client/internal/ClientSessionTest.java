@@ -14,8 +14,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.StringJoiner;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,12 +37,17 @@ class ClientSessionTest {
   private final List<Session> sent = new ArrayList<>();
   private final List<GroupResponse> responses = new ArrayList<>();
   private final Queue<Flux<GroupResponse>> locations = new ArrayDeque<>();
+  private final List<GroupRequest> queries = new ArrayList<>();
   private long located;
 
   private Flux<GroupResponse> route(GroupRequest request) {
     if (request.kind() == Kind.LOCATE) {
       GroupResponse found = new GroupResponse(Status.OK, false, null, ++located, 0, null);
       return locations.isEmpty() ? Flux.just(found) : locations.remove().defaultIfEmpty(found);
+    }
+    if (request.kind() == Kind.QUERY) {
+      queries.add(request);
+      return Flux.just(OK);
     }
     sent.add(request.session());
     return script.isEmpty() ? Flux.just(OK) : script.remove();
@@ -156,11 +163,67 @@ class ClientSessionTest {
   }
 
   @Test
+  void aResponseRenewsTheIndex() {
+    script.add(Flux.just(withIndex(Status.OK, 40)));
+    command().subscribe();
+    command().subscribe();
+
+    assertThat(sent).extracting(Session::issuedAt).containsExactly(1L, 40L);
+  }
+
+  @Test
+  void aSessionIsRenewedOnlyAFewTimesForOneCommand() {
+    IntStream.range(0, 10).forEach(i -> script.add(Flux.just(parse("SESSION_EXPIRED"))));
+    command().subscribe(responses::add);
+
+    assertThat(sent).hasSize(4);
+    assertThat(responses).extracting(GroupResponse::status).containsExactly(Status.SESSION_EXPIRED);
+  }
+
+  @Test
+  void onlyAStaleQueryWaitsForTheLatestResult() {
+    query("stale");
+    script.add(Flux.just(withIndex(Status.OK, 40)));
+    script.add(Flux.just(withIndex(Status.OK, 30)));
+    script.add(Flux.just(withIndex(Status.NO_LEADER, 50)));
+    Flux.defer(this::command).repeat(2).subscribe();
+    query("stale");
+    query("lease");
+
+    assertThat(queries).extracting(GroupRequest::minIndex).containsExactly(0L, 40L, 0L);
+    assertThat(queries).extracting(GroupRequest::session).containsOnlyNulls();
+  }
+
+  private void query(String consistency) {
+    session
+        .exchange(
+            new GroupRequest(
+                Kind.QUERY, 0, ByteString.EMPTY, consistency, 0, "", null, 0, false, Map.of()))
+        .subscribe();
+  }
+
+  private static GroupResponse withIndex(Status status, long index) {
+    return new GroupResponse(status, false, null, index, 0, null);
+  }
+
+  @Test
   void aCommandThatIsNeverRetriedReleasesTheFloor() {
     script.add(Flux.just(parse("TIMEOUT?")));
     Flux.defer(this::command).repeat(Session.WINDOW).subscribe();
 
+    assertThat(sent.get(Session.WINDOW / 2 + 1).floor()).isEqualTo(1);
+    assertThat(sent.get(Session.WINDOW / 2 + 2).floor()).isEqualTo(Session.WINDOW / 2 + 3);
     assertThat(sent.get(Session.WINDOW).floor()).isEqualTo(Session.WINDOW + 1);
+  }
+
+  @Test
+  void aRetryThatIsRunningKeepsTheFloor() {
+    script.add(Flux.just(parse("TIMEOUT?")));
+    script.add(Flux.never());
+    command().repeat(1).subscribe();
+    Flux.defer(this::command).repeat(Session.WINDOW * 3 / 4).subscribe();
+
+    assertThat(sent).extracting(Session::floor).containsOnly(1L);
   }
 
   @Test

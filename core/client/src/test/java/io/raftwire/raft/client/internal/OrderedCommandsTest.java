@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -96,6 +97,26 @@ class OrderedCommandsTest {
     }
 
     assertThat(pending).hasSize(256);
+  }
+
+  @Test
+  void theProducerWaitsWhileItsCommandsExceedFourMebibytes() {
+    AtomicInteger taken = new AtomicInteger();
+    Flux<GroupRequest> commands =
+        Flux.range(0, 100)
+            .doOnNext(any -> taken.incrementAndGet())
+            .map(number -> command(large(number)));
+    session.exchangeAll(commands, Schedulers.immediate()).subscribe();
+    assertThat(taken).hasValue(5);
+
+    for (int i = 0; i < 5; i++) {
+      pending.remove(large(i)).tryEmitValue(GroupResponse.ok(null)).orThrow();
+    }
+    assertThat(taken).hasValue(10);
+  }
+
+  private static String large(int number) {
+    return String.valueOf(number % 10).repeat(1 << 20);
   }
 
   private Disposable subscribe() {

@@ -258,6 +258,9 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
   public final SnapshotWriter snapshot() throws Exception {
     enter("snapshot");
     injectFault(false);
+    if (node.failsSnapshots) {
+      throw new InjectedFault("the snapshot has failed", false);
+    }
     long at = observe("snapshot");
     if (node.equals(group.node(node.host))
         && at > Positions.of(node.raft().status().appliedIndex())) {

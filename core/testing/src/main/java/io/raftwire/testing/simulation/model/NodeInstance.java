@@ -47,6 +47,9 @@ public final class NodeInstance implements NodeRecorder {
   /** The time at which the node last woke up, or 0. */
   public long wokeAt;
 
+  /** Whether the state machine fails to take any snapshot. */
+  public boolean failsSnapshots;
+
   /** Whether {@code start()} has completed. */
   public boolean running;
 

@@ -247,6 +247,34 @@ class QuiescenceTest {
   }
 
   @Test
+  void aReplicaWhoseSnapshotHasFailedSleepsAfterInstallingTheLeaders() {
+    Map<String, Long> counters =
+        simulate(
+            settings -> settings.snapshotCatchUpEntries = 0,
+            1,
+            s -> {
+              NodeInstance leader = s.leader(0);
+              NodeInstance follower = s.follower(0);
+              follower.failsSnapshots = true;
+              s.hosts.group(0).workload().snapshot(follower);
+              List<Network.Link> links =
+                  s.others(follower).stream()
+                      .map(other -> s.hosts.cluster.network.link(other.host.id, follower.host.id))
+                      .toList();
+              links.forEach(link -> link.blocked = true);
+              s.run(3000);
+              s.write(leader, 1000);
+              s.hosts.group(0).workload().snapshot(leader);
+              s.run(1000);
+
+              links.forEach(link -> link.blocked = false);
+              s.within(30_000, "sleep", () -> s.converged() && s.allAsleep());
+            });
+
+    assertThat(counters).containsEntry(Event.SNAPSHOT_INSTALLED.name(), 1L);
+  }
+
+  @Test
   void cockroach73288_queuedSnapshotsAreSentInTurnAndNoneTimesOut() {
     Map<String, Long> counters =
         simulate(

@@ -86,6 +86,18 @@ class SessionCommandTest {
     assertThat(SessionCommand.decode(data)).isEmpty();
   }
 
+  @Test
+  void aSessionsIdStartsWithItsOwnerWhateverTheRandomNumber() {
+    assertThat(SessionCommand.Caller.sessionOf(0x81, -1)).isEqualTo(0x81ffffffffffffffL);
+    assertThat(SessionCommand.Caller.sessionOf(3, 0x1200)).isEqualTo(0x0300000000000012L);
+  }
+
+  @Test
+  void anUnknownVersionIsNamed() {
+    assertThat(SessionCommand.describeVersion(ByteString.fromHex("fe00")))
+        .isEqualTo("format version 254 (expected: 8 or 9)");
+  }
+
   private static SessionCommand command(long session, int encodedBytes) {
     int header = encodedBytes < 128 ? 15 : 16;
     ByteString body = ByteString.copyFrom(new byte[encodedBytes - header]);

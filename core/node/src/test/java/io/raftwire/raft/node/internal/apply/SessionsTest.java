@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +81,8 @@ class SessionsTest {
           an overtaken command is still new  | 99 | 1.1 caller=7.3.1.0, 1.2 caller=7.4.1.0, 1.3 caller=7.5.1.0, 1.4 caller=7.6.2.0, 1.5 caller=7.2.2.0, 1.6 caller=7.7.3.0, 1.7 caller=7.3.3.0, 1.8 caller=7.4.3.0 | new new new new new new UNAVAILABLE UNAVAILABLE
           unless 8,192 have overtaken it     | 99 | 1.1 caller=7.8193.1.0, 1.2 caller=8.1.1.0, 1.3 caller=8.2.1.0, 1.4 caller=8.3.1.0, 1.5 caller=7.1.1.0, 1.6 caller=7.2.1.0, 1.7 caller=7.8193.1.0 | new new new new UNAVAILABLE new UNAVAILABLE
           an owner displaces only its own    | 99 | 1.1 caller=7.1.1.0, 1.2 caller=-1.1.1.9, 1.3 caller=-2.1.1.9, 1.4 caller=-3.1.1.9, 1.5 caller=7.1.1.0, 1.6 caller=-1.1.1.1, 1.7 caller=8.1.1.0 | new new new new 1 CALLER_EXPIRED new
+          of equal owners, the idlest loses  | 99 | 1.1 caller=7.1.1.0, 1.2 caller=-1.1.1.0, 1.3 caller=72057594037927936.1.1.9, 1.4 caller=-1.1.1.0, 1.5 caller=7.1.1.0 | new new new 2 CALLER_EXPIRED
+          a caller's floor frees its bytes   | 2  | 2.1, 1.1 caller=7.1.1.0, 1.2 caller=7.2.2.0, 1.3 caller=7.3.3.0, 2.1 | new new new new 1
           an owner's eviction outlives it    | 99 | 1.1 caller=-1.1.1.0, 0.0 time=99, 1.2 caller=-1.1.1.0, 1.3 caller=-2.1.1.1, 1.4 caller=-1.1.1.0 | new 0 CALLER_EXPIRED new CALLER_EXPIRED
           a closed session filters all       | 99 | 1.1 caller=7.1.1.0, 1.2 close=7, 1.3 caller=7.1.1.0, 1.4 caller=7.2.2.9 | new NULL UNAVAILABLE UNAVAILABLE
           a close expires no other caller    | 99 | 1.1 caller=7.1.1.0, 1.2 close=7, 1.3 close=9, 1.4 caller=8.1.1.0, 1.5 caller=9.1.1.0 | new NULL NULL new new
@@ -134,6 +137,41 @@ class SessionsTest {
             ByteString.copyFromUtf8("c".repeat(bytes)));
 
     assertThat(SessionCommand.decode(command.encode())).containsExactly(command);
+  }
+
+  @Test
+  void theCountsFollowTheLog() {
+    Sessions sessions = new Sessions(() -> 99, SnapshotHeader.getDefaultInstance());
+    apply(sessions, "1.1 id=a caller=7.1.1.0", 1, "1");
+    apply(sessions, "1.2 id=bb caller=8.1.1.0", 2, "2");
+    apply(sessions, "1.3 id=cccc caller=8.2.1.0", 3, "3");
+    apply(sessions, "1.4 close=7", 4, "4");
+
+    assertThat(sessions.requestIdCount()).isEqualTo(2);
+    assertThat(sessions.requestIdBytes()).isEqualTo(6);
+    assertThat(sessions.callers().outcomeCount()).isEqualTo(2);
+    assertThat(sessions.callers().nextExpiryMillis()).isEqualTo(11);
+    assertThat(LongStream.of(7, 8, 9).filter(sessions.callers()::isOpen)).containsExactly(8L);
+  }
+
+  /** The sessions' floors never advance, and the entries allow 99 sessions. */
+  @Test
+  void membersThatStoreTooManyOutcomesLoseTheirSessions() {
+    Sessions sessions = new Sessions(() -> 0, SnapshotHeader.getDefaultInstance());
+    Outcome none = Outcome.of(Kind.NULL, ByteString.EMPTY);
+    long index = 0;
+    for (long id = 1; id <= 16; id++) {
+      for (long sequence = 1; sequence <= 1 << 14; sequence++) {
+        SessionCommand command =
+            new SessionCommand(id, sequence, 1, 0, 99, ByteString.EMPTY, null, ByteString.EMPTY);
+        sessions.record(command, Positions.of(++index), 0, none);
+      }
+    }
+    assertThat(apply(sessions, "1.1 find", 0, "")).isEqualTo("NULL");
+
+    assertThat(apply(sessions, "17.1 retained=99", ++index, "")).isEqualTo("new");
+    assertThat(apply(sessions, "1.1 find", 0, "")).isEqualTo("UNAVAILABLE");
+    assertThat(apply(sessions, "2.1 find", 0, "")).isEqualTo("NULL");
   }
 
   @Test
