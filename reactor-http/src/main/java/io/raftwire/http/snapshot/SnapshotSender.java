@@ -193,11 +193,12 @@ public final class SnapshotSender {
           Unpooled.wrappedBuffer(snapshot.toByteArray()));
     }
 
+    // Reactor Netty's discard hook releases what is not sent. Hooks add up, so a further one here
+    // would release each of those buffers twice.
     private Flux<ByteBuf> sliced(Publisher<ByteBuf> body) {
       return Flux.from(body)
           .hide() // With fusion, discarding a generated body would generate all of it.
           .concatMapIterable(bytes -> slices(bytes, limiter.sliceBytes()), 1)
-          .doOnDiscard(ByteBuf.class, ByteBuf::release)
           .doOnNext(this::count)
           .onErrorMap(cause -> new LinkException(member.id(), ofBody(cause)));
     }

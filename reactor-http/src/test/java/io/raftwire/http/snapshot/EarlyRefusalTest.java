@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.raftwire.ClusterId;
 import io.raftwire.DirectorySnapshotStore;
 import io.raftwire.LinkException;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
@@ -174,6 +176,27 @@ class EarlyRefusalTest {
       assertThat(errors).hasValue(1);
       assertThat(receiver.inbound()).isEmpty();
     }
+  }
+
+  @Test
+  void aRefusedBodyReleasesEachBufferOnce() throws Exception {
+    // The test keeps two references, so that a second release is visible instead of failing.
+    List<ByteBuf> buffers = new ArrayList<>();
+    byte[] bytes = new byte[64 << 10];
+    for (int i = 0; i < 4096; i++) {
+      buffers.add(Unpooled.wrappedBuffer(bytes).retain(2));
+    }
+    Flux<ByteBuf> queue = Flux.create(sink -> buffers.forEach(sink::next));
+    SnapshotStore failing = (snapshot, body) -> Mono.error(new IOException("no space"));
+    try (Member sender = Member.start(1);
+        Member receiver = receiver(failing)) {
+      sender.addPeers(receiver);
+      StepVerifier.create(sender.transport().sendSnapshot(Sample.snapshot(1, 2, 7), queue))
+          .expectError(LinkException.class)
+          .verify(WAIT);
+      await().atMost(WAIT).until(() -> buffers.stream().allMatch(one -> one.refCnt() < 3));
+    }
+    assertThat(buffers.stream().map(ByteBuf::refCnt).distinct()).containsOnly(2);
   }
 
   private static Member receiver(SnapshotStore store) {

@@ -331,9 +331,10 @@ public final class SnapshotDirectory {
   /** Like {@link #read(long, Encoding, Scheduler)}, but omits what the receiver has. */
   public Flux<ByteBuf> read(
       long index, Encoding encoding, Inventory inventory, Scheduler scheduler) {
-    return Flux.<ByteBuf>create(
-            sink -> new SnapshotUpload(this, index, encoding, inventory, scheduler, sink).start())
-        .doOnDiscard(ByteBuf.class, ByteBuf::release);
+    // A discard hook here would add to the transport's, and release a buffer twice. The buffers are
+    // on the heap, so a subscriber without a hook leaks nothing.
+    return Flux.create(
+        sink -> new SnapshotUpload(this, index, encoding, inventory, scheduler, sink).start());
   }
 
   /** Returns the encoded {@link Inventory} of this replica, with as many files as fit in a size. */
