@@ -19,6 +19,7 @@ import io.raftwire.RaftwireException;
 import io.raftwire.TransportFactory;
 import io.raftwire.internal.DurableFiles;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.node.admin.RaftAdmin;
 import io.raftwire.raft.node.admin.RaftFiles;
 import io.raftwire.testing.MemoryNetwork;
 import java.io.IOException;
@@ -197,6 +198,68 @@ class NodeIdentityTest {
 
     assertThat(node("a")).asString().contains("last index unknown");
     assertThat(read("b")).isEqualTo(120);
+  }
+
+  @Test
+  void aForcedMemberAtANewUrlEndsItsRunningClusterForGood() throws IOException {
+    found("abc", 100);
+    assertThat(read("a")).isEqualTo(100);
+    stop("a");
+    ClusterId ended = ClusterFixture.force(copy(root.resolve("a"), root.resolve("x")));
+    // The former members cannot verify the claim, so they go on, and the forced one reports them.
+    undialable.add(urls("x"));
+    start("x");
+    await(() -> endedPeers("x").size() == 2 && refusedDials.get() > 2);
+    get(node("b").propose(20L));
+
+    undialable.clear();
+
+    for (String name : each("bc")) {
+      assertFails(node(name).onTermination())
+          .hasMessageContainingAll("a force has ended cluster " + ended, "an empty directory");
+    }
+    await(() -> endedPeers("x").isEmpty());
+    stop("x");
+    assertFails(create("b", "b").start()).hasMessageContaining("a force has ended");
+
+    // Both remedies of the error work.
+    Path archive = root.resolve("archive");
+    RaftFiles.backup(root.resolve("b"), archive);
+    ClusterFixture.restore(archive, root.resolve("y"));
+    start("y");
+    assertThat(read("y")).isEqualTo(120);
+    wipe("b");
+    initial = urls("xb");
+    start("xb");
+    assertThat(read("b")).isEqualTo(100);
+  }
+
+  @Test
+  void aMemberThatJoinedLaterPassesOnAChainOfForces() throws IOException {
+    found("abc", 100);
+    stop("abc");
+    ClusterId first = ClusterFixture.force(root.resolve("a"));
+    wipe("b");
+    start("ab");
+    awaitVoters("ab");
+    stop("ab");
+    ClusterId second = ClusterFixture.force(root.resolve("b"));
+    start("b");
+    assertThat(read("b")).isEqualTo(100);
+
+    assertFails(create("c", "c").start().then(node("c").onTermination()))
+        .hasMessageContaining("a force has ended cluster " + first);
+    assertFails(create("a", "a").start().then(node("a").onTermination()))
+        .hasMessageContaining("a force has ended cluster " + second);
+  }
+
+  private List<PeerUrls> endedPeers(String name) {
+    RaftAdmin admin =
+        get(RaftAdmin.connect(network, PeerUrls.of(urls(name)), Duration.ofMinutes(1)));
+    return get(admin.status()).members().stream()
+        .flatMap(member -> member.own().stream())
+        .flatMap(own -> own.endedPeers().stream())
+        .toList();
   }
 
   @Test
@@ -535,7 +598,7 @@ class NodeIdentityTest {
   }
 
   @Test
-  void aCopyOfARunningMembersDirectoryIsRefusedUnlessItIsForced() throws IOException {
+  void aCopyOfARunningMembersDirectoryIsRefusedUnlessItIsRestored() throws IOException {
     found("abc", 100);
     assertThat(read("a")).isEqualTo(100);
     stop("a");
@@ -544,7 +607,10 @@ class NodeIdentityTest {
 
     assertFails(create("x", "x").start()).hasMessageContaining("is a copy of the directory");
 
-    ClusterFixture.force(root.resolve("x"));
+    Path archive = root.resolve("archive");
+    RaftFiles.backup(root.resolve("x"), archive);
+    wipe("x");
+    ClusterFixture.restore(archive, root.resolve("x"));
     start("x");
     initial = urls("xy");
     start("y");

@@ -200,6 +200,31 @@ class RaftHostForceTest extends HostFixture {
   }
 
   @Test
+  void hostsThatReturnAfterAForceTerminateAndKeepTheirData() throws IOException {
+    start(1, 2, 3, 4, 5);
+    place(0, 1, 4, 5);
+    ClusterId ended = admin(1).cluster();
+    IntStream.of(3, 4, 5).forEach(id -> get(host(id).kill()));
+    get(admin(1).forceHosts(ended));
+    get(admin(1).forceGroups());
+
+    for (int id : new int[] {4, 5}) {
+      RaftHost<Long, Long, Sum> returned = builder(id).build();
+      assertFails(returned.start().then(returned.onTermination()))
+          .hasMessageContainingAll("a force has ended cluster " + ended, "an empty directory");
+    }
+
+    assertThat(add(1, 0, 1)).isEqualTo(101);
+    awaitReady(1, 2);
+    wipe(5);
+    start(5);
+    awaitReady(5);
+    IntStream.of(1, 2, 5).forEach(id -> get(host(id).kill()));
+    assertFails(builder(4).build().start()).hasMessageContaining("a force has ended");
+    assertThat(RaftFiles.verify(directory(4)).groups()).hasSize(1);
+  }
+
+  @Test
   void aGroupWhoseMajorityHasReturnedEmptyIsStoppedUntilItIsForced() throws IOException {
     start(1, 2, 3, 4, 5);
     place(0, 1, 2, 3);

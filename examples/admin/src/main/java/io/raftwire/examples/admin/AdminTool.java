@@ -418,14 +418,10 @@ public final class AdminTool {
               paramLabel = "ID",
               description = "The cluster that this ends, as \"inspect\" shows it.")
           ClusterId ended,
-      @Option(
-              names = "--copy",
-              description = "The directory is a copy, and its cluster may go on running.")
-          boolean copy,
       @Mixin TlsOptions security)
       throws IOException {
     Inspection found = RaftFiles.inspect(directory);
-    if (!copy && found.membership().isPresent()) {
+    if (found.membership().isPresent()) {
       refuseBesideMajority(found.membership().orElseThrow(), security.transport());
     }
     List<Long> empty =
@@ -473,7 +469,7 @@ public final class AdminTool {
             .blockOptional();
     if (led.isPresent()) {
       throw new IOException(
-          "a majority of cluster %s is running, with the leader %s (expected: that it is lost for good; to replace this member, start it with an empty directory; to make a separate cluster of a copy, add --copy)"
+          "a majority of cluster %s is running, with the leader %s (expected: that it is lost for good; to replace this member, start it with an empty directory; to run a copy beside it, use \"backup-directory\" and \"restore\")"
               .formatted(replica.cluster(), led.get().leader().orElseThrow()));
     }
   }

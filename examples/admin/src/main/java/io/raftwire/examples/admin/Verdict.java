@@ -167,6 +167,11 @@ final class Verdict {
               + name
               + " is unfinished; complete it with \"host remove\", or run \"host cancel-removal\"");
     }
+    if (!own.endedPeers().isEmpty()) {
+      problems.add(
+          "the cluster that a force has ended still responds to %s at %s; stop those members"
+              .formatted(name, own.endedPeers()));
+    }
     if (own.wrongClockMillis().isPresent()) {
       problems.add(
           "the clock of %s differs from its peers' by %s ms"

@@ -223,8 +223,8 @@ class AdminFilesTest {
       node.propose(7L).then(node.backup(file)).block(Lab.PATIENCE);
       String ended = "--cluster=" + lab.admin(1).cluster();
       assertThat(lab.fails(1, "restore", file, lab.directory(1))).contains("in use");
-      assertThat(lab.fails(1, "force-new-cluster", ended, lab.directory(1), "-y", "--copy"))
-          .contains("in use");
+      assertThat(lab.fails(1, "force-new-cluster", ended, lab.directory(1), "-y"))
+          .contains("is running");
       node.stop().block(Lab.PATIENCE);
       assertThat(lab.fails(1, "restore", file, lab.directory(1))).contains("belongs to cluster");
 

@@ -83,10 +83,9 @@ class HostTwinsTest {
   }
 
   @Test
-  void aForcedCopyDoesNotLockItsOriginalOut(@TempDir Path root) throws Exception {
+  void aRestoredCopyDoesNotLockItsOriginalOut(@TempDir Path root) throws Exception {
     try (Lab lab = new Lab(root, false)) {
       deploy(lab, 0, 100).get(2).stop().block(Lab.PATIENCE);
-      copy(root.resolve("host-3"), root.resolve("copy"));
       assertThat(
               lab.fails(
                   1,
@@ -95,14 +94,9 @@ class HostTwinsTest {
                   "--cluster",
                   lab.admin(1).cluster(),
                   root.resolve("host-3")))
-          .contains("a majority of cluster", "is running", "--copy");
-      lab.ok(
-          "force-new-cluster",
-          "-y",
-          "--copy",
-          "--cluster",
-          lab.admin(1).cluster(),
-          root.resolve("copy"));
+          .contains("a majority of cluster", "is running", "backup-directory");
+      lab.ok("backup-directory", root.resolve("host-3"), root.resolve("archive"));
+      lab.ok("restore", root.resolve("archive"), root.resolve("copy"));
       RaftHost<Long, Long, Lab.Sum> copy = lab.host(3, 4, "copy", 1, 2, 3);
       Lab.await(copy::isReady);
       assertThat(node(copy).propose(1L).block(Lab.PATIENCE)).isEqualTo(101);

@@ -76,6 +76,7 @@ public record GroupStatus(
    *     exceeded a second for an election timeout
    * @param timeAheadMillis by how much the replicated time, on a host that of any group, is ahead
    *     of the clocks of a majority, if that exceeds a second; see {@link RaftAdmin#resetTime}
+   * @param endedPeers the URLs at which members of a cluster that a force has ended still respond
    */
   public record OwnState(
       boolean ready,
@@ -85,11 +86,13 @@ public record GroupStatus(
       List<Long> unreadyGroups,
       boolean draining,
       OptionalLong wrongClockMillis,
-      OptionalLong timeAheadMillis) {
+      OptionalLong timeAheadMillis,
+      List<PeerUrls> endedPeers) {
 
-    /** Copies the groups. */
+    /** Copies the lists. */
     public OwnState {
       unreadyGroups = List.copyOf(unreadyGroups);
+      endedPeers = List.copyOf(endedPeers);
     }
   }
 

@@ -566,6 +566,10 @@ public final class RaftAdmin {
    * continue from the most advanced catalog, keep their replicas, and remove all other hosts. No
    * group is forced, so {@link #connect} again and call {@link #forceGroups}.
    *
+   * <p>The new cluster keeps contacting the other hosts. Each one that learns of the force stops
+   * its groups, keeps its data, terminates, and does not start again. Hosts that are partitioned
+   * from the new cluster may go on acknowledging writes, which the new cluster never receives.
+   *
    * <p>It fails while a majority of the catalog is running, or a host neither responds nor is known
    * to be down. After any other failure, repeat it while the same hosts run.
    *
@@ -637,7 +641,8 @@ public final class RaftAdmin {
                 : OptionalLong.empty(),
             report.hasTimeAheadMillis()
                 ? OptionalLong.of(report.getTimeAheadMillis())
-                : OptionalLong.empty()));
+                : OptionalLong.empty(),
+            report.getEndedPeersList().stream().map(PeerUrls::parse).toList()));
   }
 
   private static GroupStatus toStatus(GroupReport report) {

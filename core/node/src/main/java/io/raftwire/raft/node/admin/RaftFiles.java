@@ -18,6 +18,7 @@ import io.raftwire.raft.node.internal.apply.Timestamps;
 import io.raftwire.raft.node.internal.cluster.MemberChanges;
 import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
 import io.raftwire.raft.node.internal.placement.Catalog;
+import io.raftwire.raft.node.internal.startup.Fence;
 import io.raftwire.raft.node.internal.startup.LocalIdentity;
 import io.raftwire.raft.node.internal.startup.Recovery;
 import io.raftwire.raft.storage.DataDirectory;
@@ -248,8 +249,8 @@ public final class RaftFiles {
    * join with empty directories.
    *
    * <p>Snapshots wait in the file {@code raft.backup} until then. An {@linkplain #backup archive}
-   * is extracted and {@linkplain #forceNewCluster forced}, so its member keeps its id. Either waits
-   * while another initial member belongs to a cluster.
+   * is extracted, and its member keeps its id. Either waits while another initial member belongs to
+   * a cluster. Unlike a {@linkplain #forceNewCluster force}, a restore stops no former member.
    *
    * @throws IOException also if the directory belongs to a cluster already. After a failure, no
    *     part of the backup remains.
@@ -305,6 +306,12 @@ public final class RaftFiles {
    * becomes the only member of that cluster. Writes that only the other members have stored are
    * lost. The call cannot be undone.
    *
+   * <p>The new cluster keeps contacting the former members. Each one that learns of the force
+   * terminates, keeps its data, and does not start again. <b>That also holds if the directory is a
+   * copy, and its cluster is running.</b> To run a copy beside its cluster, {@link #restore} a
+   * {@link #backup} of it. Former members that are partitioned from the new cluster may go on
+   * acknowledging writes, which the new cluster never receives.
+   *
    * @param ended the cluster to which the directory belongs, see {@link Inspection#membership}. A
    *     repeated call therefore fails.
    * @return the id of the new cluster
@@ -339,7 +346,12 @@ public final class RaftFiles {
       ClusterId next = ClusterId.of(random.nextLong(1, Long.MAX_VALUE));
       DataDirectory data = DataDirectory.open(directory, () -> {}, SEGMENT_BYTES, 0);
       try {
-        Recovery.markForced(data.log().group(replica.group()), next, fromArchive);
+        GroupLog log = data.log().group(replica.group());
+        if (fromArchive) {
+          Recovery.markRestored(log, next);
+        } else {
+          Recovery.markForced(log, next, Fence.of(ended, replica.members(), List.of()));
+        }
       } finally {
         data.close(true);
       }

@@ -477,7 +477,9 @@ public final class DefaultRaftHost implements Host.Groups {
     Mono<Void> restart =
         Mono.fromRunnable(reconciler::detach)
             .then(former.stop())
-            .then(store.forceCatalog(request.getNextClusterId(), request.getSurvivorsList()))
+            .then(
+                store.forceCatalog(
+                    request.getNextClusterId(), request.getSurvivorsList(), request.getFence()))
             .then(Mono.fromSupplier(this::newCatalogNode))
             .delayUntil(RaftNode::start)
             .doOnNext(reconciler::attach)

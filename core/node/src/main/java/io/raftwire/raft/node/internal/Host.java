@@ -301,8 +301,9 @@ final class Host implements Service {
   }
 
   /**
-   * Refuses a copy of a running member's directory. Refuses a removed member that is barred, and
-   * sets the data of any other removed member aside, so that it joins as a new one.
+   * Refuses a member of an ended cluster, and a copy of a running member's directory. Refuses a
+   * removed member that is barred, and sets the data of any other removed member aside, so that it
+   * joins as a new one.
    *
    * @param peers where to ask about a removal; none if the member's id cannot change
    * @return whether the directory is empty now
@@ -312,9 +313,10 @@ final class Host implements Service {
     if (identity == null || !identity.isAdmitted()) {
       return Mono.just(false);
     }
-    DirectoryCheck check = new DirectoryCheck(config, group, identity, transport);
+    DirectoryCheck check = new DirectoryCheck(config, group, identity, transport, log);
     return check
-        .refuseCopy()
+        .refuseEnded()
+        .then(check.refuseCopy())
         .then(check.mayJoinAgain(peers))
         .flatMap(removed -> removed ? onIoThread(() -> setAside(identity)) : Mono.just(false));
   }

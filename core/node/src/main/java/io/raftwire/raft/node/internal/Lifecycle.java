@@ -383,8 +383,7 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
 
     private void discover() {
       if (discovery != null) {
-        untilTerminating(discovery.run(!restarted, control::run))
-            .subscribe(null, Lifecycle.this::fail);
+        untilTerminating(discovery.run(control::run)).subscribe(null, Lifecycle.this::fail);
       }
     }
   }

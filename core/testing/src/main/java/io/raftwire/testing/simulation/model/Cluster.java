@@ -92,6 +92,9 @@ public final class Cluster {
   /** Whether the operator has issued a command that founds this cluster. */
   public boolean founded;
 
+  /** Whether a force has ended this cluster, so that its programs may terminate for that reason. */
+  public boolean ended;
+
   /** Whether stopped replicas are started again. */
   public boolean restarting = true;
 

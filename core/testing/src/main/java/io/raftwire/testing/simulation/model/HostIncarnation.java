@@ -249,6 +249,7 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
     loop.print("  " + node + ": " + error);
     checkIsolation(node, error);
     if (!InjectedFault.explains(error)
+        && !isFenced(error)
         && !(error instanceof MemberRemovedException
             && node.group.consensus.mayBeRemoved(node.id))) {
       node.violation("stopped without an injected cause", error);

@@ -117,6 +117,7 @@ public abstract class Incarnation {
               if (process.alive()
                   && !InjectedFault.explains(error)
                   && !expected.test(error)
+                  && !isFenced(error)
                   && !(error instanceof RequestException)) {
                 process.violation(name + " failed without an injected cause", error);
               }
@@ -142,6 +143,11 @@ public abstract class Incarnation {
   /** Returns whether the program may terminate with an error that was not injected. */
   abstract boolean excuses(Throwable error);
 
+  /** Returns whether an error rightly reports that a force has ended the cluster. */
+  final boolean isFenced(Throwable error) {
+    return cluster.ended && String.valueOf(error.getMessage()).contains("a force has ended");
+  }
+
   /** Called when a state machine has returned a snapshot writer. */
   void onSnapshot() {}
 
@@ -159,6 +165,9 @@ public abstract class Incarnation {
             () -> {
               if (process.alive()) {
                 loop.note(process + " has started");
+                if (host.fencings > 0) {
+                  process.violation("has started, although it knew that its cluster has ended");
+                }
                 running = true;
                 onStarted();
                 host.started = true;
@@ -199,6 +208,8 @@ public abstract class Incarnation {
       loop.print("  " + error);
       if (InjectedFault.explains(error)) {
         loop.count(Statistic.FAIL_STOP);
+      } else if (isFenced(error)) {
+        host.fencings++;
       } else if (!excuses(error)) {
         process.violation(
             (running ? "stopped" : "did not start") + " without an injected cause", error);

@@ -64,6 +64,9 @@ public final class Machine {
   /** Receives the id that the error names whenever the program terminates as a removed one. */
   public Consumer<MemberId> onRefused = removed -> {};
 
+  /** How often the program has terminated because a force has ended its cluster. */
+  public int fencings;
+
   /** The host with which this one has swapped its disk. */
   public @Nullable Machine swappedWith;
 

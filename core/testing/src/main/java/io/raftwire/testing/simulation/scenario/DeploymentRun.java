@@ -460,7 +460,7 @@ final class DeploymentRun {
     }
   }
 
-  /** Forces a new cluster from a machine's directory, or from a copy beside the live cluster. */
+  /** Forces a new cluster from a machine's directory, at new addresses or at the former ones. */
   private void force(Cluster source, Machine survivor, boolean beside) throws IOException {
     loop.run(loop.skewed(root.timeouts(4)));
     await("the survivor", () -> LivenessChecker.healthy(survivor));
@@ -470,7 +470,8 @@ final class DeploymentRun {
 
   private void forceDirectory(Cluster source, Machine survivor, boolean beside) throws IOException {
     Map<Long, Long> certain = new HashMap<>();
-    Cluster forced = deploy(source.name, beside ? newAddresses() : destroy(source));
+    List<MemberId> former = destroy(source);
+    Cluster forced = deploy(source.name, beside ? newAddresses() : former);
     Machine founder = forced.hosts.get(0);
     founder.disk.copy(survivor.disk, Incarnation.DIRECTORY, Incarnation.DIRECTORY);
     List<Inspection.StoredReplica> stored =
@@ -496,6 +497,58 @@ final class DeploymentRun {
     }
     settle();
     refuse(founder, "a second force", force);
+    if (beside) {
+      // These programs know no address of the forced cluster, which must contact them.
+      returnAfterForce(source, forced);
+    } else {
+      returnAfterForce(source.hosts.stream().map(host -> host.disk).toList(), ended, forced);
+    }
+  }
+
+  /** Starts the directories of an ended cluster at new addresses, with the current settings. */
+  private void returnAfterForce(List<Disk> disks, ClusterId ended, Cluster forced)
+      throws IOException {
+    Cluster former = new Cluster(loop, settings, hosted, root);
+    former.name = forced.name;
+    former.seeds = forced;
+    forced
+        .groups
+        .values()
+        .forEach(group -> new Group(former, group.id, group.application, List.of()));
+    for (Disk disk : disks) {
+      if (disk.find(List.of(Incarnation.DIRECTORY, "log")) != null
+          && RaftFiles.inspect(root.directory(disk))
+              .membership()
+              .filter(one -> one.cluster().equals(ended))
+              .isPresent()) {
+        former.newHost(MemberId.of(++addresses), 1).disk = disk;
+      }
+    }
+    all.add(former);
+    former.supervise();
+    returnAfterForce(former, forced);
+  }
+
+  /** Checks that the programs of an ended cluster terminate, and later do so behind a partition. */
+  private void returnAfterForce(Cluster former, Cluster forced) {
+    loop.note("the hosts of the ended cluster return");
+    former.ended = true;
+    former.hosts.forEach(host -> host.retired = false);
+    former.heal();
+    former.await(
+        () -> "an ended cluster goes on",
+        () -> former.hosts.stream().allMatch(host -> host.fencings > 0));
+    List<Machine> both = Stream.concat(former.hosts.stream(), forced.hosts.stream()).toList();
+    for (Machine host : former.hosts) {
+      forced.hosts.forEach(other -> root.network.link(host.id, other.id).blocked = true);
+      host.crash(true);
+      host.fencings = 1;
+    }
+    former.await(
+        () -> "a program has forgotten the force",
+        () -> former.hosts.stream().allMatch(host -> host.fencings > 1));
+    root.forEachLink(both, link -> link.blocked = false);
+    destroy(former);
   }
 
   /** Forces a group, or deletes and restores it. Its other replicas may be away meanwhile. */
@@ -584,7 +637,7 @@ final class DeploymentRun {
   }
 
   /** Follows the runbook for lost hosts: it forces the catalog, and then all stopped groups. */
-  private void loseMostHosts(Cluster cluster) {
+  private void loseMostHosts(Cluster cluster) throws IOException {
     grow(cluster, loop.pick(List.of(2, 3, 4, 5, 5)));
     if (loop.failed()) {
       return;
@@ -602,6 +655,8 @@ final class DeploymentRun {
         stopped.add(group);
       }
     }
+    ClusterId ended = clusterOf(rest.get(0));
+    List<Disk> disks = lost.stream().map(host -> host.disk).toList();
     for (Machine host : lost) {
       host.downUntil = Long.MAX_VALUE;
       host.loseDisk();
@@ -636,6 +691,9 @@ final class DeploymentRun {
     gone.forEach(operator(cluster)::delete);
     injectFaults(cluster);
     settle();
+    if (!loop.failed() && !clusterOf(rest.get(0)).equals(ended)) {
+      returnAfterForce(disks, ended, cluster);
+    }
   }
 
   /** Checks that the operator need not repeat the command. */

@@ -7,6 +7,7 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.raft.node.Member;
+import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.internal.admin.Survey.Replica;
 import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
 import io.raftwire.raft.node.internal.host.HostMonitor;
@@ -14,8 +15,10 @@ import io.raftwire.raft.node.internal.placement.Catalog;
 import io.raftwire.raft.node.internal.placement.GroupRecords;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.AdminRequest;
+import io.raftwire.raft.node.internal.proto.EndedClusters;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.MemberRecord;
+import io.raftwire.raft.node.internal.startup.Fence;
 import io.raftwire.raft.node.internal.support.Arguments;
 import io.raftwire.raft.node.internal.support.HostConfig;
 import java.nio.charset.StandardCharsets;
@@ -146,6 +149,8 @@ public record Forcing(
     }
     // Only now, since hosts that an interrupted force has left in two clusters are no majority.
     refuse("the catalog", found);
+    Members members = NativeMemberFormat.toMembers(best.report().getLastMembers());
+    EndedClusters fence = Fence.of(ended, members, found.members());
     // The best one goes last. Until then the others have no majority, so a repeat is not refused.
     return Flux.fromIterable(found.replicas())
         .sort(Comparator.comparing(best::equals))
@@ -155,7 +160,8 @@ public record Forcing(
                   AdminRequest.newBuilder()
                       .setKind(AdminRequest.Kind.FORCE_CATALOG)
                       .setClusterId(replica.report().getClusterId())
-                      .setNextClusterId(next);
+                      .setNextClusterId(next)
+                      .setFence(fence);
               if (replica.equals(best)) {
                 found.members().forEach(member -> task.addSurvivors(member.value()));
               }

@@ -91,6 +91,7 @@ public record ManagedReplica(
                   .setAppliedIndex(status.appliedIndex())
                   .setMembers(NativeMemberFormat.toRecord(status.members()))
                   .setView(view)
+                  .addAllEndedPeers(control.endedPeers())
                   .build();
             })
         .onErrorReturn(RequestException.class, stored);

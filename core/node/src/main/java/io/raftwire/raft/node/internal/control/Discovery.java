@@ -13,11 +13,13 @@ import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
 import io.raftwire.raft.node.internal.cluster.Origin;
 import io.raftwire.raft.node.internal.membership.OperationCall;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
+import io.raftwire.raft.node.internal.proto.EndedClusters;
 import io.raftwire.raft.node.internal.proto.HelloResponse;
 import io.raftwire.raft.node.internal.proto.MemberRecord;
 import io.raftwire.raft.node.internal.proto.Operation;
 import io.raftwire.raft.node.internal.replica.Mailbox;
 import io.raftwire.raft.node.internal.startup.Bootstrap;
+import io.raftwire.raft.node.internal.startup.Fence;
 import io.raftwire.raft.node.internal.startup.HelloCall;
 import io.raftwire.raft.node.internal.startup.LocalIdentity;
 import io.raftwire.raft.node.internal.startup.WaitLog;
@@ -30,9 +32,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 import reactor.util.retry.Retry;
 
@@ -44,7 +48,8 @@ import reactor.util.retry.Retry;
  * written to the log.
  *
  * <p>A ready member sends hellos only to silent peers. They may lack its new URLs, or have lost
- * their directories and must not found another cluster. Accessed on the Raft thread, unless noted.
+ * their directories and must not found another cluster. The hellos also carry the news of a force;
+ * see {@link Fence}. Accessed on the Raft thread, unless noted.
  */
 public final class Discovery {
 
@@ -69,7 +74,10 @@ public final class Discovery {
   // Set when the cluster has had this member's URLs. A later change is an operator's, and stays.
   private boolean published;
   private boolean verifying;
-  private boolean greetAtOnce;
+  private boolean greetAtOnce = true;
+  // Receives the cluster that has ended this member's.
+  private final Sinks.One<ClusterId> successor = Sinks.one();
+  private volatile List<String> endedPeers = List.of();
 
   public Discovery(
       NodeContext node,
@@ -97,11 +105,18 @@ public final class Discovery {
     if (response.getClusterId() == 0 || identity.stored().getFromArchive()) {
       bootstrap.greet(caller, sender, hello);
     }
-    if (response.getClusterId() != caller.value() || !raft.isRunning()) {
+    if (caller.equals(LocalIdentity.NO_CLUSTER) || !raft.isRunning()) {
       return Mono.just(response.build());
     }
     MemberId id = MemberId.of(sender.getId());
     PeerUrls claimed = sender.getUrls().isEmpty() ? null : PeerUrls.parse(sender.getUrls());
+    if (response.getClusterId() != caller.value()) {
+      Member former = raft.status().members().all().get(id);
+      if (former != null && claimed != null) {
+        worker.schedule(() -> verifyForce(former, claimed));
+      }
+      return Mono.just(response.build());
+    }
     return raft.view()
         .map(
             onRaftThread -> {
@@ -120,16 +135,47 @@ public final class Discovery {
   // Any client can send a hello in a member's name, so its URLs count only once the member has
   // responded there. The sender repeats a hello that arrives meanwhile.
   private void verify(MemberId id, PeerUrls claimed) {
-    if (!verifying && !Objects.equals(claimed, raft.peerUrls(id)) && !raft.isConnected(id)) {
+    if (!Objects.equals(claimed, raft.peerUrls(id)) && !raft.isConnected(id)) {
+      callBack(
+          id,
+          claimed,
+          reply -> {
+            if (reply.cluster().equals(identity.cluster())) {
+              raft.peerFound(id, claimed, false);
+            }
+          });
+    }
+  }
+
+  // A member that calls from another cluster may have been forced, and may have moved since. The id
+  // alone would let a process that was never a member stop this one.
+  private void verifyForce(Member former, PeerUrls claimed) {
+    callBack(
+        former.id(),
+        claimed,
+        reply -> {
+          if (reply.member().directoryId() == former.directoryId()) {
+            checkEnded(reply);
+          }
+        });
+  }
+
+  private void callBack(MemberId id, PeerUrls claimed, Consumer<HelloCall.Reply> onReply) {
+    if (!verifying) {
       verifying = true;
       hellos()
           .send(claimed, false)
-          .filter(
-              reply -> reply.cluster().equals(identity.cluster()) && reply.member().id().equals(id))
+          .filter(reply -> reply.member().id().equals(id))
           .onErrorComplete()
           .publishOn(worker)
           .doOnTerminate(() -> verifying = false)
-          .subscribe(reply -> raft.peerFound(id, claimed, false));
+          .subscribe(onReply);
+    }
+  }
+
+  private void checkEnded(HelloCall.Reply reply) {
+    if (Fence.excludes(reply.hello(), identity.cluster(), node.id())) {
+      successor.tryEmitValue(reply.cluster());
     }
   }
 
@@ -158,16 +204,15 @@ public final class Discovery {
   }
 
   /**
-   * Returns the work for as long as the member runs.
+   * Returns the work for as long as the member runs. It fails once a force has ended the cluster.
    *
-   * @param founded whether the member has just entered its cluster, and others may wait for that
-   *     news
    * @param operate runs a membership operation
    */
-  public Mono<Void> run(boolean founded, Function<Operation, Mono<Void>> operate) {
-    greetAtOnce = founded;
+  public Mono<Void> run(Function<Operation, Mono<Void>> operate) {
     Flux<NodeStatus> statuses = raft.statuses().publishOn(worker, 1);
     return Mono.when(
+        successor.asMono().flatMap(this::end),
+        identity.stored().getEnded().getClustersCount() == 0 ? Mono.empty() : greetEndedClusters(),
         statuses.map(this::need).distinctUntilChanged().switchMap(this::search),
         statuses.concatMap(
             changed ->
@@ -176,6 +221,48 @@ public final class Discovery {
                         Retry.fixedDelay(Long.MAX_VALUE, node.settings().electionTimeout())
                             .scheduler(worker)),
             0));
+  }
+
+  // The fact is stored first, or the member could serve again after a restart behind a partition.
+  private Mono<Void> end(ClusterId next) {
+    return identity
+        .admit(identity.cluster(), identity.stored().toBuilder().setSuccessor(next.value()))
+        .then(Mono.error(Fence.refusal(node.settings(), identity.cluster(), next)));
+  }
+
+  /**
+   * Returns where members of an ended cluster have responded in the last round. From any thread.
+   */
+  List<String> endedPeers() {
+    return endedPeers;
+  }
+
+  // Only a member of an ended cluster gets this one's URLs. An empty member at a reused address
+  // would take them for a living cluster that misses it, and refuse to found its own.
+  private Mono<Void> greetEndedClusters() {
+    EndedClusters ended = identity.stored().getEnded();
+    HelloCall hellos = hellos();
+    return Flux.fromIterable(ended.getUrlsList())
+        .map(PeerUrls::parse)
+        .filter(
+            urls ->
+                raft.status().members().all().values().stream()
+                    .noneMatch(one -> one.urls().equals(urls)))
+        .collectList()
+        .flatMapMany(former -> hellos.sendAll(former, false))
+        .filter(reply -> ended.getClustersList().contains(reply.cluster().value()))
+        .flatMap(
+            reply ->
+                hellos
+                    .send(reply.from(), true)
+                    .onErrorComplete()
+                    .thenReturn(reply.from().toString()))
+        .collectSortedList()
+        .doOnNext(responding -> endedPeers = responding)
+        .then(Mono.delay(node.settings().electionTimeout(), worker))
+        .repeat()
+        .subscribeOn(worker)
+        .then();
   }
 
   private Need need(NodeStatus status) {
@@ -209,6 +296,7 @@ public final class Discovery {
   }
 
   private Mono<Void> search(Need need) {
+    // The others may wait for the news of a founding, or have the news of a force.
     boolean greet = greetAtOnce;
     greetAtOnce = false;
 
@@ -238,7 +326,7 @@ public final class Discovery {
     // An ordinary election is over before the first round.
     Duration first = Duration.ofNanos(need == Need.NEW_URLS ? 0 : node.settings().patienceNanos());
     return Mono.when(
-        greet ? hellos.sendAll(origin.urls(), false) : Mono.empty(),
+        greet ? hellos.sendAll(origin.urls(), false).doOnNext(this::checkEnded) : Mono.empty(),
         Mono.delay(first, worker).thenMany(round.repeat()));
   }
 
@@ -251,6 +339,7 @@ public final class Discovery {
   }
 
   private void received(HelloCall.Reply reply, WaitLog waiting) {
+    checkEnded(reply);
     if (!reply.cluster().equals(identity.cluster())) {
       waiting.note(
           reply.from(),
@@ -276,6 +365,7 @@ public final class Discovery {
     HelloCall hellos = hellos();
     return Mono.delay(node.settings().electionTimeout(), worker)
         .thenMany(Flux.defer(() -> hellos.sendAll(missingMembers(), true)))
+        .doOnNext(this::checkEnded)
         .repeat()
         .then();
   }

@@ -34,6 +34,7 @@ import io.raftwire.raft.node.internal.transport.HostTransport;
 import io.raftwire.raft.node.spi.Environment;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -94,6 +95,12 @@ public final class MembershipService implements Membership {
 
   private ClusterId cluster() {
     return Objects.requireNonNull(identity).cluster();
+  }
+
+  /** Returns the URLs at which a cluster that a force has ended still responds. */
+  public List<String> endedPeers() {
+    Discovery peers = discovery;
+    return peers == null ? List.of() : peers.endedPeers();
   }
 
   // ---- responding

@@ -488,7 +488,7 @@ public final class Bootstrap {
         .flatMap(
             response ->
                 response.getUseId() == 0
-                    ? joined(cluster, response)
+                    ? joined(members.get(0), response)
                     : identity
                         .rename(MemberId.of(response.getUseId()))
                         .then(
@@ -504,13 +504,15 @@ public final class Bootstrap {
         .doOnTerminate(() -> waiting.report(awaited));
   }
 
-  private Mono<Origin.Known> joined(ClusterId cluster, ControlResponse response) {
+  private Mono<Origin.Known> joined(HelloCall.Reply contact, ControlResponse response) {
+    ClusterId cluster = contact.cluster();
     Map<MemberId, PeerUrls> urls = new TreeMap<>();
     NativeMemberFormat.toMembers(response.getMembers())
         .all()
         .forEach((id, member) -> urls.put(id, member.urls()));
+    // The cluster would otherwise forget a force once its survivors have been replaced.
     return identity
-        .admit(cluster, StoredGroup.newBuilder())
+        .admit(cluster, StoredGroup.newBuilder().setEnded(contact.hello().getEnded()))
         .doOnSuccess(
             done -> log.atLevel(node.routine()).log("{}: joined cluster {}", node, cluster))
         .thenReturn(new Origin.Known(urls, response.getTicket().getConfigIndex()));

@@ -2,18 +2,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.startup;
 
+import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.internal.cluster.BarredMembers;
 import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
+import io.raftwire.raft.node.internal.host.LogWriter;
 import io.raftwire.raft.node.internal.membership.OperationCall;
 import io.raftwire.raft.node.internal.proto.ControlRequest;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
 import io.raftwire.raft.node.internal.proto.MemberRecord;
+import io.raftwire.raft.node.internal.proto.StoredGroup;
 import io.raftwire.raft.node.internal.support.HostConfig;
 import io.raftwire.raft.node.internal.transport.HostTransport;
+import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.storage.identity.Identity;
 import java.util.Collections;
 import java.util.List;
@@ -31,12 +35,41 @@ public final class DirectoryCheck {
   private final long group;
   private final Identity identity;
   private final HostTransport transport;
+  private final LogWriter writer;
 
-  public DirectoryCheck(HostConfig config, long group, Identity identity, HostTransport transport) {
+  public DirectoryCheck(
+      HostConfig config, long group, Identity identity, HostTransport transport, LogWriter writer) {
     this.config = config;
     this.group = group;
     this.identity = identity;
     this.transport = transport;
+    this.writer = writer;
+  }
+
+  /** Fails if the member has learned at any time that a force has ended its cluster. */
+  public Mono<Void> refuseEnded() {
+    long successor = LocalIdentity.stored(identity).getSuccessor();
+    return successor == 0 ? Mono.empty() : refusal(successor);
+  }
+
+  private <T> Mono<T> refusal(long successor) {
+    return Mono.error(Fence.refusal(config, identity.cluster(), ClusterId.of(successor)));
+  }
+
+  /** Passes a response on, unless it reports a force. That is stored, and fails the start. */
+  private Mono<ControlResponse> unlessEnded(ControlResponse reply) {
+    if (!Fence.excludes(reply.getHello(), identity.cluster(), identity.member())) {
+      return Mono.just(reply);
+    }
+    StoredGroup stored =
+        LocalIdentity.stored(identity).toBuilder().setSuccessor(reply.getClusterId()).build();
+    Identity ended =
+        new Identity(
+            identity.member(), identity.cluster(), identity.directoryId(), stored.toByteString());
+    return writer
+        .writeAndSync(() -> writer.directory().log().group(group).writeIdentity(ended))
+        .publishOn(config.scheduler(Environment.Pool.RAFT, group))
+        .then(refusal(reply.getClusterId()));
   }
 
   /** Fails if the member has other URLs than at its last start, and still runs at those. */
@@ -49,7 +82,7 @@ public final class DirectoryCheck {
             running ->
                 Mono.error(
                     new RaftwireException(
-                        "%s is a copy of the directory of %s %s, which is running at %s (expected: an empty directory, or force-new-cluster --copy for a separate cluster)"
+                        "%s is a copy of the directory of %s %s, which is running at %s (expected: an empty directory, or backup-directory and restore for a separate cluster)"
                             .formatted(
                                 config.directory(), config.noun(), identity.member(), former))));
   }
@@ -87,6 +120,7 @@ public final class DirectoryCheck {
     return Flux.fromIterable(peers)
         .filter(to -> Collections.disjoint(to.urls(), config.urls().urls()))
         .flatMap(to -> OperationCall.send(config, group, transport, to, request).onErrorComplete())
+        .concatMap(this::unlessEnded)
         .filter(response -> response.getClusterId() == identity.cluster().value());
   }
 }

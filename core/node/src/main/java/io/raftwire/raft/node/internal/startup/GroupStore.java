@@ -13,6 +13,7 @@ import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
 import io.raftwire.raft.node.internal.cluster.Origin;
 import io.raftwire.raft.node.internal.host.LogWriter;
 import io.raftwire.raft.node.internal.placement.Catalog;
+import io.raftwire.raft.node.internal.proto.EndedClusters;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.StoredGroup;
 import io.raftwire.raft.node.internal.support.Blocking;
@@ -204,11 +205,14 @@ public final class GroupStore {
   }
 
   /** Moves the stopped catalog to a new cluster. Given survivors, it removes all other members. */
-  public Mono<Void> forceCatalog(long cluster, List<Long> survivors) {
-    MemberId self = Objects.requireNonNull(identity(Catalog.GROUP)).member();
+  public Mono<Void> forceCatalog(long cluster, List<Long> survivors, EndedClusters force) {
+    Identity self = Objects.requireNonNull(identity(Catalog.GROUP));
     StoredGroup.Builder stored =
-        StoredGroup.newBuilder().setForcing(!survivors.isEmpty()).addAllSurvivors(survivors);
-    return writer.writeAndSync(() -> write(Catalog.GROUP, self, cluster, stored));
+        StoredGroup.newBuilder()
+            .setForcing(!survivors.isEmpty())
+            .addAllSurvivors(survivors)
+            .setEnded(Fence.after(self, force));
+    return writer.writeAndSync(() -> write(Catalog.GROUP, self.member(), cluster, stored));
   }
 
   /**

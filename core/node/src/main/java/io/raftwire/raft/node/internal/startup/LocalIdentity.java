@@ -172,6 +172,7 @@ public final class LocalIdentity {
                 .setMember(self(now.identity()))
                 .setClusterName(name)
                 .setBackupId(now.stored().getBackupId())
+                .setEnded(now.stored().getEnded())
                 .addAllFounders(now.stored().getFoundersList()));
   }
 

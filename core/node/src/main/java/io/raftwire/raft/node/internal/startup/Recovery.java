@@ -14,6 +14,7 @@ import io.raftwire.raft.node.internal.apply.Skips;
 import io.raftwire.raft.node.internal.cluster.ClusterMode;
 import io.raftwire.raft.node.internal.cluster.MemberChanges;
 import io.raftwire.raft.node.internal.host.LogWriter;
+import io.raftwire.raft.node.internal.proto.EndedClusters;
 import io.raftwire.raft.node.internal.proto.StoredGroup;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raft.node.spi.MemberFormat;
@@ -129,19 +130,25 @@ public final class Recovery {
 
   /** Marks a replica's identity, so that its next start makes it the only member of a cluster. */
   public static void markForced(GroupLog log, ClusterId cluster) throws IOException {
-    markForced(log, cluster, false);
+    mark(log, cluster, StoredGroup.newBuilder());
   }
 
-  /** Marks a replica; one from an archive first makes sure that no cluster runs in its place. */
-  public static void markForced(GroupLog log, ClusterId cluster, boolean fromArchive)
+  /** Marks a node or a host's catalog, whose new cluster then keeps the former one from serving. */
+  public static void markForced(GroupLog log, ClusterId cluster, EndedClusters force)
+      throws IOException {
+    EndedClusters ended = Fence.after(Objects.requireNonNull(log.identity()), force);
+    mark(log, cluster, StoredGroup.newBuilder().setEnded(ended));
+  }
+
+  /** Marks a member from an archive, which ends no cluster, and waits if one runs in its place. */
+  public static void markRestored(GroupLog log, ClusterId cluster) throws IOException {
+    mark(log, cluster, StoredGroup.newBuilder().setFromArchive(true));
+  }
+
+  private static void mark(GroupLog log, ClusterId cluster, StoredGroup.Builder marks)
       throws IOException {
     Identity former = Objects.requireNonNull(log.identity());
-    StoredGroup stored =
-        StoredGroup.newBuilder()
-            .setForcing(true)
-            .setFromArchive(fromArchive)
-            .setReplaces(former.cluster().value())
-            .build();
+    StoredGroup stored = marks.setForcing(true).setReplaces(former.cluster().value()).build();
     log.writeIdentity(
         new Identity(former.member(), cluster, former.directoryId(), stored.toByteString()));
   }
@@ -153,7 +160,9 @@ public final class Recovery {
   public Mono<Void> forceNewCluster(LogWriter writer, Recovered recovered) {
     // An archive may be a rehearsal, which must not lead the live members to itself.
     StoredGroup.Builder forced =
-        StoredGroup.newBuilder().setForced(!identity.stored().getFromArchive());
+        StoredGroup.newBuilder()
+            .setForced(!identity.stored().getFromArchive())
+            .setEnded(identity.stored().getEnded());
     return writer
         .call(() -> membersToForce(recovered.log(), clusterMode.memberFormat(), node.id()))
         .flatMap(members -> writer.writeAndSync(() -> removeOthers(recovered.log(), members)))
