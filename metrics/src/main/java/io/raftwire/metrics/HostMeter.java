@@ -64,7 +64,7 @@ public enum HostMeter implements DocumentedMeter {
       "raftwire.host.at.risk.groups",
       GAUGE,
       "",
-      "Groups of all hosts that have a quorum, but would lose it if one more host failed"),
+      "Groups of all hosts that have a quorum, but would lose it if one more host or zone failed"),
   /** Moves of replicas that are running. */
   RUNNING_MOVES(
       "raftwire.host.running.moves", GAUGE, "", "Moves of replicas that are running on all hosts"),

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.internal;
 
+import java.util.concurrent.atomic.AtomicLong;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
@@ -120,6 +121,13 @@ public final class DurableFiles {
   /** Receives the files and directories of a {@link #walk}. */
   public interface Visitor {
     void visit(Path path, BasicFileAttributes attributes) throws IOException;
+  }
+
+  /** Returns the bytes of all files at or below a path, or 0 if it does not exist. */
+  public static long bytes(Path path) throws IOException {
+    AtomicLong total = new AtomicLong();
+    walk(path, (file, found) -> total.addAndGet(found.isRegularFile() ? found.size() : 0));
+    return total.get();
   }
 
   /**

@@ -5,6 +5,7 @@ package io.raftwire.raft.node;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -19,6 +20,10 @@ import java.util.TreeSet;
  * @param pinned whether a caller has chosen the hosts, so that the group is not balanced
  * @param health the group's health, judged from the reports of all hosts. A voter runs unless its
  *     host is down, or has reported the replica as stopped or failed.
+ * @param fatalFailure a host or a zone whose failure alone would stop the group's commands, such as
+ *     {@code "host 3"} or {@code "zone c"}. Unlike the health, it allows for cut links and for
+ *     hosts that are short of space. A zone counts if the hosts have at least three, and a host
+ *     without a zone may be in any of them. It is empty for a group that has stopped.
  */
 public record Placement(
     ClusterId cluster,
@@ -27,13 +32,19 @@ public record Placement(
     Set<MemberId> leaving,
     int replicas,
     boolean pinned,
-    GroupHealth health) {
+    GroupHealth health,
+    Optional<String> fatalFailure) {
 
   /** Copies the sets. */
   public Placement {
     voters = Collections.unmodifiableSet(new TreeSet<>(voters));
     joining = Collections.unmodifiableSet(new TreeSet<>(joining));
     leaving = Collections.unmodifiableSet(new TreeSet<>(leaving));
+  }
+
+  /** Returns whether the group runs, but one failure of a host or a zone would stop it. */
+  public boolean isAtRisk() {
+    return health == GroupHealth.AT_RISK || fatalFailure.isPresent();
   }
 
   /** Returns whether no replica is joining or leaving. */

@@ -109,8 +109,7 @@ class RaftHostPlannerTest extends HostFixture {
     awaitHealth(1, 0, GroupHealth.AT_RISK);
 
     assertThat(assertFails(host(1).createGroup(1), RequestException.Reason.REJECTED))
-        .hasMessage(
-            "live hosts with disk space for group 1: 2 (expected: 3; the hosts [3] are down or short of space)");
+        .hasMessage("live hosts with disk space for group 1: 2 (expected: 3; host 3 is down)");
     assertFails(host(1).createGroup(1, on(1, 3)), RequestException.Reason.REJECTED);
 
     assertThat(host(1).placements()).containsOnlyKeys(0L);

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -45,11 +46,21 @@ final class Verdict {
       List<Move> moves) {
     List<String> problems = new ArrayList<>(ofQuorum(status, "the catalog"));
     problems.addAll(ofZones(status, zones));
+    int newest =
+        status.members().stream().mapToInt(MemberDetail::applicationVersion).max().orElse(0);
     Set<MemberId> lost = new TreeSet<>(hosts);
     for (MemberDetail member : status.members()) {
       MemberId id = RaftHost.hostOf(member.id());
       boolean listed = lost.remove(id);
       problems.addAll(ofProcess("host " + id, member));
+      if (member.own().isPresent() && member.applicationVersion() < newest) {
+        problems.add(
+            "host %s has the application version %s (expected: %s); update it"
+                .formatted(id, member.applicationVersion(), newest));
+      }
+      if (member.own().isPresent() && listed && !zones.isEmpty() && !zones.containsKey(id)) {
+        problems.add("host " + id + " has no zone, although others have one");
+      }
       if (member.own().isEmpty()) {
         if (groups.values().stream().noneMatch(group -> isOn(group, id))) {
           problems.add(
@@ -68,6 +79,19 @@ final class Verdict {
     }
     problems.addAll(ofGroups("have stopped", groups, group -> is(GroupHealth.STOPPED, group)));
     problems.addAll(ofGroups("are at risk", groups, group -> is(GroupHealth.AT_RISK, group)));
+    groups.values().stream()
+        .flatMap(group -> group.fatalFailure().stream())
+        .distinct()
+        .sorted()
+        .forEach(
+            failure ->
+                problems.addAll(
+                    ofGroups(
+                        "would stop with " + failure,
+                        groups,
+                        group ->
+                            !is(GroupHealth.AT_RISK, group)
+                                && group.fatalFailure().equals(Optional.of(failure)))));
     problems.addAll(ofGroups("lack a replica", groups, Verdict::lacksReplica));
     problems.addAll(ofGroups("have yet to complete a move", groups, group -> !group.isSettled()));
     // The other groups are named above.

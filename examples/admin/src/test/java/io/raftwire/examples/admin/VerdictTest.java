@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Each letter is a member: ready (r), down (d), not ready (n), a ready learner (l), being removed
  * (x), with a wrong clock (w) or a time that is ahead (t), in contact with an ended cluster (e), or
- * ready without its replica of group 7 (g) or of the catalog (c).
+ * ready without its replica of group 7 (g) or of the catalog (c). One with a newer version is v.
  */
 class VerdictTest {
 
@@ -95,7 +95,14 @@ class VerdictTest {
       String problems) {
     Placement group =
         new Placement(
-            ClusterId.of(1), ids(voters), ids(joining), Set.of(), replicas, false, health);
+            ClusterId.of(1),
+            ids(voters),
+            ids(joining),
+            Set.of(),
+            replicas,
+            false,
+            health,
+            Optional.empty());
 
     List<String> found =
         Verdict.ofHosts(status(members, true), ids(hosts), Map.of(), Map.of(7L, group), List.of());
@@ -107,7 +114,14 @@ class VerdictTest {
   void aPlannedMoveFailsTheCheck() {
     Placement group =
         new Placement(
-            ClusterId.of(1), ids("123"), Set.of(), Set.of(), 3, false, GroupHealth.HEALTHY);
+            ClusterId.of(1),
+            ids("123"),
+            Set.of(),
+            Set.of(),
+            3,
+            false,
+            GroupHealth.HEALTHY,
+            Optional.empty());
     Move move =
         new Move(
             7,
@@ -142,10 +156,39 @@ class VerdictTest {
   }
 
   @Test
+  void namesAFatalFailureAnOldVersionAndAMissingZone() {
+    Placement group =
+        new Placement(
+            ClusterId.of(1),
+            ids("123"),
+            Set.of(),
+            Set.of(),
+            3,
+            false,
+            GroupHealth.HEALTHY,
+            Optional.of("zone a"));
+    Map<MemberId, String> zones = Map.of(MemberId.of(1), "a", MemberId.of(2), "b");
+
+    assertThat(
+            Verdict.ofHosts(status("rvv", true), ids("123"), zones, Map.of(7L, group), List.of()))
+        .containsExactly(
+            "host 1 has the application version 0 (expected: 2); update it",
+            "host 3 has no zone, although others have one",
+            "groups that would stop with zone a: 7");
+  }
+
+  @Test
   void shortensLongLists() {
     Placement stopped =
         new Placement(
-            ClusterId.of(1), ids("123"), Set.of(), Set.of(), 3, false, GroupHealth.STOPPED);
+            ClusterId.of(1),
+            ids("123"),
+            Set.of(),
+            Set.of(),
+            3,
+            false,
+            GroupHealth.STOPPED,
+            Optional.empty());
     Map<Long, Placement> groups =
         LongStream.range(0, 500).boxed().collect(Collectors.toMap(id -> id, id -> stopped));
 
@@ -190,7 +233,7 @@ class VerdictTest {
     return new MemberDetail(
         MemberId.of(id),
         PeerUrls.of("http://h" + id + ":1"),
-        0,
+        state == 'v' ? 2 : 0,
         new MemberStatus(role, OptionalLong.empty(), Optional.empty()),
         state == 'd' ? Optional.empty() : Optional.of(own));
   }

@@ -604,7 +604,8 @@ public final class RaftAdmin {
           case LACKS_REPLICA -> GroupHealth.LACKS_REPLICA;
           case AT_RISK, UNRECOGNIZED -> GroupHealth.AT_RISK;
           case STOPPED -> GroupHealth.STOPPED;
-        });
+        },
+        Optional.of(places.getFatalFailure()).filter(text -> !text.isEmpty()));
   }
 
   private static Move toMove(AdminEvent event) {

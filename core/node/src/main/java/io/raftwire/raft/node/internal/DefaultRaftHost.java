@@ -37,6 +37,7 @@ import io.raftwire.raft.node.internal.host.LeaderBalancer;
 import io.raftwire.raft.node.internal.placement.Catalog;
 import io.raftwire.raft.node.internal.placement.GroupRecords;
 import io.raftwire.raft.node.internal.placement.HostFacts;
+import io.raftwire.raft.node.internal.placement.SingleFailures;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.AdminRequest;
 import io.raftwire.raft.node.internal.proto.CatalogCommand;
@@ -280,7 +281,7 @@ public final class DefaultRaftHost implements Host.Groups {
     driver.start();
     config.recorder().zones(driver::zones);
     config.recorder().moves(driver::moves);
-    config.recorder().groupsAtRisk(() -> groupsThatAre(GroupHealth.AT_RISK));
+    config.recorder().groupsAtRisk(this::groupsAtRisk);
     config.recorder().groupsStopped(() -> groupsThatAre(GroupHealth.STOPPED));
     if (config.balanceLeaders()) {
       balancer.start();
@@ -517,7 +518,19 @@ public final class DefaultRaftHost implements Host.Groups {
         .forEach(id -> report.putReplicaCounts(id.value(), catalog.replicasOn(id)));
   }
 
-  private Placement placement(GroupRecord group) {
+  private Map<Long, Placement> allPlacements() {
+    SingleFailures failures = new SingleFailures(driver.facts());
+    Map<Long, Placement> all = new TreeMap<>();
+    catalog.groups().stream()
+        .filter(group -> group.getClusterId() != 0)
+        .forEach(group -> all.put(group.getGroup(), placement(group, failures)));
+    return Collections.unmodifiableMap(all);
+  }
+
+  private Placement placement(GroupRecord group, SingleFailures failures) {
+    GroupHealth health = reconciler.health(group);
+    Optional<String> fatal =
+        health == GroupHealth.STOPPED ? Optional.empty() : failures.fatalFor(group);
     return new Placement(
         ClusterId.of(group.getClusterId()),
         hostsOf(group.getVotersList()),
@@ -525,11 +538,19 @@ public final class DefaultRaftHost implements Host.Groups {
         hostsOf(group.getLeavingList()),
         group.getReplicas(),
         group.getPinned(),
-        reconciler.health(group));
+        health,
+        fatal);
   }
 
   private static Set<MemberId> hostsOf(List<Long> members) {
     return members.stream().map(GroupRecords::hostOf).collect(Collectors.toSet());
+  }
+
+  private List<Long> groupsAtRisk() {
+    return allPlacements().entrySet().stream()
+        .filter(group -> group.getValue().isAtRisk())
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   private List<Long> groupsThatAre(GroupHealth health) {
@@ -671,11 +692,7 @@ public final class DefaultRaftHost implements Host.Groups {
 
     @Override
     public Map<Long, Placement> placements() {
-      Map<Long, Placement> all = new TreeMap<>();
-      catalog.groups().stream()
-          .filter(group -> group.getClusterId() != 0)
-          .forEach(group -> all.put(group.getGroup(), placement(group)));
-      return Collections.unmodifiableMap(all);
+      return allPlacements();
     }
 
     @Override

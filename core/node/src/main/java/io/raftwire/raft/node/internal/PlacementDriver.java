@@ -15,6 +15,7 @@ import io.raftwire.raft.node.internal.placement.Catalog;
 import io.raftwire.raft.node.internal.placement.CatalogVoters;
 import io.raftwire.raft.node.internal.placement.HostFacts;
 import io.raftwire.raft.node.internal.placement.HostFacts.State;
+import io.raftwire.raft.node.internal.placement.HostHistory;
 import io.raftwire.raft.node.internal.placement.Planner;
 import io.raftwire.raft.node.internal.proto.CatalogCommand;
 import io.raftwire.raft.node.internal.proto.MemberRecord;
@@ -25,12 +26,17 @@ import io.raftwire.raft.node.spi.Environment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
@@ -50,6 +56,9 @@ public final class PlacementDriver implements Ticker.Target {
 
   private static final Logger log = LoggerFactory.getLogger(RaftHost.class);
 
+  // In election timeouts, like CockroachDB's time_after_store_suspect.
+  private static final int STEADY_TIME = 30;
+
   /** The settings of the same names in {@link io.raftwire.raft.node.RaftHostBuilder}. */
   public record Settings(
       int replicas, String zone, boolean balanceReplicas, Duration deadHostTimeout) {}
@@ -64,8 +73,11 @@ public final class PlacementDriver implements Ticker.Target {
   private final Disposable.Swap ticks = Disposables.swap();
   private final Disposable.Swap planning = Disposables.swap();
   private final Disposable.Swap electing = Disposables.swap();
-  // For how long each host has been down. It is counted in ticks, so a pause does not add to it.
-  private final Map<MemberId, Duration> downTimes = new ConcurrentHashMap<>();
+  // The times are counted in ticks, so a pause does not add to them.
+  private final Map<MemberId, HostHistory> histories = new ConcurrentHashMap<>();
+  // Guarded by this. The hosts of the groups that this host is creating, and their counts.
+  private final Map<Long, List<MemberId>> creating = new LinkedHashMap<>();
+  private final Map<MemberId, Integer> promised = new HashMap<>();
 
   // Accessed on the worker.
   private long plannedIndex;
@@ -93,16 +105,31 @@ public final class PlacementDriver implements Ticker.Target {
   // ---- facts
 
   List<HostFacts> facts() {
-    return catalog.hosts().keySet().stream()
-        .map(
-            id ->
-                new HostFacts(
-                    id,
-                    monitor.zone(id),
-                    state(id),
-                    monitor.stoppedGroups(id),
-                    catalog.removal(id)))
-        .toList();
+    return catalog.hosts().keySet().stream().map(this::facts).toList();
+  }
+
+  private HostFacts facts(MemberId id) {
+    MemberReport report = catalog.host(id) == null ? null : monitor.report(id);
+    Set<Long> unreachable = new HashSet<>();
+    if (report != null) {
+      unreachable.addAll(report.getBrokenList());
+      // A host that only others miss may have died just now, and is then about to count as down.
+      for (long other : report.getSilentList()) {
+        MemberReport back = monitor.report(MemberId.of(other));
+        if (back != null && back.getSilentList().contains(id.value())) {
+          unreachable.add(other);
+        }
+      }
+    }
+    return new HostFacts(
+        id,
+        monitor.zone(id),
+        state(report, histories.getOrDefault(id, HostHistory.STEADY)),
+        monitor.stoppedGroups(id),
+        catalog.removal(id),
+        catalog.version(id),
+        report == null ? 0 : report.getSpareBytes(),
+        unreachable);
   }
 
   Map<MemberId, String> zones() {
@@ -112,36 +139,36 @@ public final class PlacementDriver implements Ticker.Target {
     return Collections.unmodifiableMap(zones);
   }
 
-  private State state(MemberId id) {
-    MemberReport report = catalog.host(id) == null ? null : monitor.report(id);
+  private State state(@Nullable MemberReport report, HostHistory history) {
     if (report == null || report.getStalled() || report.getStopping()) {
-      return isDead(downTimes.getOrDefault(id, Duration.ZERO)) ? State.DEAD : State.DOWN;
+      return history.isDead(settings.deadHostTimeout()) ? State.DEAD : State.DOWN;
+    } else if (report.getShortOfSpace()) {
+      return State.SHORT_OF_SPACE;
     }
-    return report.getShortOfSpace() ? State.SHORT_OF_SPACE : State.LIVE;
+    return history.isSuspect(settings.deadHostTimeout()) ? State.SUSPECT : State.LIVE;
   }
 
-  private boolean isDead(Duration downTime) {
-    return downTime.compareTo(settings.deadHostTimeout()) >= 0;
-  }
-
-  private void countDownTimes(NodeStatus status) {
-    Set<MemberId> down =
-        catalog.hosts().keySet().stream()
-            .filter(id -> catalog.host(id) == null || monitor.isDown(id))
-            .collect(Collectors.toSet());
-    downTimes.keySet().retainAll(down);
-    // To a host that is cut off, all others seem to be down.
-    if (!status.ready()) {
-      return;
-    }
-    for (MemberId id : down) {
-      Duration time = downTimes.merge(id, config.heartbeatInterval(), Duration::plus);
-      if (isDead(time) && !isDead(time.minus(config.heartbeatInterval()))) {
-        log.warn(
-            "{}: host {} has been down for {} s, so its replicas are rebuilt on other hosts",
-            config,
-            id,
-            time.toSeconds());
+  private void updateHistories(NodeStatus status) {
+    Duration timeout = settings.deadHostTimeout();
+    Duration steady =
+        Collections.min(List.of(timeout, config.electionTimeout().multipliedBy(STEADY_TIME)));
+    Set<MemberId> listed = catalog.hosts().keySet();
+    histories.keySet().retainAll(listed);
+    for (MemberId id : listed) {
+      HostHistory before = histories.getOrDefault(id, HostHistory.STEADY);
+      if (catalog.host(id) != null && !monitor.isDown(id)) {
+        histories.put(id, before.up(config.heartbeatInterval(), steady));
+      } else if (status.ready()) {
+        // To a host that is cut off, and so is not ready, all others seem to be down.
+        HostHistory now = before.down(config.heartbeatInterval());
+        histories.put(id, now);
+        if (now.isDead(timeout) && !before.isDead(timeout)) {
+          log.warn(
+              "{}: host {} has been down for {} s, so its replicas are rebuilt on other hosts",
+              config,
+              id,
+              now.downTime().toSeconds());
+        }
       }
     }
   }
@@ -153,7 +180,7 @@ public final class PlacementDriver implements Ticker.Target {
   }
 
   private Planner.Plan plan() {
-    return Planner.plan(catalog.groups(), facts(), settings.balanceReplicas());
+    return Planner.plan(catalog.groups(), monitor::groupBytes, facts(), settings.balanceReplicas());
   }
 
   /** Creates a group on the given hosts, or else on those that the planner chooses. */
@@ -165,10 +192,10 @@ public final class PlacementDriver implements Ticker.Target {
             .setClusterId(config.environment().random().nextLong(1, Long.MAX_VALUE))
             .setReplicas(chosen.isEmpty() ? settings.replicas() : chosen.size())
             .addAllHosts(chosen);
-    Mono<Map<Long, String>> live = Mono.fromSupplier(() -> liveHosts(group, chosen));
+    Mono<List<MemberId>> live = Mono.fromSupplier(() -> choose(group, chosen));
     Duration pause = config.heartbeatInterval();
     // The group may exist already, or the reports of hosts that have just started may be in flight.
-    Mono<Map<Long, String>> again =
+    Mono<List<MemberId>> again =
         reconciler
             .read()
             .then(
@@ -179,36 +206,57 @@ public final class PlacementDriver implements Ticker.Target {
     return reconciler
         .afterRestore()
         .then(live.onErrorResume(tooFew -> again))
-        .flatMap(zones -> reconciler.propose(command.putAllLive(zones)));
+        .flatMap(
+            hosts -> {
+              command.clearLive();
+              hosts.forEach(id -> command.putLive(id.value(), ""));
+              return reconciler.propose(command);
+            })
+        .doFinally(signal -> forget(group));
   }
 
-  /** Returns the zones of the hosts that can take a new group, and fails if those are too few. */
-  private Map<Long, String> liveHosts(long group, List<Long> chosen) {
+  /** Returns the hosts that the planner adds to a creation, and fails if too few are fit. */
+  private synchronized List<MemberId> choose(long group, List<Long> chosen) {
+    // The catalog counts the groups that it has got meanwhile, mostly in the order of these calls.
+    while (!creating.isEmpty() && catalog.group(creating.keySet().iterator().next()) != null) {
+      forget(creating.keySet().iterator().next());
+    }
+    forget(group);
     List<HostFacts> listed =
         facts().stream()
             .filter(one -> catalog.isAvailable(one.id()))
             .filter(one -> chosen.isEmpty() || chosen.contains(one.id().value()))
             .toList();
-    List<HostFacts> live = listed.stream().filter(HostFacts::takesReplicas).toList();
     int needed =
         Math.min(listed.size(), chosen.isEmpty() ? settings.replicas() : chosen.size() / 2 + 1);
-    if (live.size() < needed && catalog.group(group) == null) {
+    Planner.Choice choice =
+        Planner.place(needed, listed, id -> catalog.replicasOn(id) + promised.getOrDefault(id, 0));
+    if (catalog.group(group) != null) {
+      return List.of();
+    } else if (choice.hosts().size() < needed) {
       String problem =
-          "live hosts with disk space for group %d: %d (expected: %d; the hosts %s are down or short of space)"
+          "live hosts with disk space for group %d: %d (expected: %d; %s)"
               .formatted(
-                  group,
-                  live.size(),
-                  needed,
-                  listed.stream().filter(one -> !one.takesReplicas()).map(HostFacts::id).toList());
+                  group, choice.hosts().size(), needed, String.join(", ", choice.refusals()));
       throw new RequestException(RequestException.Reason.REJECTED, false, problem, null);
+    } else if (!chosen.isEmpty()) {
+      return List.of();
     }
-    return live.stream().collect(Collectors.toMap(one -> one.id().value(), HostFacts::zone));
+    creating.put(group, choice.hosts());
+    choice.hosts().forEach(id -> promised.merge(id, 1, Integer::sum));
+    return choice.hosts();
+  }
+
+  private synchronized void forget(long group) {
+    for (MemberId id : Objects.requireNonNullElse(creating.remove(group), List.<MemberId>of())) {
+      promised.merge(id, -1, Integer::sum);
+    }
   }
 
   @Override
   public void tick() {
     NodeStatus status = reconciler.node().status();
-    countDownTimes(status);
+    updateHistories(status);
     long now = config.environment().nanoTime();
     // A move that completes makes way for the next at once. Other facts change rarely.
     boolean due =
@@ -267,6 +315,8 @@ public final class PlacementDriver implements Ticker.Target {
             .setGroup(move.group())
             .setFrom(move.from().map(MemberId::value).orElse(0L))
             .setTo(move.to().map(MemberId::value).orElse(0L))
+            // The caller's choice is broken, and the group might stay in too few zones for good.
+            .setUnpins(move.cause() == Move.Cause.REPAIR && move.from().isPresent())
             .setVersion(start.revision()));
   }
 

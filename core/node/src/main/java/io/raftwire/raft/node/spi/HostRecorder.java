@@ -7,6 +7,7 @@ import io.raftwire.MemberId;
 import io.raftwire.TransportRecorder;
 import io.raftwire.raft.node.GroupHealth;
 import io.raftwire.raft.node.Move;
+import io.raftwire.raft.node.Placement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +55,7 @@ public interface HostRecorder {
   default void groupRemoved(long group) {}
 
   /**
-   * Provides the ids of all hosts' groups that are {@linkplain GroupHealth#AT_RISK at risk}, in
+   * Provides the ids of all hosts' groups that are {@linkplain Placement#isAtRisk at risk}, in
    * order. Called once; the supplier may be called on any thread.
    */
   default void groupsAtRisk(Supplier<List<Long>> ids) {}

@@ -230,6 +230,12 @@ public final class SnapshotDirectory {
     }
   }
 
+  /** Returns the bytes of the newest snapshot's files, or 0 if there is none. */
+  public long bytes() throws IOException {
+    Long newest = withData.stream().max(Long::compareUnsigned).orElse(null);
+    return newest == null ? 0 : DurableFiles.bytes(snapshot(newest));
+  }
+
   /** Returns the path of a snapshot's data. Does not block. */
   public Path data(long index) {
     return snapshot(index).resolve(Manifest.DATA);

@@ -134,6 +134,9 @@ public final class Cluster {
   /** Called when a node sends a message. */
   public BiConsumer<Incarnation, Message> onSend = (sender, message) -> {};
 
+  /** Whether each program that starts has the newest version of the application. */
+  public boolean updated;
+
   /** Creates a cluster without hosts, on the network of another one or on a new one. */
   public Cluster(
       SimulationLoop loop, RunSettings settings, boolean hosted, @Nullable Cluster beside) {

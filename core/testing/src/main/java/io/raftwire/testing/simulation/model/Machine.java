@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /** A machine, and the supervisor that restarts its program. */
 public final class Machine {
 
+  /** The newest version of the application. */
+  public static final int MAX_VERSION = 3;
+
   final Cluster cluster;
 
   /** The address, which is also the id of a member or host unless that is generated. */
@@ -29,7 +32,7 @@ public final class Machine {
   public String zone = "";
 
   /** The application version of the latest start. */
-  int version;
+  public int version;
 
   /** Whether any start had a version above 0. */
   public boolean wasUpgraded;
@@ -126,8 +129,9 @@ public final class Machine {
   /** Starts the node if it is down and due. */
   public void supervise() {
     if (current == null && !retired && downUntil <= cluster.loop.now()) {
-      if (cluster.settings.versions && (starts == 0 || cluster.loop.chance(0.3))) {
-        version = (int) cluster.loop.between(0, 3);
+      if (cluster.updated
+          || (cluster.settings.versions && (starts == 0 || cluster.loop.chance(0.3)))) {
+        version = cluster.updated ? MAX_VERSION : (int) cluster.loop.between(0, MAX_VERSION);
         wasUpgraded |= version > 0;
       }
       String name = id + "." + ++starts;

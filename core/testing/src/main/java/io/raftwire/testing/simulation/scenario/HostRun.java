@@ -42,11 +42,24 @@ final class HostRun {
     this.losesDisks = loop.chance(0.35);
   }
 
+  /** Gives all hosts the newest version, because no replica moves to a host with an older one. */
+  private void updateHosts() {
+    if (cluster.settings.versions) {
+      cluster.updated = true;
+      for (Machine host : cluster.hosts) {
+        if (host.version != Machine.MAX_VERSION) {
+          host.crash(false);
+        }
+      }
+    }
+  }
+
   void execute() {
     SmallVolumes.limitSometimes(cluster);
     injectFaults();
     serveBesideFaults();
     cluster.heal();
+    updateHosts();
     hosts.groups.values().forEach(each -> each.workload().finishHandles());
     recover();
     timeChecks.forEach(Runnable::run);

@@ -30,6 +30,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -49,6 +50,8 @@ final class Workload {
   private final Cluster cluster;
   private final Group group;
   private final SimulationLoop loop;
+  // Another group's command may have the same bytes, and be marked as new only later.
+  private final Set<History.Operation> newOperations = new HashSet<>();
   private final History history;
   private final List<Command> retriable = new ArrayList<>();
   private int largestCommand;
@@ -331,6 +334,7 @@ final class Workload {
   private Command sometimesNew(Command command) {
     if (cluster.settings.versions && command.operation.number % 4 == 0) {
       cluster.newCommands.add(command.bytes);
+      newOperations.add(command.operation);
     }
     return command;
   }
@@ -451,7 +455,7 @@ final class Workload {
         outcome -> {
           loop.count(
               outcome.rejected() ? Statistic.PROPOSAL_REJECTED : Statistic.PROPOSAL_SUCCEEDED);
-          if (cluster.newCommands.contains(command.bytes) && !target.host.wasUpgraded) {
+          if (newOperations.contains(operation) && !target.host.wasUpgraded) {
             target.violation("a member proposed a command that its own version cannot apply");
           }
           history.succeeded(operation, outcome, target.replica.position());

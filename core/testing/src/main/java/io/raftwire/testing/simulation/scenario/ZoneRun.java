@@ -225,6 +225,8 @@ final class ZoneRun {
 
   /** Restarts some hosts in turn, which moves nothing unless one is down for too long. */
   private void restart() {
+    // Earlier down times count until a host has run steadily.
+    loop.run(cluster.timeouts(cluster.settings.deadHostTimeout < cluster.timeouts(20) ? 11 : 0));
     Map<Long, List<MemberId>> before = placement.members();
     for (Machine host : loop.shuffled(placement.liveHosts()).subList(0, (int) loop.between(1, 3))) {
       long since = loop.now();
@@ -525,7 +527,12 @@ final class ZoneRun {
     Map<Long, Placement> placements = raft(placement.liveHosts().get(0)).placements();
     for (Group group : cluster.live()) {
       List<Machine> staying = new ArrayList<>(pinned.getOrDefault(group, List.of()));
-      staying.removeAll(mayBeLeft);
+      // A repair unpins the group.
+      if (staying.removeAll(mayBeLeft)
+          && !Objects.requireNonNull(placements.get(group.id)).pinned()) {
+        pinned.remove(group);
+        continue;
+      }
       if (!hostsOf(group).containsAll(staying)
           || Objects.requireNonNull(placements.get(group.id)).pinned()
               != pinned.containsKey(group)) {

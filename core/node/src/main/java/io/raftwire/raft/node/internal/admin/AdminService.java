@@ -303,6 +303,7 @@ public final class AdminService {
             .setClusterId(placement.cluster().value())
             .setReplicas(placement.replicas())
             .setPinned(placement.pinned())
+            .setFatalFailure(placement.fatalFailure().orElse(""))
             .setHealth(Places.Health.valueOf(placement.health().name()));
     placement.voters().forEach(id -> places.addVoters(id.value()));
     placement.joining().forEach(id -> places.addJoining(id.value()));

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -93,6 +94,7 @@ public final class HostMonitor {
   private final LogWriter writer;
   private final LogLimiter warnings;
   private final Map<MemberId, Remote> remotes = new ConcurrentSkipListMap<>();
+  private final Map<Long, Long> sizes = new ConcurrentHashMap<>();
   private final Disposable.Swap ticks = Disposables.swap();
   private final AtomicLong revision = new AtomicLong();
   private volatile @Nullable Transport transport;
@@ -101,6 +103,7 @@ public final class HostMonitor {
 
   // Accessed on the first worker.
   private long generations;
+  private long lastSized = -1;
 
   /** Creates a monitor that is not started. */
   public HostMonitor(
@@ -216,6 +219,11 @@ public final class HostMonitor {
   public String zone(MemberId member) {
     Remote remote = remote(member);
     return remote != null ? remote.zone : isLocal(member) ? own.getZone() : "";
+  }
+
+  /** Returns the bytes of a group's replica as its leader has last reported them, or 0. */
+  public long groupBytes(long group) {
+    return sizes.getOrDefault(group, 0L);
   }
 
   /** Returns a view of the groups whose replicas a member's process has reported as stopped. */
@@ -343,6 +351,7 @@ public final class HostMonitor {
       remote.link.enlarge(report.getProbeBytes());
     }
     merge(report.getStoppedGroups(), remote.stopped);
+    sizes.putAll(report.getGroupBytesMap());
     remote.zone = report.getZone();
     remote.report = report;
     revise(before, report);
@@ -380,7 +389,13 @@ public final class HostMonitor {
   }
 
   private static MemberReport withoutCounters(MemberReport report) {
-    return report.toBuilder().clearClockMillis().clearReceiveProgress().clearLeaders().build();
+    return report.toBuilder()
+        .clearClockMillis()
+        .clearReceiveProgress()
+        .clearLeaders()
+        .clearSpareBytes()
+        .clearGroupBytes()
+        .build();
   }
 
   private void changed() {
@@ -469,6 +484,11 @@ public final class HostMonitor {
     } else if (!stalled && report.getStalled()) {
       log.atLevel(level(Level.INFO)).log("{}: no longer stalled", config);
     }
+    if (config.addressing() == Addressing.BY_HOST) {
+      report.setSpareBytes(writer.volume().spareForReplicas()).clearGroupBytes();
+      describeSizes(report);
+      sizes.putAll(report.getGroupBytesMap());
+    }
     return report
         .setStarting(!groups.isStarted())
         .setStopping(groups.isStopping())
@@ -480,6 +500,16 @@ public final class HostMonitor {
         .setStoppedGroups(nextRange(groups.stopped(), report.getStoppedGroups().getUntil()))
         .setLeaders(groups.leaders())
         .setClientUrl(clientUrl);
+  }
+
+  private void describeSizes(MemberReport.Builder report) {
+    for (int i = Math.min(MAX_LISTED_GROUPS, groups.leaders()); i > 0; i--) {
+      Map.Entry<Long, HostedGroup> next = groups.leadingAfter(lastSized);
+      if (next != null) {
+        lastSized = next.getKey();
+        report.putGroupBytes(lastSized, groups.bytes(lastSized));
+      }
+    }
   }
 
   private static GroupRange.Builder nextRange(NavigableSet<Long> all, long from) {

@@ -21,6 +21,7 @@ public final class RunningGroups {
   private final NavigableMap<Long, HostedGroup> leading = new ConcurrentSkipListMap<>();
   private final NavigableSet<Long> stopped = new ConcurrentSkipListSet<>();
   private final Set<Long> stalled = new ConcurrentSkipListSet<>();
+  private final Map<Long, Long> ownSizes = new ConcurrentHashMap<>();
   private volatile boolean started;
   private volatile boolean stopping;
 
@@ -57,9 +58,19 @@ public final class RunningGroups {
     return Collections.unmodifiableSet(stalled);
   }
 
+  /** Records the bytes of a running replica's snapshots and store. */
+  public void setBytes(long group, long bytes) {
+    ownSizes.put(group, bytes);
+  }
+
+  long bytes(long group) {
+    return ownSizes.getOrDefault(group, 0L);
+  }
+
   public void remove(long group, HostedGroup replica) {
     if (running.remove(group, replica)) {
       stalled.remove(group);
+      ownSizes.remove(group);
     }
   }
 

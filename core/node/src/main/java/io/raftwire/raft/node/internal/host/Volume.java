@@ -194,6 +194,11 @@ public final class Volume {
     return spareBytes() < 0;
   }
 
+  /** Returns what snapshots and stores may take before the log would be short of space. */
+  long spareForReplicas() {
+    return freeAndLogBytes - reserveBytes - 2 * Math.max(logLimit(), logBytes.getAsLong());
+  }
+
   /** Returns whether this host may propose commands of a total size. */
   public boolean hasSpaceFor(long bytes) {
     // The last commands may overshoot. Otherwise a host could refuse them for ever, and yet never

@@ -47,6 +47,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,8 +60,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A change only records where a group should be. The group's leader then changes its members,
  * and reports that with {@code SETTLE}. A later change starts from the recorded target, so two
- * changes cannot undo each other. Every command may be repeated. The {@link Planner} chooses the
- * hosts, unless a caller has.
+ * changes cannot undo each other. Every command may be repeated. The proposer of a command chooses
+ * the hosts, so that releases whose planners differ apply it alike.
  *
  * <p>The methods that return groups and hosts may be called from any thread.
  */
@@ -141,6 +142,12 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
     return member == null ? 0 : member.id().value();
   }
 
+  /** Returns the application version of a listed host, lost or not, or 0. */
+  public int version(MemberId host) {
+    Member member = hosts.get(host);
+    return member == null ? 0 : member.applicationVersion();
+  }
+
   /** Returns the removal of a host, if that has begun and is not complete. */
   public @Nullable HostRemoval removal(MemberId host) {
     return removals.get(host);
@@ -191,7 +198,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
                   .setOmitted(!command.getDeleted())
                   .build());
       case MOVE -> move(existing(command.getGroup()), from, to);
-      case START_MOVE -> startMove(command.getGroup(), from, to, command.getVersion());
+      case START_MOVE -> startMove(command, from, to);
       case SETTLE -> settle(existing(command.getGroup()), command.getVersion());
       case RENEW -> renew(existing(command.getGroup()), command.getMember());
       case UNPIN -> put(existing(command.getGroup()).toBuilder().clearPinned());
@@ -222,29 +229,23 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
             .setClusterId(command.getClusterId())
             .setReplicas(command.getReplicas())
             .setPinned(command.getHostsCount() > 0);
-    List<MemberId> chosen =
-        group.getPinned()
-            ? command.getHostsList().stream().map(MemberId::of).map(this::requireHost).toList()
-            : Planner.place(command.getReplicas(), live(command), this::replicasOn);
-    chosen.forEach(host -> group.addVoters(host.value()));
+    // An earlier version named all live hosts, and each replica chose among them.
+    if (!group.getPinned() && command.getLiveCount() > command.getReplicas()) {
+      throw new RaftwireException(
+          "hosts of group %d: %d (expected: at most %d; an earlier version has written this log)"
+              .formatted(command.getGroup(), command.getLiveCount(), command.getReplicas()));
+    }
+    (group.getPinned() ? command.getHostsList().stream().map(MemberId::of) : live(command))
+        .forEach(host -> group.addVoters(requireHost(host).value()));
     require(group.getVotersCount() > 0, "hosts: none (expected: one that is not being removed)");
     group.getVotersList().stream().sorted().map(this::describe).forEach(group::addFounders);
     put(group);
   }
 
-  /** Returns the available hosts that the proposer of a command has found live, in order. */
-  private List<HostFacts> live(CatalogCommand command) {
+  /** Returns those of a command's live hosts that are still available, in order. */
+  private Stream<MemberId> live(CatalogCommand command) {
     return hosts.keySet().stream()
-        .filter(host -> isAvailable(host) && command.containsLive(host.value()))
-        .map(
-            host ->
-                new HostFacts(
-                    host,
-                    command.getLiveOrThrow(host.value()),
-                    HostFacts.State.LIVE,
-                    Set.of(),
-                    null))
-        .toList();
+        .filter(host -> isAvailable(host) && command.containsLive(host.value()));
   }
 
   /** Records a replica that its host forces or has restored, unless another one came first. */
@@ -324,15 +325,16 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
   }
 
   /** Starts a move of the planner, unless the state for which it was planned has changed. */
-  private void startMove(long id, MemberId from, MemberId to, long revision) {
-    GroupRecord before = groups.get(id);
+  private void startMove(CatalogCommand command, MemberId from, MemberId to) {
+    GroupRecord before = groups.get(command.getGroup());
+    long revision = command.getVersion();
     HostRemoval removal = removals.get(from);
     boolean valid = to.value() != 0 ? isAvailable(to) : removal != null && removal.getAllowsFewer();
     probe.accept("STALE_START_MOVE", before != null && before.getRevision() != revision);
     if (before != null && before.getRevision() == revision && valid) {
       GroupRecord.Builder group = before.toBuilder();
       if (to.value() == 0 || join(group, to)) {
-        put(leave(group, from));
+        put(leave(group, from).setPinned(before.getPinned() && !command.getUnpins()));
       }
     }
   }
@@ -378,7 +380,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
     if (removals.getOrDefault(from, removal).getEnded()) {
       return;
     }
-    long others = live(command).stream().filter(host -> !host.id().equals(from)).count();
+    long others = live(command).filter(host -> !host.equals(from)).count();
     require(
         others > 0,
         "host %s is the only one (expected: another one that is neither dead nor being removed)",

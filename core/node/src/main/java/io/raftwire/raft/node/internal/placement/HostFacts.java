@@ -13,14 +13,26 @@ import org.jspecify.annotations.Nullable;
  * @param zone its zone, or "" if it has none or that is unknown. Such a host is a zone by itself.
  * @param stoppedGroups the groups whose replicas it stores, but does not run
  * @param removal its removal, if that has begun
+ * @param version its application version
+ * @param spareBytes what further replicas may take of its volume, or less than 0
+ * @param unreachable the hosts to which it has reported a cut or broken link
  */
 public record HostFacts(
-    MemberId id, String zone, State state, Set<Long> stoppedGroups, @Nullable HostRemoval removal) {
+    MemberId id,
+    String zone,
+    State state,
+    Set<Long> stoppedGroups,
+    @Nullable HostRemoval removal,
+    int version,
+    long spareBytes,
+    Set<Long> unreachable) {
 
   /** The states of a host. */
   public enum State {
     LIVE,
-    /** It runs its replicas, but gets no further one. */
+    /** It runs its replicas, but gets no further one until it has run steadily. */
+    SUSPECT,
+    /** It runs its replicas, but gives some away. */
     SHORT_OF_SPACE,
     /** It is silent, stalled or stopping, and is expected back. */
     DOWN,
@@ -28,9 +40,9 @@ public record HostFacts(
     DEAD
   }
 
-  /** Returns whether the host may get a new replica now. */
-  public boolean takesReplicas() {
-    return state == State.LIVE && removal == null;
+  /** Returns the facts about a host of which nothing is known. */
+  static HostFacts unknown(MemberId id) {
+    return new HostFacts(id, "", State.DOWN, Set.of(), null, Integer.MAX_VALUE, 0, Set.of());
   }
 
   /** Returns whether the host is expected to have replicas in the future. */
@@ -39,7 +51,7 @@ public record HostFacts(
   }
 
   boolean isUp() {
-    return state == State.LIVE || state == State.SHORT_OF_SPACE;
+    return state != State.DOWN && state != State.DEAD;
   }
 
   boolean runs(long group) {

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -30,19 +31,21 @@ import org.jspecify.annotations.Nullable;
  * Decides where the replicas go, as pure functions of the catalog and the facts about the hosts.
  * The models are CockroachDB's allocator and TiKV's placement driver.
  *
- * <p>A plan has four parts, in the order of their urgency:
+ * <p>A plan has five parts, in the order of their urgency:
  *
  * <ol>
  *   <li>A group that lacks a replica, or has one on a dead host, gets a new one.
  *   <li>The replicas of a host that is being removed go elsewhere.
  *   <li>A replica leaves a zone if another zone has at least two fewer of its group.
+ *   <li>A replica leaves a host that is short of space, unless that undoes 3.
  *   <li>A replica leaves a host if another host has at least two fewer, unless that undoes 3.
  * </ol>
  *
- * <p>A new replica goes to the zone that has the fewest of its group, and there to the host that
- * has the fewest of all groups. Parts 3 and 4 move only groups that are healthy and not pinned.
- * Each of their moves lowers a sum of squares, of the replicas per zone or per host, so the plan
- * comes to rest. A host that is only down keeps its replicas, so a restart moves nothing.
+ * <p>A replica goes only to a host that has no {@link Refusal} for it. Among those, it goes to the
+ * zone that has the fewest of its group, and there to the host that has the fewest of all groups.
+ * Parts 3 to 5 move only groups that are healthy and not pinned. Each move of 3 and 5 lowers a sum
+ * of squares, of the replicas per zone or per host, so the plan comes to rest. A host that is only
+ * down keeps its replicas, so a restart moves nothing.
  */
 public final class Planner {
 
@@ -54,6 +57,38 @@ public final class Planner {
 
   /** A plan ends after this many moves that wait for their turn. It lists as many obstacles. */
   public static final int MAX_WAITING = 100;
+
+  private static final int MAX_REFUSALS = 10;
+
+  /** How many snapshots a host writes at a time by default, each beside the one it replaces. */
+  private static final int CONCURRENT_SNAPSHOTS = 4;
+
+  /** Why a host may not take a replica. */
+  private enum Refusal {
+    DOWN("is down"),
+    LEAVING("is being removed"),
+    NO_SPACE("is short of disk space"),
+    OLD_VERSION("has an older application version"),
+    TOO_SMALL("has too little disk space for it"),
+    SUSPECT("has failed recently");
+
+    private final String text;
+
+    Refusal(String text) {
+      this.text = text;
+    }
+
+    String of(Host host) {
+      return "host " + host.facts.id() + " " + text;
+    }
+  }
+
+  /**
+   * The hosts of a new group.
+   *
+   * @param refusals why each host that was left out may not take a replica, if it may not
+   */
+  public record Choice(List<MemberId> hosts, List<String> refusals) {}
 
   /**
    * What should happen next.
@@ -73,27 +108,62 @@ public final class Planner {
     final List<Group> movable = new ArrayList<>();
     int replicas;
     int incoming;
+    // The bytes of the replicas that have yet to arrive, of all replicas, and of the largest one.
+    long incomingBytes;
+    long bytes;
+    long maxBytes;
+    boolean givesReplica;
 
     Host(HostFacts facts, Zone zone) {
       this.facts = facts;
       this.zone = zone;
     }
+
+    void add(Group group, boolean isIncoming) {
+      replicas++;
+      bytes += group.bytes;
+      maxBytes = Math.max(maxBytes, group.bytes);
+      incomingBytes += isIncoming ? group.bytes : 0;
+    }
+
+    /** Returns why this host may not take a replica of a group, or null if it may. */
+    @Nullable Refusal refusal(Group group) {
+      if (!facts.isUp()) {
+        return Refusal.DOWN;
+      } else if (facts.removal() != null) {
+        return Refusal.LEAVING;
+      } else if (facts.state() == State.SHORT_OF_SPACE) {
+        return Refusal.NO_SPACE;
+      } else if (facts.version() < group.version) {
+        return Refusal.OLD_VERSION;
+      }
+      // Without space for its next snapshots, the host could not compact its log.
+      long snapshots =
+          Math.min(bytes + group.bytes, CONCURRENT_SNAPSHOTS * Math.max(maxBytes, group.bytes));
+      if (incomingBytes + group.bytes + snapshots > facts.spareBytes()) {
+        return Refusal.TOO_SMALL;
+      }
+      return facts.state() == State.SUSPECT ? Refusal.SUSPECT : null;
+    }
   }
 
   private static final class Zone {
-    // Only the hosts that may get a new replica.
-    final List<Host> targets = new ArrayList<>();
+    final List<Host> hosts = new ArrayList<>();
   }
 
   private static final class Group {
     final GroupRecord stored;
     // The hosts of its voters, and then those of its joining members.
     final List<Host> hosts;
+    final long bytes;
+    // The highest application version that its commands may have.
+    int version = Integer.MAX_VALUE;
     boolean planned;
 
-    Group(GroupRecord stored, List<Host> hosts) {
+    Group(GroupRecord stored, long bytes) {
       this.stored = stored;
-      this.hosts = hosts;
+      this.hosts = new ArrayList<>(stored.getReplicas());
+      this.bytes = bytes;
     }
 
     /** Returns the number of its replicas in a zone, apart from one that moves. */
@@ -132,33 +202,49 @@ public final class Planner {
    *
    * @param replicasOn returns the number of replicas that a host has
    */
-  public static List<MemberId> place(
-      int count, List<HostFacts> facts, ToIntFunction<MemberId> replicasOn) {
+  public static Choice place(int count, List<HostFacts> facts, ToIntFunction<MemberId> replicasOn) {
     Planner planner = new Planner(facts);
-    planner.hosts.values().forEach(host -> host.replicas = replicasOn.applyAsInt(host.facts.id()));
-    Group group = new Group(GroupRecord.getDefaultInstance(), new ArrayList<>());
+    Collection<Host> all = planner.hosts.values();
+    all.forEach(host -> host.replicas = replicasOn.applyAsInt(host.facts.id()));
+    Group group = new Group(GroupRecord.getDefaultInstance(), 0);
+    // A few hosts with a newer version must not draw all new groups during a rolling update.
+    int[] versions = facts.stream().mapToInt(HostFacts::version).sorted().toArray();
+    int rank = Math.min(versions.length - count, (versions.length - 1) / 2);
+    group.version = rank < 0 ? 0 : versions[rank];
     for (Host next; group.hosts.size() < count && (next = planner.target(group, null)) != null; ) {
       group.hosts.add(next);
     }
-    return group.hosts.stream().map(host -> host.facts.id()).toList();
+    // A suspect host is better than no group, and the planner moves its replica if it dies.
+    all.stream()
+        .filter(host -> host.refusal(group) == Refusal.SUSPECT)
+        .limit(count - group.hosts.size())
+        .forEach(group.hosts::add);
+    return new Choice(
+        group.hosts.stream().map(host -> host.facts.id()).toList(), planner.refusals(group));
   }
 
   /**
    * Returns the next moves.
    *
+   * @param bytesOf returns the size of a group's replica, or 0 if that is unknown
    * @param balances whether the numbers of replicas per host are evened out
    */
-  public static Plan plan(Collection<GroupRecord> groups, List<HostFacts> facts, boolean balances) {
+  public static Plan plan(
+      Collection<GroupRecord> groups,
+      LongUnaryOperator bytesOf,
+      List<HostFacts> facts,
+      boolean balances) {
     Planner planner = new Planner(facts);
     List<Group> all = new ArrayList<>();
     for (GroupRecord group : groups) {
       if (group.getClusterId() != 0) {
-        all.add(planner.count(group));
+        all.add(planner.count(new Group(group, bytesOf.applyAsLong(group.getGroup()))));
       }
     }
     planner.forEach(all, planner::repair);
     planner.forEach(all, planner::drain);
     planner.forEach(all, planner::spread);
+    planner.hosts.values().forEach(planner::relieve);
     if (balances) {
       planner.balance();
     }
@@ -178,9 +264,7 @@ public final class Planner {
   private Host add(HostFacts facts) {
     Host host = new Host(facts, zones.computeIfAbsent(facts.failureDomain(), key -> new Zone()));
     hosts.put(facts.id().value(), host);
-    if (facts.takesReplicas()) {
-      host.zone.targets.add(host);
-    }
+    host.zone.hosts.add(host);
     return host;
   }
 
@@ -188,17 +272,15 @@ public final class Planner {
     long id = member & RaftHost.MAX_ID;
     Host host = hosts.get(id);
     // The catalog may have gained a host since the facts were collected.
-    return host != null
-        ? host
-        : add(new HostFacts(MemberId.of(id), "", State.DOWN, Set.of(), null));
+    return host != null ? host : add(HostFacts.unknown(MemberId.of(id)));
   }
 
   private List<Host> hostsOf(List<Long> members) {
     return members.stream().map(this::hostOf).toList();
   }
 
-  private Group count(GroupRecord stored) {
-    Group group = new Group(stored, new ArrayList<>(stored.getReplicas()));
+  private Group count(Group group) {
+    GroupRecord stored = group.stored;
     for (int i = 0; i < stored.getVotersCount(); i++) {
       group.hosts.add(hostOf(stored.getVoters(i)));
     }
@@ -206,8 +288,10 @@ public final class Planner {
       group.hosts.addAll(hostsOf(stored.getJoiningList()));
       listRunning(group);
     }
-    for (Host host : group.hosts) {
-      host.replicas++;
+    for (int i = 0; i < group.hosts.size(); i++) {
+      Host host = group.hosts.get(i);
+      host.add(group, i >= stored.getVotersCount());
+      group.version = Math.min(group.version, host.facts.version());
     }
     return group;
   }
@@ -223,7 +307,10 @@ public final class Planner {
       // Groups that have stopped would otherwise keep all others from moving to this host.
       if (to != null && noQuorum == null) {
         to.incoming++;
-        obstacle = cannotCatchUp(group, to.facts);
+        obstacle = cannotCatchUp(group, to);
+      }
+      if (from != null && obstacle == null) {
+        from.givesReplica = true;
       }
       moves.add(move(group, from, to, true, obstacle));
     }
@@ -236,35 +323,58 @@ public final class Planner {
         : "the group has no quorum; start its hosts and replicas, or force it";
   }
 
-  private static @Nullable String cannotCatchUp(Group group, HostFacts host) {
-    if (host.state() != State.LIVE) {
-      return "host " + host.id() + (host.isUp() ? " is short of disk space" : " is down");
+  /** Returns why a replica that was given to a host does not catch up, or null. */
+  private static @Nullable String cannotCatchUp(Group group, Host host) {
+    if (!host.facts.isUp() || host.facts.state() == State.SHORT_OF_SPACE) {
+      return (host.facts.isUp() ? Refusal.NO_SPACE : Refusal.DOWN).of(host);
+    } else if (isTooSmall(group, host)) {
+      return Refusal.TOO_SMALL.of(host);
     }
-    return host.runs(group.stored.getGroup())
+    return host.facts.runs(group.stored.getGroup())
         ? null
-        : "the new replica has stopped; see the log of host " + host.id();
+        : "the new replica has stopped; see the log of host " + host.facts.id();
   }
 
-  // ---- the four parts; the first three return whether they have planned a move for the group
+  // A replica that has arrived leaves at least its own size, if it was planned with the right one.
+  private static boolean isTooSmall(Group group, Host host) {
+    return host.facts.isUp() && group.bytes > Math.max(0, host.facts.spareBytes());
+  }
+
+  private List<String> refusals(Group group) {
+    List<String> found = new ArrayList<>();
+    for (Host host : hosts.values()) {
+      Refusal refusal = group.hosts.contains(host) ? null : host.refusal(group);
+      if (refusal != null && found.size() < MAX_REFUSALS) {
+        found.add(refusal.of(host));
+      }
+    }
+    return found;
+  }
+
+  // ---- the five parts; the first three return whether they have planned a move for the group
 
   private boolean repair(Group group) {
     return group.hosts.size() < group.stored.getReplicas()
         ? replace(group, null)
-        : replaceFirst(group, host -> host.state() == State.DEAD || delaysRepair(group, host));
+        : replaceFirst(group, host -> host.facts.state() == State.DEAD || isGivenUp(group, host));
   }
 
-  // A new replica that cannot catch up would otherwise keep a dead one from being rebuilt. Without
-  // a dead one it stays, since the next plan would choose the same host again, without end.
-  private boolean delaysRepair(Group group, HostFacts host) {
-    return group.stored.getJoiningCount() > 0
-        && host.isUp()
-        && cannotCatchUp(group, host) != null
-        && GroupRecords.members(group.stored)
+  /** Returns whether a joining replica cannot catch up, and is planned anew. */
+  private boolean isGivenUp(Group group, Host host) {
+    if (group.stored.getJoiningCount() == 0
+        || !host.facts.isUp()
+        || cannotCatchUp(group, host) == null) {
+      return false;
+    }
+    // It would keep a dead replica from being rebuilt. Without a dead one it stays unless it does
+    // not fit, since the next plan would choose the same host again, without end.
+    return (isTooSmall(group, host) && !group.stored.getPinned())
+        || GroupRecords.members(group.stored)
             .anyMatch(id -> hostOf(id).facts.state() == State.DEAD);
   }
 
   private boolean drain(Group group) {
-    return replaceFirst(group, host -> host.removal() != null);
+    return replaceFirst(group, host -> host.facts.removal() != null);
   }
 
   private boolean spread(Group group) {
@@ -292,6 +402,23 @@ public final class Planner {
       host.movable.add(group);
     }
     return false;
+  }
+
+  // One replica at a time, because only the next report shows whether that has been enough.
+  private void relieve(Host from) {
+    if (from.facts.state() != State.SHORT_OF_SPACE || from.givesReplica) {
+      return;
+    }
+    from.movable.sort(Comparator.comparingLong(group -> -group.bytes));
+    for (Group group : from.movable) {
+      boolean frees = !group.planned && group.bytes > 0;
+      Host to = frees ? target(group, from, group.countIn(from.zone, from)) : null;
+      if (to != null) {
+        group.planned = true;
+        schedule(group, from, to);
+        return;
+      }
+    }
   }
 
   private void balance() {
@@ -323,7 +450,8 @@ public final class Planner {
   private List<Hop> findChain(Host source, Set<Host> balanced) {
     Map<Zone, List<Host>> unreached = new LinkedHashMap<>();
     hosts.values().stream()
-        .filter(host -> host.facts.takesReplicas() && !balanced.contains(host))
+        .filter(host -> host.facts.state() == State.LIVE && host.facts.stays())
+        .filter(host -> !balanced.contains(host))
         .filter(host -> !host.equals(source))
         .forEach(host -> unreached.computeIfAbsent(host.zone, key -> new ArrayList<>()).add(host));
     Map<Host, Hop> reached = new HashMap<>();
@@ -357,10 +485,11 @@ public final class Planner {
         if (group.countIn(zone.getKey(), from) <= group.countIn(from.zone, from)
             && !group.planned
             && !used.contains(group)) {
+          Predicate<Host> takes = to -> !group.hosts.contains(to) && to.refusal(group) == null;
           targets.stream()
-              .filter(to -> !group.hosts.contains(to))
+              .filter(takes)
               .forEach(to -> hops.add(new Hop(group, from, to, previous)));
-          targets.retainAll(group.hosts);
+          targets.removeIf(takes);
         }
       }
     }
@@ -369,11 +498,11 @@ public final class Planner {
 
   // ---- single moves
 
-  private boolean replaceFirst(Group group, Predicate<HostFacts> mustLeave) {
+  private boolean replaceFirst(Group group, Predicate<Host> mustLeave) {
     // A group takes one new replica at a time, so its voters wait while a member is joining.
     int first = group.stored.getJoiningCount() == 0 ? 0 : group.stored.getVotersCount();
     for (int i = first; i < group.hosts.size(); i++) {
-      if (mustLeave.test(group.hosts.get(i).facts) && replace(group, group.hosts.get(i))) {
+      if (mustLeave.test(group.hosts.get(i)) && replace(group, group.hosts.get(i))) {
         return true;
       }
     }
@@ -386,11 +515,16 @@ public final class Planner {
     Host to = removal == null ? null : hosts.get(removal.getSuccessor());
     String obstacle = noQuorum(group);
     if (to != null && to.facts.stays() && !group.hosts.contains(to)) {
-      obstacle = obstacle != null ? obstacle : cannotCatchUp(group, to.facts);
+      Refusal refusal = to.refusal(group);
+      obstacle = obstacle != null || refusal == null ? obstacle : refusal.of(to);
     } else if (obstacle == null) {
       to = target(group, from);
       if (to == null && !(removal != null && removal.getAllowsFewer() && hasAllHosts(group))) {
-        obstacle = "no live host that has disk space lacks this group; start or add one";
+        List<String> refusals = refusals(group);
+        obstacle =
+            refusals.isEmpty()
+                ? "no live host lacks this group; start or add one"
+                : "no live host may take this replica: " + String.join(", ", refusals);
       }
     } else {
       to = null;
@@ -421,10 +555,11 @@ public final class Planner {
     boolean mustRun = from != null && from.facts.stays();
     for (Zone zone : zones.values()) {
       int crowd = group.countIn(zone, from);
-      for (int i = 0; i < zone.targets.size() && crowd <= bestCrowd; i++) {
-        Host host = zone.targets.get(i);
+      for (int i = 0; i < zone.hosts.size() && crowd <= bestCrowd; i++) {
+        Host host = zone.hosts.get(i);
         if ((best == null || crowd < bestCrowd || host.replicas < best.replicas)
             && !group.hosts.contains(host)
+            && host.refusal(group) == null
             && (!mustRun || host.facts.runs(group.stored.getGroup()))) {
           best = host;
           bestCrowd = crowd;
@@ -449,9 +584,10 @@ public final class Planner {
     }
     if (from != null) {
       from.replicas--;
+      from.givesReplica = true;
     }
     if (to != null) {
-      to.replicas++;
+      to.add(group, true);
       to.incoming += startsNow ? 1 : 0;
     }
   }

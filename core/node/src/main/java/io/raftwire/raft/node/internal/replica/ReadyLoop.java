@@ -237,6 +237,7 @@ final class ReadyLoop {
             shared.snapshotsTaken(),
             remoteLines,
             writer.volume(),
+            groups,
             parts.recovered(),
             peers,
             applier,

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.RaftwireException;
 import io.raftwire.internal.CorruptedDataException;
+import io.raftwire.internal.DurableFiles;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.SerialTasks;
 import io.raftwire.raft.client.RequestException;
@@ -13,12 +14,14 @@ import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.cluster.ClusterMode;
+import io.raftwire.raft.node.internal.host.RunningGroups;
 import io.raftwire.raft.node.internal.host.Volume;
 import io.raftwire.raft.node.internal.proto.Notice;
 import io.raftwire.raft.node.internal.replication.LogAppender;
 import io.raftwire.raft.node.internal.startup.Recovery;
 import io.raftwire.raft.node.internal.state.Peers;
 import io.raftwire.raft.node.internal.state.RaftState;
+import io.raftwire.raft.node.internal.support.Addressing;
 import io.raftwire.raft.node.internal.support.Isolation;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raft.node.internal.support.Permits;
@@ -82,6 +85,7 @@ public final class SnapshotManager {
   private final Consumer<Throwable> onFailure;
   private final GroupLog storage;
   private final Volume volume;
+  private final RunningGroups groups;
   private final long storedIndex;
   // A member that received this entry would fail at it, so it is compacted as soon as possible.
   private final long skippedIndex;
@@ -110,6 +114,7 @@ public final class SnapshotManager {
       Permits permits,
       LogLimiter remoteLines,
       Volume volume,
+      RunningGroups groups,
       Recovery.Recovered recovered,
       Peers peers,
       Applier<?, ?> applier,
@@ -130,12 +135,31 @@ public final class SnapshotManager {
     this.raftThread = raftThread;
     this.onFailure = onFailure;
     this.volume = volume;
+    this.groups = groups;
     this.storage = recovered.log();
     this.sender = sender;
     this.storedIndex = recovered.storedIndex();
     this.skippedIndex = recovered.skippedIndex();
     this.latest = recovered.log().snapshot().orElseThrow();
     retries.notBefore = node.now();
+    measure();
+  }
+
+  /** Measures what a new replica would need, for the planner. A store counts as of this call. */
+  private void measure() {
+    if (node.settings().addressing() != Addressing.BY_HOST) {
+      return;
+    }
+    Path store = node.stateDirectory().apply(node.id());
+    node.scheduler(Environment.Pool.IO)
+        .schedule(
+            () -> {
+              try {
+                groups.setBytes(node.group(), directory.bytes() + DurableFiles.bytes(store));
+              } catch (IOException | RuntimeException e) {
+                log.debug("{}: cannot measure the replica: {}", node, e.toString());
+              }
+            });
   }
 
   private long latestIndex() {
@@ -388,6 +412,7 @@ public final class SnapshotManager {
           retries.failures = 0;
           latest = index >= latestIndex() ? snapshot : latest;
           deleteUnused();
+          measure();
           serve();
         });
   }
@@ -528,6 +553,7 @@ public final class SnapshotManager {
                   node.recorder().event(NodeRecorder.Event.SNAPSHOT_INSTALLED);
                   installing.remove();
                   deleteUnused();
+                  measure();
                   onApplied.run();
                 }));
   }

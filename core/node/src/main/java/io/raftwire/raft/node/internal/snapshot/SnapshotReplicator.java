@@ -23,6 +23,7 @@ import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.Snapshot;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -199,12 +200,21 @@ public final class SnapshotReplicator {
       return false;
     }
     if (recipient.permit == null) {
-      recipient.permit = permits.request(onPermit);
+      MemberId host = node.settings().addressing().hostOf(MemberId.of(to));
+      recipient.permit = permits.request(host, isRepair(MemberId.of(to)), onPermit);
     }
     if (recipient.permit.isGranted()) {
       transfer(recipient, message, snapshot);
     }
     return true;
+  }
+
+  /** Returns whether the group lacks a working voter until a member has its snapshot. */
+  private boolean isRepair(MemberId to) {
+    List<MemberId> voters = peers.voters();
+    return voters.contains(to)
+        || voters.size() % 2 == 0
+        || voters.stream().anyMatch(id -> !id.equals(node.id()) && !peers.isActive(id));
   }
 
   private @Nullable Snapshot unfinished(Recipient recipient) {

@@ -2,19 +2,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.support;
 
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
-/** A fair semaphore that calls back instead of blocking. Thread-safe. */
+/**
+ * A semaphore that calls back instead of blocking. It grants the urgent requests first, and
+ * otherwise keeps their order. Thread-safe.
+ */
 public final class Permits {
 
   // Guarded by this.
-  private final Set<Permit> waiting = new LinkedHashSet<>();
-  private int available;
+  private final Set<Permit> urgent = new LinkedHashSet<>();
+  private final Set<Permit> ordinary = new LinkedHashSet<>();
+  private final List<Permit> granted = new ArrayList<>();
+  private final int count;
 
   public Permits(int count) {
-    this.available = count;
+    this.count = count;
   }
 
   /**
@@ -22,52 +29,66 @@ public final class Permits {
    *
    * @param onGranted called on any thread if the permit was not granted at once
    */
-  public synchronized Permit request(Runnable onGranted) {
-    Permit permit = new Permit(onGranted);
-    if (available > 0) {
-      available--;
-      permit.granted = true;
-    } else {
-      waiting.add(permit);
+  public Permit request(Runnable onGranted) {
+    return request(new Object(), false, onGranted);
+  }
+
+  /** Like {@link #request(Runnable)}, but no holder gets all permits unless there is only one. */
+  public synchronized Permit request(Object holder, boolean isUrgent, Runnable onGranted) {
+    Permit permit = new Permit(holder, onGranted);
+    if (!tryGrant(permit)) {
+      (isUrgent ? urgent : ordinary).add(permit);
     }
     return permit;
   }
 
-  private synchronized @Nullable Permit passOn(Permit permit) {
-    if (waiting.remove(permit) || !permit.granted) {
-      return null;
+  private boolean tryGrant(Permit permit) {
+    boolean takesAll =
+        count > 1
+            && granted.size() == count - 1
+            && granted.stream().allMatch(other -> other.holder.equals(permit.holder));
+    permit.isGranted = granted.size() < count && !takesAll;
+    return permit.isGranted && granted.add(permit);
+  }
+
+  private synchronized List<Permit> passOn(Permit permit) {
+    urgent.remove(permit);
+    ordinary.remove(permit);
+    permit.isGranted = false;
+    List<Permit> next = new ArrayList<>();
+    if (granted.remove(permit)) {
+      for (Set<Permit> queue : List.of(urgent, ordinary)) {
+        for (Iterator<Permit> each = queue.iterator(); granted.size() < count && each.hasNext(); ) {
+          Permit waiting = each.next();
+          if (tryGrant(waiting)) {
+            each.remove();
+            next.add(waiting);
+          }
+        }
+      }
     }
-    permit.granted = false;
-    if (waiting.isEmpty()) {
-      available++;
-      return null;
-    }
-    Permit next = waiting.iterator().next();
-    waiting.remove(next);
-    next.granted = true;
     return next;
   }
 
   /** A permit, or a place in the queue for one. */
   public final class Permit {
 
+    private final Object holder;
     private final Runnable onGranted;
-    private volatile boolean granted;
+    private volatile boolean isGranted;
 
-    private Permit(Runnable onGranted) {
+    private Permit(Object holder, Runnable onGranted) {
+      this.holder = holder;
       this.onGranted = onGranted;
     }
 
     public boolean isGranted() {
-      return granted;
+      return isGranted;
     }
 
     /** Gives the permit up. Idempotent. */
     public void release() {
-      Permit next = passOn(this);
-      if (next != null) {
-        next.onGranted.run();
-      }
+      passOn(this).forEach(next -> next.onGranted.run());
     }
   }
 }

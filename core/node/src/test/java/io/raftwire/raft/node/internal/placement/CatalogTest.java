@@ -48,7 +48,7 @@ class CatalogTest {
   private static final String TABLE =
       """
       create 0                                     | 0: 1 2 3
-      create 0; create 1; create 2                 | 0: 1 2 3, 1: 4 1 2, 2: 3 4 1
+      create 0; create 1; create 2                 | 0: 1 2 3, 1: 1 2 3, 2: 1 2 3
       down 1; create 0                             | 0: 2 3 4
       create 0 2 4                                 | 0: 2 4 pinned
       create 0 2 4; create 0 1                     | 0: 2 4 pinned
@@ -320,7 +320,11 @@ class CatalogTest {
         CatalogCommand.newBuilder()
             .setKind(CatalogCommand.Kind.valueOf(verb.toUpperCase(Locale.ROOT)))
             .setGroup(values[0]);
-    LongStream.range(1, 9).filter(id -> !down.contains(id)).forEach(id -> command.putLive(id, ""));
+    // In the place of a planner, a creation takes the first hosts that the catalog would accept.
+    LongStream.range(1, 9)
+        .filter(id -> !down.contains(id) && catalog.isAvailable(MemberId.of(id)))
+        .limit(verb.equals("create") ? 3 : 8)
+        .forEach(id -> command.putLive(id, ""));
     switch (verb) {
       // The group, and possibly its hosts.
       case "create" -> {

@@ -46,14 +46,17 @@ class PlannerScaleTest {
                         "zone-" + i / 33 % 3,
                         i < dead ? State.DEAD : State.LIVE,
                         Set.of(),
-                        null))
+                        null,
+                        0,
+                        1L << 40,
+                        Set.of()))
             .toList();
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     long[] nanos = new long[21];
 
     for (int run = 0; run < nanos.length; run++) {
       long start = threads.getCurrentThreadCpuTime();
-      assertThat(Planner.plan(groups.values(), facts, true).starts())
+      assertThat(Planner.plan(groups.values(), id -> 1 << 20, facts, true).starts())
           .hasSizeBetween(starts * 9 / 10, starts);
       nanos[run] = threads.getCurrentThreadCpuTime() - start;
     }

@@ -9,6 +9,7 @@ import io.raftwire.raft.node.Move;
 import io.raftwire.raft.node.internal.placement.HostFacts.State;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.HostRemoval;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -35,6 +37,9 @@ import org.junit.jupiter.params.provider.CsvSource;
  * leaving ({@code -}) members; {@code p} pins it, and {@code /2} is its number of replicas unless
  * that is 3. A move {@code 0:1>4} starts now, unless it is running ({@code *}) or not ({@code
  * ...}).
+ *
+ * <p>A host may also be suspect ({@code ~}), have an old version ({@code v}), or have only 45 bytes
+ * to spare ({@code %}). A group has 10 bytes, 50 with {@code L}, or an unknown size with {@code u}.
  */
 class PlannerTest {
 
@@ -61,7 +66,7 @@ class PlannerTest {
           1 2 3 4             | 12+4-3         | 0:3>4* BALANCE
           1 2 3 4             | 12+4-3p        | 0:3>4* REQUEST
           1 2 3 4?            | 12+4-3         | 0:3>4* BALANCE (host 4 is)
-          1 2 3 4$            | 12+4-3         | 0:3>4* BALANCE (host 4 is)
+          1 2 3 4$            | 12+4-3         | 0:3>4* BALANCE (host 4 is), 0:4>3 BALANCE
           1 2 3 4#            | 12+4-3         | 0:3>4* BALANCE (the new replica)
           1? 2 3? 4           | 12+4-3         | 0:3>4* BALANCE (the group has)
           1 2 3 4!            | 12+4-3         | 0:3>4* BALANCE (host 4 is), 0:4>3 REPAIR
@@ -106,16 +111,35 @@ class PlannerTest {
           1 2 3 4             | 23+4-1 123     | 0:1>4* BALANCE
           1a 2b 3c 4b         | 123 123        | 0:2>4 BALANCE
           1a 2b 3c 4c         | 123 124 123    |
+          1 2 3! 4~           | 123            | 0:3>... REPAIR (no live host)
+          1 2 3! 4~ 5         | 123 125        | 0:3>5 REPAIR
+          1 2 3 4~            | 123 123        |
+          1 2 3~ 4            | 123            |
+          1 2 3 4~            | 12+4-3         | 0:3>4* BALANCE
+          1 2 3<4 4~          | 123            | 0:3>4... REMOVAL (host 4 has)
+          1 2 3 4v            | 123 123        |
+          1v 2 3 4v           | 123 123        | 0:1>4 BALANCE
+          1 2 3! 4v           | 123            | 0:3>... REPAIR (no live host)
+          1 2 3! 4% 5         | 123L 125p      | 0:3>5 REPAIR
+          1 2 3! 4%           | 123 123 123    | 0:3>4 REPAIR, 1:3>4 REPAIR, 2:3>... REPAIR (no live host)
+          1 2 3 4%            | 123L 123L      |
+          1 2 3 4%            | 123L 123       | 1:1>4 BALANCE
+          1 2 3 4% 5          | 12+4-3L        | 0:3>4* BALANCE (host 4 has), 0:4>3 BALANCE
+          1 2 3 4% 5          | 12+4-3Lp       | 0:3>4* REQUEST (host 4 has)
+          1a 2b 3c$ 4c        | 123 124 124 123L | 3:3>4 BALANCE
+          1a 2b 3c$ 4c        | 123u 124       |
+          1a 2b 3c$ 4c        | 123 12+4-3     | 1:3>4* BALANCE
+          1a 2b 3c$ 4a        | 123            |
           """)
   void aPlan(String hosts, String groups, @Nullable String expected) {
-    assertThat(describe(Planner.plan(groups(groups), hosts(hosts), true)))
+    assertThat(describe(plan(groups(groups), hosts(hosts), true)))
         .isEqualTo(expected == null ? "" : expected);
   }
 
   @Test
   void withoutBalancingReplicasStillLeaveCrowdedZones() {
-    assertThat(describe(Planner.plan(groups("123 123"), hosts("1 2 3 4"), false))).isEmpty();
-    assertThat(describe(Planner.plan(groups("123"), hosts("1a 2a 3b 4c"), false)))
+    assertThat(describe(plan(groups("123 123"), hosts("1 2 3 4"), false))).isEmpty();
+    assertThat(describe(plan(groups("123"), hosts("1a 2a 3b 4c"), false)))
         .isEqualTo("0:1>4 BALANCE");
   }
 
@@ -132,7 +156,7 @@ class PlannerTest {
           1 2 3<<          | 123    | 500 | 0
           """)
   void fewMovesStartAtATime(String hosts, String group, int starting, int others) {
-    Planner.Plan plan = Planner.plan(groups((group + " ").repeat(500)), hosts(hosts), true);
+    Planner.Plan plan = plan(groups((group + " ").repeat(500)), hosts(hosts), true);
 
     assertThat(plan.starts()).hasSize(starting);
     assertThat(plan.moves()).hasSize(starting + others);
@@ -142,7 +166,7 @@ class PlannerTest {
   void aRunningMoveTakesATurnUnlessItsGroupHasStopped() {
     List<GroupRecord> groups = groups("12+4-3 ".repeat(3) + "56+4-3 ".repeat(3) + "123 ".repeat(9));
 
-    assertThat(Planner.plan(groups, hosts("1 2 3< 4 5? 6?"), false).starts()).hasSize(1);
+    assertThat(plan(groups, hosts("1 2 3< 4 5? 6?"), false).starts()).hasSize(1);
   }
 
   @ParameterizedTest(name = "{0}")
@@ -154,9 +178,13 @@ class PlannerTest {
           1a 2b 3c 4c 5c    | 521
           1a 2a 3b 4b       | 423
           1 2 3$ 4? 5< 6!   | 21
+          1 2 3 4~ 5~       | 321
+          1 2 3~ 4?         | 213
+          1 2 3 4 5v        | 432
+          1v 2v 3v 4 5      | 543
           """)
   void aNewGroupGoesToDifferentZonesAndThenToTheEmptiestHosts(String hosts, String expected) {
-    assertThat(Planner.place(3, hosts(hosts), id -> 9 - (int) id.value()))
+    assertThat(Planner.place(3, hosts(hosts), id -> 9 - (int) id.value()).hosts())
         .isEqualTo(ids(expected).toList());
   }
 
@@ -215,8 +243,73 @@ class PlannerTest {
     }
   }
 
+  @Test
+  void anObstacleSaysWhyEachHostMayNotTakeTheReplica() {
+    assertThat(plan(groups("123L"), hosts("1 2 3! 4% 5v 6~ 7$ 8?"), true).moves())
+        .extracting(move -> move.obstacle().orElseThrow())
+        .containsExactly(
+            "no live host may take this replica: host 4 has too little disk space for it, host 5"
+                + " has an older application version, host 6 has failed recently, host 7 is short"
+                + " of disk space, host 8 is down");
+  }
+
+  /** A host with {@code ^} has reported a cut link to host 1. */
+  @ParameterizedTest(name = "{0}; {1}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          1 2 3             | 123     |
+          1a 2b 3c          | 123     |
+          1 2 3?            | 123     | host 1
+          1 2 3$            | 123     | host 1
+          1 2 3#            | 123     | host 1
+          1 2 3~            | 123     |
+          1 2^ 3            | 123     | host 3
+          1 2 3 4 5?        | 12345/5 |
+          1a 2a 3b 4c       | 123     | zone a
+          1a 2a 3b 4b       | 123     |
+          1a 2b 3c 4        | 134     | zone a
+          1a 2b 3c 4C       | 134     | zone c
+          1a 2a 3b 4b 5c    | 12345/5 |
+          1a 2a 3b 4b 5c?   | 12345/5 | zone a
+          1a 2b 3c 4c       | 12+4-3  |
+          """)
+  void theSingleFailureThatWouldStopAGroup(String hosts, String group, @Nullable String expected) {
+    assertThat(new SingleFailures(hosts(hosts)).fatalFor(group(0, group).build()))
+        .isEqualTo(Optional.ofNullable(expected));
+  }
+
+  /** Each letter is a second, down or up. A host is dead after four, and steady after three. */
+  @ParameterizedTest
+  @CsvSource({
+    "ddd, false, false",
+    "dddd, true, true",
+    "dduudd, true, true",
+    "dduuudd, false, false",
+    "dudu, false, true",
+    "dddduu, true, true",
+    "dddduuu, false, false"
+  })
+  void aShortLifeDoesNotResetAHostsHistory(String seconds, boolean dead, boolean suspect) {
+    Duration second = Duration.ofSeconds(1);
+    HostHistory history = HostHistory.STEADY;
+    for (char state : seconds.toCharArray()) {
+      history = state == 'd' ? history.down(second) : history.up(second, second.multipliedBy(3));
+    }
+
+    assertThat(history.isDead(second.multipliedBy(4))).isEqualTo(dead);
+    assertThat(history.isSuspect(second.multipliedBy(4))).isEqualTo(suspect);
+  }
+
+  private static Planner.Plan plan(
+      List<GroupRecord> groups, List<HostFacts> hosts, boolean balances) {
+    // The tables keep a group's size in its revision.
+    return Planner.plan(groups, id -> groups.get((int) id).getRevision(), hosts, balances);
+  }
+
   private static boolean completeMoves(List<GroupRecord> groups, List<HostFacts> hosts) {
-    Planner.Plan plan = Planner.plan(groups, hosts, true);
+    Planner.Plan plan = plan(groups, hosts, true);
     assertThat(plan.starts().stream().map(start -> start.move().group())).doesNotHaveDuplicates();
     for (Planner.Start start : plan.starts()) {
       Move move = start.move();
@@ -280,8 +373,8 @@ class PlannerTest {
 
   private static HostFacts host(String text) {
     State state =
-        Map.of("$", State.SHORT_OF_SPACE, "?", State.DOWN, "!", State.DEAD)
-            .getOrDefault(text.replaceAll("[^$?!]", ""), State.LIVE);
+        Map.of("$", State.SHORT_OF_SPACE, "?", State.DOWN, "!", State.DEAD, "~", State.SUSPECT)
+            .getOrDefault(text.replaceAll("[^$?!~]", ""), State.LIVE);
     HostRemoval removal =
         HostRemoval.newBuilder()
             .setAllowsFewer(text.contains("<<"))
@@ -289,10 +382,13 @@ class PlannerTest {
             .build();
     return new HostFacts(
         MemberId.of(text.charAt(0) - '0'),
-        text.replaceAll("[^a-d]", ""),
+        text.replaceAll("[^a-dC]", ""),
         state,
         text.contains("#") ? Set.of(0L) : Set.of(),
-        text.contains("<") ? removal : null);
+        text.contains("<") ? removal : null,
+        text.contains("v") ? 1 : 2,
+        text.contains("$") ? -1 : text.contains("%") ? 45 : 1 << 20,
+        text.contains("^") ? Set.of(1L) : Set.of());
   }
 
   private static List<GroupRecord> groups(String text) {
@@ -309,7 +405,7 @@ class PlannerTest {
     GroupRecord.Builder group =
         GroupRecord.newBuilder().setGroup(id).setClusterId(1).setReplicas(3);
     char list = ' ';
-    for (char next : text.replace("p", "").toCharArray()) {
+    for (char next : text.replaceAll("[pLu]", "").toCharArray()) {
       if (!Character.isDigit(next)) {
         list = next;
         continue;
@@ -321,6 +417,7 @@ class PlannerTest {
         default -> group.addVoters(next - '0');
       }
     }
+    group.setRevision(text.contains("L") ? 50 : text.contains("u") ? 0 : 10);
     return group.setPinned(text.contains("p"));
   }
 
