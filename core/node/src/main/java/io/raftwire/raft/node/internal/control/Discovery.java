@@ -147,8 +147,8 @@ public final class Discovery {
     }
   }
 
-  // A member that calls from another cluster may have been forced, and may have moved since. The id
-  // alone would let a process that was never a member stop this one.
+  // A member that calls from another cluster may have been forced, and may have moved since. The
+  // directory id rules out a namesake in another cluster. Only mutual TLS rules out an impostor.
   private void verifyForce(Member former, PeerUrls claimed) {
     callBack(
         former.id(),

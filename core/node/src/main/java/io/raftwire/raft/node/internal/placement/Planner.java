@@ -12,6 +12,7 @@ import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.HostRemoval;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -108,10 +109,9 @@ public final class Planner {
     final List<Group> movable = new ArrayList<>();
     int replicas;
     int incoming;
-    // The bytes of the replicas that have yet to arrive, of all replicas, and of the largest one.
+    // The bytes of the replicas that have yet to arrive, and of the largest ones in rising order.
     long incomingBytes;
-    long bytes;
-    long maxBytes;
+    final long[] largest = new long[CONCURRENT_SNAPSHOTS];
     boolean givesReplica;
 
     Host(HostFacts facts, Zone zone) {
@@ -121,8 +121,10 @@ public final class Planner {
 
     void add(Group group, boolean isIncoming) {
       replicas++;
-      bytes += group.bytes;
-      maxBytes = Math.max(maxBytes, group.bytes);
+      if (group.bytes > largest[0]) {
+        largest[0] = group.bytes;
+        Arrays.sort(largest);
+      }
       incomingBytes += isIncoming ? group.bytes : 0;
     }
 
@@ -138,12 +140,14 @@ public final class Planner {
         return Refusal.OLD_VERSION;
       }
       // Without space for its next snapshots, the host could not compact its log.
-      long snapshots =
-          Math.min(bytes + group.bytes, CONCURRENT_SNAPSHOTS * Math.max(maxBytes, group.bytes));
+      long snapshots = Math.max(0, group.bytes - largest[0]);
+      for (long bytes : largest) {
+        snapshots += bytes;
+      }
       if (incomingBytes + group.bytes + snapshots > facts.spareBytes()) {
         return Refusal.TOO_SMALL;
       }
-      return facts.state() == State.SUSPECT ? Refusal.SUSPECT : null;
+      return facts.state() == State.SUSPECT && !group.takesSuspects ? Refusal.SUSPECT : null;
     }
   }
 
@@ -158,6 +162,7 @@ public final class Planner {
     final long bytes;
     // The highest application version that its commands may have.
     int version = Integer.MAX_VALUE;
+    boolean takesSuspects;
     boolean planned;
 
     Group(GroupRecord stored, long bytes) {
@@ -208,17 +213,19 @@ public final class Planner {
     all.forEach(host -> host.replicas = replicasOn.applyAsInt(host.facts.id()));
     Group group = new Group(GroupRecord.getDefaultInstance(), 0);
     // A few hosts with a newer version must not draw all new groups during a rolling update.
-    int[] versions = facts.stream().mapToInt(HostFacts::version).sorted().toArray();
+    group.version = 0;
+    int[] versions =
+        all.stream()
+            .filter(host -> host.refusal(group) == null)
+            .mapToInt(host -> host.facts.version())
+            .sorted()
+            .toArray();
     int rank = Math.min(versions.length - count, (versions.length - 1) / 2);
     group.version = rank < 0 ? 0 : versions[rank];
-    for (Host next; group.hosts.size() < count && (next = planner.target(group, null)) != null; ) {
-      group.hosts.add(next);
-    }
+    planner.fill(group, count);
     // A suspect host is better than no group, and the planner moves its replica if it dies.
-    all.stream()
-        .filter(host -> host.refusal(group) == Refusal.SUSPECT)
-        .limit(count - group.hosts.size())
-        .forEach(group.hosts::add);
+    group.takesSuspects = true;
+    planner.fill(group, count);
     return new Choice(
         group.hosts.stream().map(host -> host.facts.id()).toList(), planner.refusals(group));
   }
@@ -249,6 +256,12 @@ public final class Planner {
       planner.balance();
     }
     return new Plan(planner.moves, planner.starts);
+  }
+
+  private void fill(Group group, int count) {
+    for (Host next; group.hosts.size() < count && (next = target(group, null)) != null; ) {
+      group.hosts.add(next);
+    }
   }
 
   private void forEach(List<Group> groups, Predicate<Group> part) {
@@ -519,8 +532,9 @@ public final class Planner {
       obstacle = obstacle != null || refusal == null ? obstacle : refusal.of(to);
     } else if (obstacle == null) {
       to = target(group, from);
+      to = to == null && from != null && isTooSmall(group, from) ? formerHost(group) : to;
       if (to == null && !(removal != null && removal.getAllowsFewer() && hasAllHosts(group))) {
-        List<String> refusals = refusals(group);
+        List<String> refusals = blocked < MAX_WAITING ? refusals(group) : List.of();
         obstacle =
             refusals.isEmpty()
                 ? "no live host lacks this group; start or add one"
@@ -536,6 +550,15 @@ public final class Planner {
     }
     // A group that cannot be repaired for want of hosts may still have to leave one.
     return obstacle == null || removal != null;
+  }
+
+  /** Returns a host that still runs the replica that a joining one was to replace, or null. */
+  private @Nullable Host formerHost(Group group) {
+    return hostsOf(group.stored.getLeavingList()).stream()
+        .filter(host -> group.stored.getJoiningCount() > 0 && host.facts.stays())
+        .filter(host -> host.facts.runs(group.stored.getGroup()))
+        .findFirst()
+        .orElse(null);
   }
 
   private boolean hasAllHosts(Group group) {

@@ -125,6 +125,7 @@ class PlannerTest {
           1 2 3 4%            | 123L 123L      |
           1 2 3 4%            | 123L 123       | 1:1>4 BALANCE
           1 2 3 4% 5          | 12+4-3L        | 0:3>4* BALANCE (host 4 has), 0:4>3 BALANCE
+          1 2 3% 4%           | 12+4-3L        | 0:3>4* BALANCE (host 4 has), 0:4>3 BALANCE
           1 2 3 4% 5          | 12+4-3Lp       | 0:3>4* REQUEST (host 4 has)
           1a 2b 3c$ 4c        | 123 124 124 123L | 3:3>4 BALANCE
           1a 2b 3c$ 4c        | 123u 124       |
@@ -182,6 +183,8 @@ class PlannerTest {
           1 2 3~ 4?         | 213
           1 2 3 4 5v        | 432
           1v 2v 3v 4 5      | 543
+          1v 2v 3 4 5?      | 432
+          1a~ 2a~ 3b~ 4c~   | 432
           """)
   void aNewGroupGoesToDifferentZonesAndThenToTheEmptiestHosts(String hosts, String expected) {
     assertThat(Planner.place(3, hosts(hosts), id -> 9 - (int) id.value()).hosts())
@@ -240,6 +243,17 @@ class PlannerTest {
       }
 
       assertThat(improvement(groups, hosts)).as("seed %d", seed).isEmpty();
+    }
+  }
+
+  @Test
+  void aHostKeepsSpaceForTheSnapshotsOfItsFourLargestGroups() {
+    List<GroupRecord> groups = groups("123 124L 124 124 124 124");
+    for (long spare : new long[] {89, 90}) {
+      List<HostFacts> hosts = new ArrayList<>(hosts("1 2 3!"));
+      hosts.add(new HostFacts(MemberId.of(4), "", State.LIVE, Set.of(), null, 2, spare, Set.of()));
+
+      assertThat(plan(groups, hosts, false).starts()).hasSize(spare == 90 ? 1 : 0);
     }
   }
 
