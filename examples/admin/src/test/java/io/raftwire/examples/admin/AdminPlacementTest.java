@@ -51,7 +51,7 @@ class AdminPlacementTest {
       hosts.get(2).createGroup(6, Set.of(MemberId.of(2), MemberId.of(3), MemberId.of(4))).block();
       assertThat(lab.json("groups", "@3").get("groups").findValuesAsText("pinned"))
           .containsExactly("false", "false", "false", "false", "false", "false", "true");
-      lab.awaitCheck(3);
+      lab.awaitProblems(3, "groups that would stop with zone a: 6");
       hosts.get(2).stopGroup(6).then(hosts.get(3).stopGroup(6)).block(Lab.PATIENCE);
       lab.awaitProblems(1, "groups that have stopped: 6");
 
