@@ -203,7 +203,7 @@ public final class Planner {
   }
 
   /**
-   * Returns the hosts of a new group, or fewer if there are too few.
+   * Chooses the hosts of a new group, or fewer if too few may take a replica.
    *
    * @param replicasOn returns the number of replicas that a host has
    */
