@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -197,13 +198,25 @@ public final class RaftHostMetrics implements HostRecorder {
   }
 
   @Override
-  public void groupsAtRisk(Supplier<List<Long>> ids) {
-    publish(HostMeter.AT_RISK_GROUPS, "atRisk", ids);
+  public void groupsAtRisk(Supplier<List<Risk>> atRisk) {
+    publish(HostMeter.AT_RISK_GROUPS, "atRisk", atRisk, RaftHostMetrics::summarizeRisks);
+  }
+
+  private static Map<String, Object> summarizeRisks(List<Risk> risks) {
+    Map<String, Object> json = new HashMap<>(summarize(risks.stream().map(Risk::group).toList()));
+    json.put(
+        "failures",
+        risks.stream()
+            .flatMap(risk -> risk.fatalFailure().stream())
+            .distinct()
+            .limit(MAX_LISTED_GROUPS)
+            .toList());
+    return json;
   }
 
   @Override
   public void groupsStopped(Supplier<List<Long>> ids) {
-    publish(HostMeter.STOPPED_GROUPS, "stopped", ids);
+    publish(HostMeter.STOPPED_GROUPS, "stopped", ids, RaftHostMetrics::summarize);
   }
 
   @Override
@@ -245,10 +258,11 @@ public final class RaftHostMetrics implements HostRecorder {
     return json;
   }
 
-  private void publish(HostMeter meter, String detail, Supplier<List<Long>> ids) {
-    var last = new AtomicReference<>(new Scan<Long>(List.of(), host.clock().monotonicTime()));
+  private <T> void publish(
+      HostMeter meter, String detail, Supplier<List<T>> ids, Function<List<T>, Object> summary) {
+    var last = new AtomicReference<>(new Scan<T>(List.of(), host.clock().monotonicTime()));
     meters.gaugeIfKnown(meter, () -> scan(ids, last).size());
-    reports.detail(detail, () -> summarize(scan(ids, last)));
+    reports.detail(detail, () -> summary.apply(scan(ids, last)));
   }
 
   /**

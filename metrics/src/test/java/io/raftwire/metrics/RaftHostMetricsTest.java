@@ -314,11 +314,14 @@ class RaftHostMetricsTest {
     host.groupsAtRisk(
         () -> {
           clock.add(Duration.ofMillis(30));
-          return LongStream.range(0, scans.incrementAndGet()).boxed().toList();
+          return LongStream.range(0, scans.incrementAndGet())
+              .mapToObj(group -> new HostRecorder.Risk(group, Optional.of("zone c")))
+              .toList();
         });
     assertThat(registry.scrape()).contains("raftwire_host_at_risk_groups 1.0");
     clock.add(Duration.ofMillis(2900));
-    assertThat(Reports.of(registry).report(MemberId.of(1))).contains("\"count\":1");
+    assertThat(Reports.of(registry).report(MemberId.of(1)))
+        .contains("\"count\":1", "\"failures\":[\"zone c\"]");
     clock.add(Duration.ofMillis(100));
     assertThat(registry.scrape()).contains("raftwire_host_at_risk_groups 2.0");
   }

@@ -42,9 +42,10 @@ import reactor.core.publisher.Mono;
  *
  * <p>A host also names its {@code cluster}, because clusters of hosts may share the transport's id.
  * Its {@code stopped} and {@code atRisk} have the {@code count} and the {@code first} ids of such
- * groups. Its {@code lags} have the largest lag of each host in the groups that it leads, or -1 if
- * one of those lags is unknown. Its {@code zones} has the zone of each host, and its {@code moves}
- * has the numbers of the {@code running} and the {@code next} ones, and the {@code first} of them.
+ * groups, and {@code atRisk} has the first {@code failures} that would stop one. Its {@code lags}
+ * have the largest lag of each host in the groups that it leads, or -1 if one of those lags is
+ * unknown. Its {@code zones} has the zone of each host, and its {@code moves} has the numbers of
+ * the {@code running} and the {@code next} ones, and the {@code first} of them.
  */
 public final class Reports {
 

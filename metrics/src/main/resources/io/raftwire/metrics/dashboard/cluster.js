@@ -111,7 +111,7 @@ function parse(text) {
     // A peer's report must neither break the page nor make the matrix huge.
     const plain = value => Object.values(value).every(field => typeof field !== 'object');
     const links = Object.values(report.links);
-    const texts = [report.condition ?? '', ...[report.stopped, report.atRisk].flatMap(groups => groups ? [groups.count, ...groups.first.slice()] : [])];
+    const texts = [report.condition ?? '', ...[report.stopped, report.atRisk].flatMap(groups => groups ? [groups.count, ...groups.first.slice(), ...(groups.failures ?? []).slice()] : [])];
     return links.length <= MAX_LINKS && [report.gauges, report.zones ?? {}, texts, ...links].every(plain) ? report : null;
   } catch {
     return null;

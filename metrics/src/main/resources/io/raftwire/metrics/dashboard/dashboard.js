@@ -217,9 +217,10 @@ function clusterSection() {
     return {
       element,
       show({cluster}) {
-        const {count: all, first} = cluster.report(cluster.local)?.[name] ?? {};
+        const {count: all, first, failures} = cluster.report(cluster.local)?.[name] ?? {};
         element.dataset.tone = all ? tone : 'plain';
-        set(element, all ? `${some(plural(all, 'group'))}: ${first.join(', ')}${all > first.length ? ', …' : ''}` : all === 0 ? none : 'Unknown.');
+        const causes = failures?.length ? ` (for example that of ${failures.join(', or ')})` : '';
+        set(element, all ? `${some(plural(all, 'group'))}: ${first.join(', ')}${all > first.length ? ', …' : ''}${causes}` : all === 0 ? none : 'Unknown.');
       },
     };
   };
@@ -240,7 +241,7 @@ function clusterSection() {
       card('Busiest groups of all hosts', table('busiest', ['Group', 'Host', 'Sent'], 'All groups are idle.', busiestRows)),
       card('Stopped groups, and groups at risk',
         groups('stopped', 'stopped', 'bad', some => `${some} stopped without a quorum`, 'Every group has a quorum.'),
-        groups('at-risk', 'atRisk', 'warn', some => `One more failure would stop ${some}`, 'No running group would stop if one more host failed.')))),
+        groups('at-risk', 'atRisk', 'warn', some => `One more failure would stop ${some}`, 'No running group would stop if one more host or zone failed.')))),
     only(view => view.isHost, card('Moves of replicas', moveCounts, table('moves', ['Group', 'State', 'From', 'To', 'Cause', 'Obstacle'], '', moveRows))));
 }
 

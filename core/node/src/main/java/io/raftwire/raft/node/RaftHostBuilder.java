@@ -46,6 +46,7 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
   private MultiplexTransport.@Nullable Factory transport;
   private int replicas = 3;
   private String zone = "";
+  private int priority = 1;
   private boolean balanceReplicas = true;
   private Duration deadHostTimeout = Duration.ofMinutes(10);
   private int maxConcurrentSnapshots = 4;
@@ -114,6 +115,21 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
   }
 
   /**
+   * Sets this host's preference as a leader, 0 to 1,000,000. Default 1. For example, give 2 to the
+   * hosts of the zone that is closest to the clients.
+   *
+   * <p>Each group is led by the caught-up voter whose host has the highest priority, unless that
+   * host is slow or has cut links. The leaderships are balanced among hosts of equal priority.
+   * Unlike a {@linkplain RaftNodeBuilder#priority node} with 0, a host with 0 leads and serves
+   * until a better one can take over. The priority moves no replica.
+   */
+  public RaftHostBuilder<C, R, S> priority(int priority) {
+    check(priority >= 0 && priority <= 1_000_000, "priority", priority, "0 to 1,000,000");
+    this.priority = priority;
+    return this;
+  }
+
+  /**
    * Sets whether replicas move until the hosts' numbers differ by at most one, as far as the zones
    * allow. Default true. Without it, replicas still leave dead hosts and crowded zones. The setting
    * of the catalog's leader counts, so give all hosts the same.
@@ -127,7 +143,8 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
    * Sets for how long a host may be down before its replicas are rebuilt on other hosts. Default 10
    * minutes; choose more than a restart takes. Time without a leader of the catalog does not count.
    * The setting of that leader counts, so give all hosts the same. The down times of a host add up
-   * until it has run for 30 election timeouts, or for this time if that is less.
+   * until it has run for as long as it was down and for 30 election timeouts, or else for this
+   * time.
    *
    * @param timeout positive; it starts once all hosts have missed the reports for an election
    *     timeout
@@ -214,7 +231,8 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
             defaultType,
             types,
             initialMembers,
-            new PlacementDriver.Settings(replicas, zone, balanceReplicas, deadHostTimeout))
+            new PlacementDriver.Settings(
+                replicas, zone, priority, balanceReplicas, deadHostTimeout))
         .ofType(defaultType);
   }
 }

@@ -371,9 +371,14 @@ public final class AdminTool {
     Terminal.Progress progress = terminal.progress("copying", "");
     try (progress) {
       BackupInfo info = RaftFiles.restore(file, directory);
+      String link =
+          Files.isSymbolicLink(directory.resolve("raft.backup"))
+              ? " The backup is too large for a copy there, so keep it at %s until the member is ready."
+                  .formatted(file.toRealPath())
+              : "";
       terminal.done(
-          "%s has the backup (%s). Start its member. Do not restore the others: they join it with empty directories."
-              .formatted(directory, content(info)),
+          "%s has the backup (%s).%s Start its member. Do not restore the others: they join it with empty directories."
+              .formatted(directory, content(info), link),
           Reports.backup(file, info));
     }
   }

@@ -196,6 +196,11 @@ final class Verdict {
           "the cluster that a force has ended still responds to %s at %s; stop those members"
               .formatted(name, own.endedPeers()));
     }
+    if (own.initialMembersRemoved()) {
+      problems.add(
+          "all initial members of %s were removed, so it could not join with an empty directory; restart it with current ones"
+              .formatted(name));
+    }
     if (own.wrongClockMillis().isPresent()) {
       problems.add(
           "the clock of %s differs from its peers' by %s ms"

@@ -30,7 +30,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Each letter is a member: ready (r), down (d), not ready (n), a ready learner (l), being removed
  * (x), with a wrong clock (w) or a time that is ahead (t), in contact with an ended cluster (e), or
- * ready without its replica of group 7 (g) or of the catalog (c). One with a newer version is v.
+ * ready without its replica of group 7 (g) or of the catalog (c). One with a newer version is v,
+ * and one whose initial members were removed is i.
  */
 class VerdictTest {
 
@@ -53,6 +54,7 @@ class VerdictTest {
           rrw   | true  | the clock of member 3 differs from its peers' by -5000 ms
           rrt   | true  | the replicated time on member 3 is 5000 ms ahead; once the clocks are right, run reset-time
           rre   | true  | the cluster that a force has ended still responds to member 3 at [http://old:1]; stop those members
+          rri   | true  | all initial members of member 3 were removed, so it could not join with an empty directory; restart it with current ones
           rrl   | true  | it is at risk: 2 of 2 voters respond, and one more failure would stop it
           rrrrd | true  | it lacks a replica: 4 of 5 voters respond / member 5 is down, or does not respond at http://h5:1
           nnn   | false | it has no leader: 3 of 3 voters respond / member 1 is not ready: lagging / member 2 is not ready: lagging / member 3 is not ready: lagging
@@ -228,7 +230,8 @@ class VerdictTest {
             state == 'x',
             state == 'w' ? OptionalLong.of(-5000) : OptionalLong.empty(),
             state == 't' ? OptionalLong.of(5000) : OptionalLong.empty(),
-            state == 'e' ? List.of(PeerUrls.of("http://old:1")) : List.of());
+            state == 'e' ? List.of(PeerUrls.of("http://old:1")) : List.of(),
+            state == 'i');
     MemberRole role = state == 'l' ? MemberRole.LEARNER : MemberRole.FOLLOWER;
     return new MemberDetail(
         MemberId.of(id),

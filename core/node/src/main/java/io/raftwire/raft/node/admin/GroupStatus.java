@@ -77,6 +77,8 @@ public record GroupStatus(
    * @param timeAheadMillis by how much the replicated time, on a host that of any group, is ahead
    *     of the clocks of a majority, if that exceeds a second; see {@link RaftAdmin#resetTime}
    * @param endedPeers the URLs at which members of a cluster that a force has ended still respond
+   * @param initialMembersRemoved whether all initial members in its settings were removed, so that
+   *     it could not join again with an empty directory
    */
   public record OwnState(
       boolean ready,
@@ -87,7 +89,8 @@ public record GroupStatus(
       boolean draining,
       OptionalLong wrongClockMillis,
       OptionalLong timeAheadMillis,
-      List<PeerUrls> endedPeers) {
+      List<PeerUrls> endedPeers,
+      boolean initialMembersRemoved) {
 
     /** Copies the lists. */
     public OwnState {

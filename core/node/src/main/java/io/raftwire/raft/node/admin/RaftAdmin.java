@@ -643,7 +643,8 @@ public final class RaftAdmin {
             report.hasTimeAheadMillis()
                 ? OptionalLong.of(report.getTimeAheadMillis())
                 : OptionalLong.empty(),
-            report.getEndedPeersList().stream().map(PeerUrls::parse).toList()));
+            report.getEndedPeersList().stream().map(PeerUrls::parse).toList(),
+            report.getInitialMembersRemoved()));
   }
 
   private static GroupStatus toStatus(GroupReport report) {

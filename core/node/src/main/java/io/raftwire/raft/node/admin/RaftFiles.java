@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.internal.DurableFiles;
+import io.raftwire.internal.FreeSpace;
 import io.raftwire.raft.ConfChanges;
 import io.raftwire.raft.node.BackupInfo;
 import io.raftwire.raft.node.DurableStateMachine;
@@ -44,6 +45,7 @@ import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
@@ -248,7 +250,9 @@ public final class RaftFiles {
    * next start, the node or host founds a new cluster from it. Do this for one member; the others
    * join with empty directories.
    *
-   * <p>Snapshots wait in the file {@code raft.backup} until then. An {@linkplain #backup archive}
+   * <p>Snapshots wait in the file {@code raft.backup} until then. <b>If the backup is larger than a
+   * quarter of the free space, that file is a symbolic link to it,</b> and the backup must stay at
+   * its path, readable for the member, until the member is ready. An {@linkplain #backup archive}
    * is extracted, and its member keeps its id. Either waits while another initial member belongs to
    * a cluster. Unlike a {@linkplain #forceNewCluster force}, a restore stops no former member.
    *
@@ -261,6 +265,13 @@ public final class RaftFiles {
           "backup: " + backup + " (expected: an existing file, and then the directory)");
     } else if (Files.exists(directory) && !Files.isDirectory(directory)) {
       throw new IOException("directory: " + directory + " (expected: a directory, not a file)");
+    }
+    // A link would otherwise replace the only copy of the backup.
+    Path placed = directory.resolve(DataDirectory.BACKUP);
+    if (Files.isRegularFile(placed, LinkOption.NOFOLLOW_LINKS)
+        && Files.isSameFile(backup, placed)) {
+      throw new IOException(
+          "backup: " + backup + " (expected: another file; this one is in place)");
     }
     BackupInfo snapshots = DirectoryArchive.isOne(backup) ? null : BackupInfo.verify(backup);
     DurableFiles.createDirectories(directory);
@@ -288,17 +299,29 @@ public final class RaftFiles {
       }
       Path temporary = directory.resolve(DataDirectory.BACKUP + ".tmp");
       Files.deleteIfExists(temporary);
-      try (FileChannel copy =
-          DurableFiles.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-        Files.copy(backup, Channels.newOutputStream(copy));
-        copy.force(true);
-        BackupInfo.verify(temporary);
-        DurableFiles.rename(temporary, directory.resolve(DataDirectory.BACKUP));
+      try {
+        copyOrLink(backup, temporary);
+        DurableFiles.rename(temporary, placed);
       } finally {
         Files.deleteIfExists(temporary);
       }
     }
     return snapshots;
+  }
+
+  // The groups of all hosts may exceed one volume, on which a copy would take the replicas' space.
+  private static void copyOrLink(Path backup, Path target) throws IOException {
+    FreeSpace.Measurement volume = FreeSpace.measure(Objects.requireNonNull(target.getParent()));
+    if (volume.totalBytes() > 0 && Files.size(backup) > volume.freeBytes() / 4) {
+      Files.createSymbolicLink(target, backup.toRealPath());
+      return;
+    }
+    try (FileChannel copy =
+        DurableFiles.open(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+      Files.copy(backup, Channels.newOutputStream(copy));
+      copy.force(true);
+    }
+    BackupInfo.verify(target);
   }
 
   /**
@@ -503,7 +526,7 @@ public final class RaftFiles {
                     : one.id()),
         groups.stream().filter(one -> one.group() == Catalog.GROUP).findAny(),
         groups.stream().filter(one -> one.group() != Catalog.GROUP).toList(),
-        Files.exists(directory.resolve(DataDirectory.BACKUP)),
+        Files.exists(directory.resolve(DataDirectory.BACKUP), LinkOption.NOFOLLOW_LINKS),
         reader.log().groups().stream()
             .anyMatch(
                 group ->

@@ -56,6 +56,7 @@ import io.raftwire.raft.node.internal.support.OwnId;
 import io.raftwire.raft.node.internal.support.Termination;
 import io.raftwire.raft.node.internal.transport.HostRouter;
 import io.raftwire.raft.node.spi.Environment;
+import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -108,6 +109,7 @@ public final class DefaultRaftHost implements Host.Groups {
   private final LeaderBalancer balancer;
   private final GroupAccess access;
   private final HostBackup backups;
+  private final HostRestore restores;
   private final Function<ByteString, Flux<ByteString>> controlHandler;
   private final Scheduler timers;
   private final Forcing forcing;
@@ -133,6 +135,7 @@ public final class DefaultRaftHost implements Host.Groups {
     reconciler = new Reconciler(host, store, groups, placement.replicas());
     catalog = reconciler.catalog;
     driver = new PlacementDriver(host, reconciler, placement);
+    restores = new HostRestore(host, store, groups, reconciler, driver);
     balancer = host.newBalancer();
     timers = config.environment().scheduler(Environment.Pool.RAFT);
     backups =
@@ -167,6 +170,7 @@ public final class DefaultRaftHost implements Host.Groups {
             () -> {
               Arguments.check(
                   !store.hasPlaced()
+                      || reconciler.isOpen()
                       || MembershipService.parse(request).getOperation().getKind()
                           != Operation.Kind.JOIN,
                   "control request",
@@ -277,15 +281,13 @@ public final class DefaultRaftHost implements Host.Groups {
       return;
     }
     log.info("{}: opened {} with {} groups", config, config.directory(), store.groups().size());
-    reconciler.start(node);
+    reconciler.start(node, restores.placed());
     driver.start();
     config.recorder().zones(driver::zones);
     config.recorder().moves(driver::moves);
     config.recorder().groupsAtRisk(this::groupsAtRisk);
     config.recorder().groupsStopped(() -> groupsThatAre(GroupHealth.STOPPED));
-    if (config.balanceLeaders()) {
-      balancer.start();
-    }
+    balancer.start();
   }
 
   @Override
@@ -546,10 +548,10 @@ public final class DefaultRaftHost implements Host.Groups {
     return members.stream().map(GroupRecords::hostOf).collect(Collectors.toSet());
   }
 
-  private List<Long> groupsAtRisk() {
+  private List<HostRecorder.Risk> groupsAtRisk() {
     return allPlacements().entrySet().stream()
         .filter(group -> group.getValue().isAtRisk())
-        .map(Map.Entry::getKey)
+        .map(group -> new HostRecorder.Risk(group.getKey(), group.getValue().fatalFailure()))
         .toList();
   }
 
@@ -576,7 +578,9 @@ public final class DefaultRaftHost implements Host.Groups {
     @Override
     public boolean knows(long group) {
       GroupRecord known = catalog.group(group);
-      return known != null ? known.getClusterId() != 0 : groups.running(group) != null;
+      return known != null
+          ? known.getClusterId() != 0 || known.getRestoring()
+          : groups.running(group) != null;
     }
 
     @Override
@@ -718,14 +722,14 @@ public final class DefaultRaftHost implements Host.Groups {
     @Override
     public Mono<RaftNode<D, T, M>> restoreGroup(long group, Path backup) {
       Objects.requireNonNull(backup, "backup");
-      return refound(group, () -> reconciler.restore(group, backup));
+      return refound(group, () -> restores.one(group, backup));
     }
 
     @Override
     public Mono<Set<Long>> restoreGroups(Path backup) {
       Objects.requireNonNull(backup, "backup");
       return operate(
-          0, () -> host.onIoThread(() -> Restore.open(backup)).flatMap(reconciler::restoreLacking));
+          0, () -> host.onIoThread(() -> Restore.open(backup)).flatMap(restores::lacking));
     }
 
     @Override

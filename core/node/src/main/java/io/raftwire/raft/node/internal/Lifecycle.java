@@ -121,6 +121,7 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
                 shared.memory().sessions(),
                 shared.memory().requestIds(),
                 shared.remoteLines()),
+            groups.pace(),
             spec.clusterMode().hasSessions(),
             spec.machine(),
             spec.codecs().commands(),
@@ -201,7 +202,13 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
   }
 
   ManagedReplica managed() {
-    return new ManagedReplica(node, raft, control, this::snapshots, () -> toCaller(foundCluster()));
+    return new ManagedReplica(
+        node,
+        spec.origin().initialMembers(),
+        raft,
+        control,
+        this::snapshots,
+        () -> toCaller(foundCluster()));
   }
 
   /** Returns the id of the replica's cluster, or 0 before it belongs to one. */

@@ -23,6 +23,7 @@ import io.raftwire.raft.node.internal.proto.MemberReport;
 import io.raftwire.raft.node.internal.proto.Operation;
 import io.raftwire.raft.node.internal.support.HostConfig;
 import io.raftwire.raft.node.spi.Environment;
+import io.raftwire.raft.storage.snapshot.BackupFile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,6 +37,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +63,7 @@ public final class PlacementDriver implements Ticker.Target {
 
   /** The settings of the same names in {@link io.raftwire.raft.node.RaftHostBuilder}. */
   public record Settings(
-      int replicas, String zone, boolean balanceReplicas, Duration deadHostTimeout) {}
+      int replicas, String zone, int priority, boolean balanceReplicas, Duration deadHostTimeout) {}
 
   private final Host host;
   private final HostConfig config;
@@ -79,6 +81,8 @@ public final class PlacementDriver implements Ticker.Target {
   private final Map<Long, List<MemberId>> creating = new LinkedHashMap<>();
   private final Map<MemberId, Integer> promised = new HashMap<>();
 
+  private volatile @Nullable Move blockedRestore;
+
   // Accessed on the worker.
   private long plannedIndex;
   private long plannedNanos;
@@ -91,7 +95,7 @@ public final class PlacementDriver implements Ticker.Target {
     this.catalog = reconciler.catalog;
     this.settings = settings;
     this.lines = new LogLimiter(20, LogLimiter.INTERVAL, config.environment()::nanoTime);
-    monitor.setZone(settings.zone());
+    monitor.setPlace(settings.zone(), settings.priority());
   }
 
   void start() {
@@ -144,20 +148,24 @@ public final class PlacementDriver implements Ticker.Target {
       return history.isDead(settings.deadHostTimeout()) ? State.DEAD : State.DOWN;
     } else if (report.getShortOfSpace()) {
       return State.SHORT_OF_SPACE;
+    } else if (report.getAwaitsSpace()) {
+      return State.RESTORING;
     }
-    return history.isSuspect(settings.deadHostTimeout()) ? State.SUSPECT : State.LIVE;
+    return history.isSuspect(settings.deadHostTimeout(), minSteady()) ? State.SUSPECT : State.LIVE;
+  }
+
+  private Duration minSteady() {
+    return config.electionTimeout().multipliedBy(STEADY_TIME);
   }
 
   private void updateHistories(NodeStatus status) {
     Duration timeout = settings.deadHostTimeout();
-    Duration steady =
-        Collections.min(List.of(timeout, config.electionTimeout().multipliedBy(STEADY_TIME)));
     Set<MemberId> listed = catalog.hosts().keySet();
     histories.keySet().retainAll(listed);
     for (MemberId id : listed) {
       HostHistory before = histories.getOrDefault(id, HostHistory.STEADY);
       if (catalog.host(id) != null && !monitor.isDown(id)) {
-        histories.put(id, before.up(config.heartbeatInterval(), steady));
+        histories.put(id, before.up(config.heartbeatInterval(), minSteady(), timeout));
       } else if (status.ready()) {
         // To a host that is cut off, and so is not ready, all others seem to be down.
         HostHistory now = before.down(config.heartbeatInterval());
@@ -176,7 +184,26 @@ public final class PlacementDriver implements Ticker.Target {
   // ---- decisions
 
   List<Move> moves() {
-    return List.copyOf(plan().moves());
+    return Stream.concat(Stream.ofNullable(blockedRestore), plan().moves().stream()).toList();
+  }
+
+  /** Returns how many of a backup's groups this host may restore now. */
+  Planner.Admission admit(List<BackupFile.Section> sections) {
+    List<Long> sizes = sections.stream().map(BackupFile.Section::length).toList();
+    return Planner.admit(catalog.groups(), monitor::groupBytes, facts(), config.id(), sizes);
+  }
+
+  /** Lists the restore that waits among the moves, and asks the planner for space; null ends it. */
+  void setRestoreObstacle(@Nullable Move blocked) {
+    blockedRestore = blocked;
+    monitor.setAwaitsSpace(blocked != null);
+    if (blocked != null) {
+      lines.info(
+          log,
+          "{}: waiting to restore group {} until replicas have moved to other hosts, or the volume has grown",
+          config,
+          blocked.group());
+    }
   }
 
   private Planner.Plan plan() {

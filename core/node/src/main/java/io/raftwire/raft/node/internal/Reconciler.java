@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
@@ -12,7 +14,6 @@ import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.GroupHealth;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftHost;
-import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.internal.admin.Forcing;
 import io.raftwire.raft.node.internal.host.Ticker;
 import io.raftwire.raft.node.internal.placement.Catalog;
@@ -20,6 +21,7 @@ import io.raftwire.raft.node.internal.placement.GroupRecords;
 import io.raftwire.raft.node.internal.placement.HostReadiness;
 import io.raftwire.raft.node.internal.placement.HostReadiness.Phase;
 import io.raftwire.raft.node.internal.placement.HostReadiness.Place;
+import io.raftwire.raft.node.internal.placement.ReplicaStep;
 import io.raftwire.raft.node.internal.proto.CatalogCommand;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.MemberRecord;
@@ -30,13 +32,11 @@ import io.raftwire.raft.node.internal.support.Arguments;
 import io.raftwire.raft.node.internal.support.HostConfig;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.storage.identity.Identity;
-import io.raftwire.raft.storage.snapshot.BackupFile;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -55,8 +55,8 @@ import reactor.util.retry.Retry;
 
 /**
  * Makes a host follow the {@link Catalog}. It creates and deletes this host's replicas, and changes
- * the members of the groups that this host leads. Each step is derived from the current state, so a
- * crash or a newer change loses nothing. No running group waits for it.
+ * the members of the groups that this host leads. Each {@link ReplicaStep} is derived from the
+ * current state, so a crash or a newer change loses nothing. No running group waits for it.
  *
  * <p>Methods may be called from any thread. The first Raft worker runs the ticks.
  */
@@ -65,6 +65,9 @@ final class Reconciler implements Ticker.Target {
   private static final Logger log = LoggerFactory.getLogger(RaftHost.class);
 
   private static final int MAX_CHANGES = 128;
+
+  // A change that times out this often in a row, without progress, is reported to the planner.
+  private static final int MAX_TIMEOUTS = 3;
 
   /** A leader's work on one version of a group. */
   private record Change(long version, Disposable work) {}
@@ -78,15 +81,17 @@ final class Reconciler implements Ticker.Target {
   private final int replicas;
   private final Scheduler worker;
   private final LogLimiter warnings;
-  private final Sinks.Empty<Void> restored = Sinks.empty();
+  private final Sinks.Empty<Void> opened = Sinks.empty();
   private final Disposable.Swap catchingUp = Disposables.swap();
   private final Disposable.Composite subscriptions = Disposables.composite(catchingUp);
   private volatile @Nullable DefaultRaftNode<CatalogCommand, ByteString, Catalog> node;
   // A restart replays old states of the catalog, on which this host must not act.
   private volatile boolean caughtUp;
+  private volatile boolean isOpen;
   // The groups whose places this host has yet to take after its start. Only a tick removes any.
   private final Set<Long> awaited = new ConcurrentSkipListSet<>();
   private volatile boolean knowsPlaces;
+  private volatile Mono<Void> restore = Mono.empty();
 
   // Accessed on the worker.
   private final Map<Long, Change> changes = new TreeMap<>();
@@ -106,8 +111,13 @@ final class Reconciler implements Ticker.Target {
 
   // ---- the catalog
 
-  /** Starts to follow the catalog, once its started node has caught up as a voter. */
-  void start(DefaultRaftNode<CatalogCommand, ByteString, Catalog> started) {
+  /**
+   * Starts to follow the catalog, once its started node has caught up as a voter.
+   *
+   * @param restore restores the backup with which this host was founded, if there is one
+   */
+  void start(DefaultRaftNode<CatalogCommand, ByteString, Catalog> started, Mono<Void> restore) {
+    this.restore = restore;
     attach(started);
     subscriptions.add(host.tick(this));
   }
@@ -131,9 +141,19 @@ final class Reconciler implements Ticker.Target {
             .onErrorComplete(RequestException.class)
             .repeatWhenEmpty(attempts -> attempts.delayElements(config.heartbeatInterval(), worker))
             .doOnNext(self -> followAll())
-            .then(Mono.defer(this::restorePlaced))
+            .then(restore)
             .doOnSuccess(done -> awaitPlaces())
-            .subscribe(null, this::failed, restored::tryEmitEmpty));
+            .subscribe(null, this::failed, this::open));
+  }
+
+  /** Lets operations and new hosts in, since the catalog knows all groups of a restored backup. */
+  void open() {
+    isOpen = true;
+    opened.tryEmitEmpty();
+  }
+
+  boolean isOpen() {
+    return isOpen;
   }
 
   private void failed(Throwable cause) {
@@ -179,7 +199,7 @@ final class Reconciler implements Ticker.Target {
     String problem =
         config + " does not vote in a cluster of hosts with a leader; its log says why";
     return Mono.firstWithSignal(
-            restored.asMono(),
+            opened.asMono(),
             host.onTermination().onErrorComplete().then(Mono.error(host::notRunning)))
         .timeout(
             config.requestTimeout(),
@@ -233,7 +253,7 @@ final class Reconciler implements Ticker.Target {
   }
 
   private Place place(long id) {
-    GroupRecord group = Objects.requireNonNull(catalog.group(id));
+    GroupRecord group = requireNonNull(catalog.group(id));
     return HostReadiness.place(group, health(group), config.id(), groups.isReady(id));
   }
 
@@ -276,7 +296,7 @@ final class Reconciler implements Ticker.Target {
     }
   }
 
-  private Retry untilStopped() {
+  Retry untilStopped() {
     return Retry.fixedDelay(Long.MAX_VALUE, config.electionTimeout())
         .scheduler(worker)
         .filter(
@@ -287,97 +307,62 @@ final class Reconciler implements Ticker.Target {
 
   /** Creates or deletes a group's replica, as the catalog says. Only within {@code serially}. */
   Mono<Void> follow(long group) {
-    Identity stored = store.identity(group);
-    GroupRecord wanted = catalog.group(group);
-    if (stored != null && !store.isRegistered(group)) {
-      return register(group, stored);
-    } else if (wanted == null) {
-      return Mono.empty();
-    } else if (stored != null
-        && GroupRecords.forces(wanted, stored.cluster().value(), stored.member())) {
-      return groups
-          .stop(group)
-          .then(store.force(group, ClusterId.of(wanted.getClusterId())))
-          .then(Mono.defer(() -> follow(group)));
-    } else if (stored != null) {
-      return has(wanted, stored) ? Mono.empty() : remove(wanted, stored);
-    }
-    return create(wanted);
+    return follow(group, false);
   }
 
-  /** Removes a replica. One that a force has ended may have writes that no other one has. */
-  private Mono<Void> remove(GroupRecord wanted, Identity replica) {
-    long group = wanted.getGroup();
-    boolean ended = wanted.getReplaces() != 0 && wanted.getClusterId() != replica.cluster().value();
-    config.environment().probe("REPLICA_SET_ASIDE", ended);
+  private Mono<Void> follow(long group, boolean asked) {
+    GroupRecord wanted = catalog.group(group);
+    ReplicaStep step =
+        ReplicaStep.of(config.id(), wanted, store.replica(group), store.tombstone(group), asked);
+    Mono<Void> again = Mono.defer(() -> follow(group));
+    config.environment().probe("REPLICA_SET_ASIDE", step == ReplicaStep.SET_ASIDE);
+    return switch (step) {
+      case NONE -> Mono.empty();
+      case CREATE ->
+          store
+              .create(requireNonNull(wanted), ReplicaStep.memberOn(wanted, config.id()))
+              .then(Mono.defer(() -> groups.start(group, true)))
+              .then();
+      case ADOPT -> adopt(group, wanted).then(Mono.defer(() -> follow(group, true)));
+      case REGISTER ->
+          store.markRegistered(group).then(Mono.defer(() -> groups.start(group, false))).then();
+      case FORCE ->
+          groups
+              .stop(group)
+              .then(store.force(group, ClusterId.of(requireNonNull(wanted).getClusterId())))
+              .then(again);
+      case REMOVE -> groups.remove(group).then(again);
+      case SET_ASIDE -> setAside(group).then(Mono.defer(() -> groups.remove(group))).then(again);
+    };
+  }
+
+  private Mono<Path> setAside(long group) {
     return groups
         .stop(group)
-        .then(Mono.defer(() -> ended ? store.setAside(group) : Mono.empty()))
+        .then(Mono.defer(() -> store.setAside(group)))
         .doOnNext(
             aside ->
                 log.warn(
                     "{}: a force has ended this replica of group {}; its data is set aside in {} (see \"Lost hosts\" in the operations guide)",
                     config,
                     group,
-                    aside))
-        .then(Mono.defer(() -> groups.remove(group)))
-        .then(Mono.defer(() -> follow(group)));
+                    aside));
   }
 
-  /** Returns the member that a group has on this host, or the id 0. */
-  private MemberId ownMember(GroupRecord group) {
-    // A founder may be leaving before it has ever started, and only it can elect the first leader.
-    return MemberId.of(
-        GroupRecords.members(group)
-            .filter(id -> GroupRecords.hostOf(id).equals(config.id()))
-            .findAny()
-            .orElse(0L));
+  private boolean isMember(long group) {
+    ReplicaStep.Stored replica = store.replica(group);
+    return replica != null && replica.isIn(catalog.group(group));
   }
 
-  private Mono<Void> create(GroupRecord wanted) {
-    long group = wanted.getGroup();
-    MemberId member = ownMember(wanted);
-    return store.isUnused(group, member)
-        ? store.create(wanted, member).then(Mono.defer(() -> groups.start(group, true))).then()
-        : Mono.empty();
-  }
-
-  private static boolean has(@Nullable GroupRecord group, Identity replica) {
-    return group != null
-        && group.getClusterId() == replica.cluster().value()
-        && GroupRecords.members(group).anyMatch(member -> member == replica.member().value());
-  }
-
-  /**
-   * Enters a forced or restored replica into the catalog, and starts it only if that accepts it.
-   */
-  private Mono<Void> register(long group, Identity replica) {
+  private Mono<GroupRecord> adopt(long group, @Nullable GroupRecord before) {
+    Identity replica = requireNonNull(store.identity(group));
     long replaces = LocalIdentity.stored(replica).getReplaces();
-    GroupRecord before = catalog.group(group);
-    boolean recorded = has(before, replica);
     // The whole host was forced before this replica had followed an earlier force of its group.
     long ended =
         before != null && replaces != 0 && before.getReplaces() == replaces
             ? before.getClusterId()
             : replaces;
-    return (recorded
-            ? Mono.justOrEmpty(before)
-            : adopt(group, replica.member(), replica.cluster().value(), ended))
-        .flatMap(
-            wanted -> {
-              if (has(wanted, replica)) {
-                return store
-                    .markRegistered(group)
-                    .then(Mono.defer(() -> groups.start(group, false)))
-                    .then();
-              }
-              // A restored replica has never run. Its tombstone would bar the member that a
-              // concurrent creation has put here with the same id, so that member replaces it
-              // directly. The log would refuse that for any other id.
-              return replaces == 0 && ownMember(wanted).equals(replica.member())
-                  ? create(wanted)
-                  : remove(wanted, replica);
-            });
+    return adopt(group, replica.member(), replica.cluster().value(), ended);
   }
 
   /** Asks the catalog to make a member the only one of a new cluster, and emits the group. */
@@ -398,31 +383,9 @@ final class Reconciler implements Ticker.Target {
         .then(Mono.fromSupplier(() -> catalog.group(group)));
   }
 
-  private static RaftwireException preceded(long group) {
+  static RaftwireException preceded(long group) {
     return new RaftwireException(
         "group %d was created, forced or restored on another host first".formatted(group));
-  }
-
-  /** Founds a group that does not exist from a backup. Only within {@code serially}. */
-  Mono<Void> restore(long group, Path backup) {
-    // This may complete an earlier restore that has failed, whose replica must not be overwritten.
-    return follow(group)
-        .then(
-            Mono.defer(
-                () -> {
-                  GroupRecord existing = catalog.group(group);
-                  Arguments.check(
-                      existing == null || existing.getClusterId() == 0,
-                      "group",
-                      group,
-                      "one that was never created, or was deleted");
-                  return store.restore(group, backup);
-                }))
-        .then(Mono.fromSupplier(() -> store.identity(group)))
-        .delayUntil(restored -> follow(group))
-        .flatMap(
-            restored ->
-                has(catalog.group(group), restored) ? Mono.empty() : Mono.error(preceded(group)));
   }
 
   /**
@@ -440,7 +403,7 @@ final class Reconciler implements Ticker.Target {
                   Identity stored = store.identity(group);
                   Arguments.check(
                       stored != null, "group", group, "one that has a replica on " + config);
-                  ClusterId current = Objects.requireNonNull(stored).cluster();
+                  ClusterId current = requireNonNull(stored).cluster();
                   Arguments.check(
                       current.equals(ended),
                       "cluster id",
@@ -448,7 +411,7 @@ final class Reconciler implements Ticker.Target {
                       current + ", that of group " + group);
                   Mono<?> restart = Mono.defer(() -> groups.start(group, false)).onErrorComplete();
                   return forcing
-                      .refuseBesideMajority(Objects.requireNonNull(catalog.group(group)))
+                      .refuseBesideMajority(requireNonNull(catalog.group(group)))
                       .then(
                           groups
                               .stop(group)
@@ -466,68 +429,6 @@ final class Reconciler implements Ticker.Target {
   // The catalog has recorded the force, so the caller must not conclude that nothing has happened.
   private static RequestException indeterminate(RequestException e) {
     return new RequestException(e.reason(), true, String.valueOf(e.getMessage()), e);
-  }
-
-  /** Founds the groups of a backup that the catalog lacks, and emits them. */
-  Mono<Set<Long>> restoreLacking(BackupFile backup) {
-    return read()
-        .thenMany(Flux.fromIterable(backup.sections()))
-        .map(BackupFile.Section::group)
-        .filter(catalog::lacks)
-        .flatMap(
-            group -> groups.serially(group, () -> restoreLacking(group, backup.path())), Host.PACE)
-        .<Set<Long>>collect(TreeSet::new, Set::add)
-        .delayUntil(restored -> omitOthers(backup));
-  }
-
-  // Following the catalog completes a restore that an earlier call has begun.
-  private Mono<Long> restoreLacking(long group, Path backup) {
-    return follow(group)
-        .then(Mono.just(group))
-        .filter(catalog::lacks)
-        .delayUntil(lacking -> restore(group, backup));
-  }
-
-  // The file stays until all of its groups have started, so that a start after a crash continues.
-  private Mono<Void> restorePlaced() {
-    return store.foundingBackup().flatMap(this::restoreAll).then(Mono.defer(store::deletePlaced));
-  }
-
-  private Mono<Void> restoreAll(BackupFile backup) {
-    log.info("{}: restoring {} groups from {}", config, backup.sections().size(), backup.path());
-    if (!backup.omitted().isEmpty()) {
-      log.warn(
-          "{}: the backup omits {} groups, which must be restored from another one, or deleted; the first are {}",
-          config,
-          backup.omitted().size(),
-          backup.omitted().stream().limit(20).toList());
-    }
-    return Flux.fromIterable(backup.sections())
-        .map(BackupFile.Section::group)
-        .flatMap(
-            group -> groups.serially(group, () -> restorePlaced(group)).retryWhen(untilStopped()),
-            Host.PACE)
-        .then(omitOthers(backup).retryWhen(untilStopped()));
-  }
-
-  // An application that creates its groups at each start would otherwise create these empty.
-  private Mono<Void> omitOthers(BackupFile backup) {
-    return omit(backup.omitted(), false).then(omit(backup.deleted(), true));
-  }
-
-  private Mono<Void> omit(List<Long> ids, boolean deleted) {
-    CatalogCommand omit =
-        CatalogCommand.newBuilder().setKind(CatalogCommand.Kind.OMIT).setDeleted(deleted).build();
-    return Flux.fromIterable(ids)
-        .filter(group -> catalog.group(group) == null)
-        .map(group -> omit.toBuilder().setGroup(group).build())
-        .flatMap(command -> node().propose(command).retryWhen(node().whileOverloaded()), Host.PACE)
-        .then();
-  }
-
-  private Mono<RaftNode<?, ?, ?>> restorePlaced(long group) {
-    return (store.isRestored(group) ? follow(group) : restore(group, store.placedBackup()))
-        .then(Mono.defer(() -> groups.start(group, false)));
   }
 
   // ---- the groups that this host leads
@@ -555,7 +456,7 @@ final class Reconciler implements Ticker.Target {
   }
 
   private long version(long group) {
-    return Objects.requireNonNull(catalog.group(group)).getVersion();
+    return requireNonNull(catalog.group(group)).getVersion();
   }
 
   private @Nullable Lifecycle<?, ?> leader(long group) {
@@ -575,11 +476,11 @@ final class Reconciler implements Ticker.Target {
     Disposable work =
         node()
             .read(now -> version(group) == version ? operation(group) : null)
-            .filter(
-                current -> has(catalog.group(group), Objects.requireNonNull(store.identity(group))))
+            .filter(current -> isMember(group))
             .flatMap(operation -> place(leader, operation, term))
+            .doOnNext(result -> notChanged(group, result.getObstacle()))
             .flatMap(result -> node().propose(result.setGroup(group).setVersion(version).build()))
-            .subscribe(null, cause -> notChanged(group, cause));
+            .subscribe(null, cause -> notChanged(group, String.valueOf(cause.getMessage())));
     changes.put(group, new Change(version, work));
   }
 
@@ -593,14 +494,38 @@ final class Reconciler implements Ticker.Target {
         return Mono.just(result.setKind(CatalogCommand.Kind.RENEW).setMember(wanted.getId()));
       }
     }
-    return leader
-        .control
-        .runAsLeader(operation, term)
-        .thenReturn(result.setKind(CatalogCommand.Kind.SETTLE));
+    return Mono.defer(() -> leader.control.runAsLeader(operation, term))
+        .retryWhen(
+            Retry.max(MAX_TIMEOUTS - 1)
+                .filter(Reconciler::isTimeout)
+                .onRetryExhaustedThrow((spec, last) -> last.failure()))
+        .thenReturn(result.setKind(CatalogCommand.Kind.SETTLE))
+        .onErrorResume(Reconciler::isTimeout, timeout -> stall(leader, operation, timeout));
+  }
+
+  private static boolean isTimeout(Throwable cause) {
+    return cause instanceof RequestException failure
+        && failure.reason() == RequestException.Reason.TIMEOUT;
+  }
+
+  /** Emits the command that names the learner for which a change waits, or else fails. */
+  private static Mono<CatalogCommand.Builder> stall(
+      Lifecycle<?, ?> leader, Operation operation, Throwable timeout) {
+    List<MemberId> learners = leader.raft.status().members().learners();
+    return Flux.fromIterable(operation.getMembersList())
+        .filter(member -> learners.contains(MemberId.of(member.getId())))
+        .next()
+        .map(
+            member ->
+                CatalogCommand.newBuilder()
+                    .setKind(CatalogCommand.Kind.STALL)
+                    .setMember(member.getId())
+                    .setObstacle(String.valueOf(timeout.getMessage())))
+        .switchIfEmpty(Mono.error(timeout));
   }
 
   private Operation operation(long group) {
-    GroupRecord wanted = Objects.requireNonNull(catalog.group(group));
+    GroupRecord wanted = requireNonNull(catalog.group(group));
     return Operation.newBuilder()
         .setKind(Operation.Kind.PLACE)
         .addAllMembers(catalog.target(wanted))
@@ -608,10 +533,9 @@ final class Reconciler implements Ticker.Target {
         .build();
   }
 
-  private void notChanged(long group, Throwable cause) {
-    if (leader(group) != null && !host.running.isStopping()) {
-      warnings.warn(
-          log, "{}: group {} has yet to reach its hosts: {}", config, group, cause.getMessage());
+  private void notChanged(long group, String obstacle) {
+    if (!obstacle.isEmpty() && leader(group) != null && !host.running.isStopping()) {
+      warnings.warn(log, "{}: group {} has yet to reach its hosts: {}", config, group, obstacle);
     }
   }
 }

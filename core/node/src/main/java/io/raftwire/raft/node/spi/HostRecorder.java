@@ -55,10 +55,15 @@ public interface HostRecorder {
   default void groupRemoved(long group) {}
 
   /**
-   * Provides the ids of all hosts' groups that are {@linkplain Placement#isAtRisk at risk}, in
-   * order. Called once; the supplier may be called on any thread.
+   * A group at risk, with its {@linkplain Placement#fatalFailure fatal failure} if that is known.
    */
-  default void groupsAtRisk(Supplier<List<Long>> ids) {}
+  record Risk(long group, Optional<String> fatalFailure) {}
+
+  /**
+   * Provides all hosts' groups that are {@linkplain Placement#isAtRisk at risk}, in order. Called
+   * once; the supplier may be called on any thread.
+   */
+  default void groupsAtRisk(Supplier<List<Risk>> groups) {}
 
   /**
    * Provides the ids of all hosts' groups that have {@linkplain GroupHealth#STOPPED stopped}, in

@@ -8,6 +8,7 @@ import io.raftwire.internal.CorruptedDataException;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.SnapshotInfo;
+import io.raftwire.raft.node.internal.cluster.InitialMembers;
 import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
 import io.raftwire.raft.node.internal.control.MembershipService;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
@@ -25,6 +26,7 @@ import reactor.core.scheduler.Scheduler;
 /** The parts of a node that backups and admin requests use. From any thread. */
 public record ManagedReplica(
     NodeContext node,
+    InitialMembers initialMembers,
     Mailbox raft,
     MembershipService control,
     Supplier<SnapshotDirectory> snapshots,
@@ -92,6 +94,7 @@ public record ManagedReplica(
                   .setMembers(NativeMemberFormat.toRecord(status.members()))
                   .setView(view)
                   .addAllEndedPeers(control.endedPeers())
+                  .setInitialMembersRemoved(initialMembers.areRemovedFrom(status.members()))
                   .build();
             })
         .onErrorReturn(RequestException.class, stored);

@@ -13,6 +13,7 @@ import io.raftwire.raft.node.DurableStateMachine;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.raft.node.internal.host.ApplyPace;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
 import io.raftwire.raft.node.internal.support.Blocking;
@@ -125,6 +126,7 @@ public final class Applier<C, R extends @Nullable Object> {
   private final ElasticPool applyPool;
   private final Executor snapshotPool;
   private final SessionBudget budget;
+  private final ApplyPace pace;
   // If not, as in a foreign cluster, no command is filtered.
   private final boolean hasSessions;
   private final StateMachine<C, R> machine;
@@ -175,6 +177,7 @@ public final class Applier<C, R extends @Nullable Object> {
       ElasticPool applyPool,
       Executor snapshotPool,
       SessionBudget budget,
+      ApplyPace pace,
       boolean hasSessions,
       StateMachine<C, R> machine,
       Codec<C> commands,
@@ -185,6 +188,7 @@ public final class Applier<C, R extends @Nullable Object> {
     this.applyPool = applyPool;
     this.snapshotPool = snapshotPool;
     this.budget = budget;
+    this.pace = pace;
     this.hasSessions = hasSessions;
     this.reads = new QueryQueue(node);
     this.node = node;
@@ -577,8 +581,10 @@ public final class Applier<C, R extends @Nullable Object> {
 
   /** Applies some items, and returns whether there was at least one. */
   private boolean applySlice(Iterator<Item> items) throws Exception {
-    long deadline = node.now() + SLICE_NANOS;
+    long start = node.now();
+    long deadline = start + SLICE_NANOS;
     long position = 0;
+    int applied = 0;
     // No time passes in a simulation, so this limit ends its slices within an entry.
     int left = node.limit("slice", Integer.MAX_VALUE);
     while (left-- > 0
@@ -591,6 +597,7 @@ public final class Applier<C, R extends @Nullable Object> {
       if (item instanceof Command command) {
         time.advance(command.timestamp());
         apply(command);
+        applied++;
         sharedCommands = effects.passed(position);
       } else if (item instanceof Deadline && Timestamps.isReset(item.entry().getData())) {
         time.set(Timestamps.read(item.entry().getData()));
@@ -608,6 +615,10 @@ public final class Applier<C, R extends @Nullable Object> {
       return false;
     }
     machine.flush();
+    // The catalog's commands say nothing about the application's.
+    if (applied > 0 && node.group() >= 0) {
+      pace.applied(applied, node.now() - start);
+    }
     reached(position);
     progress.incrementAndGet();
     Wakeups.batch(() -> afterFlush.forEach(Runnable::run));

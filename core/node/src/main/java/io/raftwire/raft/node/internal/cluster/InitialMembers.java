@@ -6,8 +6,10 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.node.Member;
+import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.internal.support.Arguments;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -87,6 +89,19 @@ public record InitialMembers(List<InitialMembers.Seed> seeds) {
 
   public boolean includes(MemberId member, PeerUrls at) {
     return seeds.stream().anyMatch(seed -> seed.is(member, at));
+  }
+
+  /** Returns whether all were removed, so that a member with an empty directory finds no peer. */
+  public boolean areRemovedFrom(Members members) {
+    return !seeds.isEmpty()
+        && seeds.stream()
+            .allMatch(
+                seed -> isAmong(seed, members.barred()) && !isAmong(seed, members.all().values()));
+  }
+
+  private static boolean isAmong(Seed seed, Collection<Member> members) {
+    return members.stream()
+        .anyMatch(member -> !Collections.disjoint(seed.urls().urls(), member.urls().urls()));
   }
 
   /** Replaces a member's own URL with port 0 by the one that it has bound. */

@@ -100,10 +100,12 @@ public final class HostMonitor {
   private volatile @Nullable Transport transport;
   private volatile MemberReport own;
   private volatile String clientUrl = "";
+  private volatile boolean awaitsSpace;
 
   // Accessed on the first worker.
   private long generations;
   private long lastSized = -1;
+  private int periodTicks;
 
   /** Creates a monitor that is not started. */
   public HostMonitor(
@@ -137,9 +139,14 @@ public final class HostMonitor {
     clientUrl = url.toString();
   }
 
-  /** Adds this process's zone to its reports. Called before {@link #start}. */
-  public void setZone(String zone) {
-    own = own.toBuilder().setZone(zone).build();
+  /** Adds this host's zone and priority to its reports. Called before {@link #start}. */
+  public void setPlace(String zone, int priority) {
+    own = own.toBuilder().setZone(zone).setPriority(priority).build();
+  }
+
+  /** Adds to the reports whether a restore waits for disk space on this host. */
+  public void setAwaitsSpace(boolean awaits) {
+    awaitsSpace = awaits;
   }
 
   /** Stops the reports. */
@@ -221,9 +228,9 @@ public final class HostMonitor {
     return remote != null ? remote.zone : isLocal(member) ? own.getZone() : "";
   }
 
-  /** Returns the bytes of a group's replica as its leader has last reported them, or 0. */
+  /** Returns the bytes of a group's replica as its leader has last reported them, or -1. */
   public long groupBytes(long group) {
-    return sizes.getOrDefault(group, 0L);
+    return sizes.getOrDefault(group, -1L);
   }
 
   /** Returns a view of the groups whose replicas a member's process has reported as stopped. */
@@ -394,6 +401,7 @@ public final class HostMonitor {
         .clearReceiveProgress()
         .clearLeaders()
         .clearSpareBytes()
+        .clearCommandNanos()
         .clearGroupBytes()
         .build();
   }
@@ -486,8 +494,13 @@ public final class HostMonitor {
     }
     if (config.addressing() == Addressing.BY_HOST) {
       report.setSpareBytes(writer.volume().spareForReplicas()).clearGroupBytes();
+      report.setAwaitsSpace(awaitsSpace);
       describeSizes(report);
       sizes.putAll(report.getGroupBytesMap());
+    }
+    if (++periodTicks == electionTicks) {
+      periodTicks = 0;
+      describePace(report);
     }
     return report
         .setStarting(!groups.isStarted())
@@ -502,12 +515,35 @@ public final class HostMonitor {
         .setClientUrl(clientUrl);
   }
 
+  private void describePace(MemberReport.Builder report) {
+    long fastest =
+        liveHosts().values().stream()
+            .mapToLong(MemberReport::getCommandNanos)
+            .filter(nanos -> nanos > 0)
+            .min()
+            .orElse(0);
+    ApplyPace pace = groups.pace();
+    pace.endPeriod(report.getElectionNanos(), fastest);
+    if (pace.isSlow() && !report.getSlow()) {
+      log.warn(
+          "{}: a command takes {} microseconds to apply, and {} on a peer; this {} avoids leading for now",
+          config,
+          pace.commandNanos() / 1000,
+          fastest / 1000,
+          config.noun());
+    } else if (!pace.isSlow() && report.getSlow()) {
+      log.info("{}: no longer applies commands slowly", config);
+    }
+    report.setCommandNanos(pace.commandNanos()).setSlow(pace.isSlow());
+  }
+
   private void describeSizes(MemberReport.Builder report) {
     for (int i = Math.min(MAX_LISTED_GROUPS, groups.leaders()); i > 0; i--) {
       Map.Entry<Long, HostedGroup> next = groups.leadingAfter(lastSized);
-      if (next != null) {
-        lastSized = next.getKey();
-        report.putGroupBytes(lastSized, groups.bytes(lastSized));
+      lastSized = next == null ? -1 : next.getKey();
+      long bytes = groups.bytes(lastSized);
+      if (next != null && bytes >= 0) {
+        report.putGroupBytes(lastSized, bytes);
       }
     }
   }

@@ -7,6 +7,7 @@ import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.internal.proto.MemberReport;
 import io.raftwire.raft.node.internal.support.HostConfig;
 import io.raftwire.raft.node.spi.Environment;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -18,14 +19,23 @@ import reactor.core.scheduler.Scheduler;
  * Transfers leaderships to live hosts that lead at least two groups fewer than this one, so each
  * transfer makes the counts more even and none is undone. All hosts do this without coordination:
  * each covers only its part of a difference per round, and rounds are at random times and further
- * apart than a transfer and a heartbeat take. Accessed on the first Raft worker.
+ * apart than a transfer and a heartbeat take.
+ *
+ * <p>Only hosts of equal rank are compared. A host that is not slow, or else has a higher priority,
+ * is offered all leaderships, since a quiescent group does not look for a better leader by itself.
+ * Accessed on the first Raft worker.
  */
 public final class LeaderBalancer {
 
   private static final int MAX_TRANSFERS_PER_ROUND = 200;
 
+  private static final Comparator<Target> BEST_FIRST =
+      Comparator.<Target>comparingLong(target -> -target.rank)
+          .thenComparingInt(target -> target.leaders);
+
   /** Another host during one round. */
   private static final class Target {
+    long rank;
     int leaders;
     int quota;
   }
@@ -79,6 +89,7 @@ public final class LeaderBalancer {
 
   private void round() {
     int own = groups.leaders();
+    long rank = rank(monitor.own());
     Map<MemberId, MemberReport> live = monitor.liveHosts();
     Map<MemberId, Target> targets = new TreeMap<>();
     live.forEach(
@@ -88,17 +99,22 @@ public final class LeaderBalancer {
               !report.getStarting()
                   && !report.getStopping()
                   && report.getSilentCount() <= monitor.own().getSilentCount();
-          if (fit && own - report.getLeaders() >= 2) {
+          boolean better = rank(report) > rank;
+          if (fit && (better || (rank(report) == rank && config.balanceLeaders()))) {
             Target target = new Target();
+            target.rank = rank(report);
             target.leaders = report.getLeaders();
-            target.quota = Math.max(1, (own - report.getLeaders()) / (live.size() + 1));
+            target.quota =
+                better ? own : Math.max(1, (own - report.getLeaders()) / (live.size() + 1));
             targets.put(id, target);
           }
         });
     int transfers = 0;
     for (int visits = own; visits > 0 && transfers < MAX_TRANSFERS_PER_ROUND; visits--) {
       int remaining = own - transfers;
-      targets.values().removeIf(target -> target.quota == 0 || remaining - target.leaders < 2);
+      targets
+          .values()
+          .removeIf(to -> to.quota == 0 || (to.rank == rank && remaining - to.leaders < 2));
       Map.Entry<Long, HostedGroup> next = groups.leadingAfter(lastGroup);
       if (next == null || targets.isEmpty()) {
         return;
@@ -108,12 +124,17 @@ public final class LeaderBalancer {
     }
   }
 
+  // The order is that of the groups' own decisions, which would refuse or undo any other transfer.
+  private static long rank(MemberReport report) {
+    return (report.getSlow() ? 0 : 1L << Integer.SIZE) + report.getPriority();
+  }
+
   private static boolean offer(HostedGroup group, Map<MemberId, Target> targets) {
     MemberId best = null;
     Target fewest = null;
     for (MemberId voter : group.status().members().voters()) {
       Target target = targets.get(RaftHost.hostOf(voter));
-      if (target != null && (fewest == null || target.leaders < fewest.leaders)) {
+      if (target != null && (fewest == null || BEST_FIRST.compare(target, fewest) < 0)) {
         best = voter;
         fewest = target;
       }

@@ -22,6 +22,7 @@ public final class RunningGroups {
   private final NavigableSet<Long> stopped = new ConcurrentSkipListSet<>();
   private final Set<Long> stalled = new ConcurrentSkipListSet<>();
   private final Map<Long, Long> ownSizes = new ConcurrentHashMap<>();
+  private final ApplyPace pace = new ApplyPace();
   private volatile boolean started;
   private volatile boolean stopping;
 
@@ -63,8 +64,13 @@ public final class RunningGroups {
     ownSizes.put(group, bytes);
   }
 
-  long bytes(long group) {
-    return ownSizes.getOrDefault(group, 0L);
+  /** Returns those bytes, or -1 if they are not measured. */
+  public long bytes(long group) {
+    return ownSizes.getOrDefault(group, -1L);
+  }
+
+  public ApplyPace pace() {
+    return pace;
   }
 
   public void remove(long group, HostedGroup replica) {

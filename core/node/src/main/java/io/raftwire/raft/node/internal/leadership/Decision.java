@@ -69,6 +69,8 @@ record Decision(
     NO_SPACE(0.5, 16),
     /** Another member has proven that it reaches more members (Omni-Paxos, section 5). */
     REACH(0.5, Double.POSITIVE_INFINITY),
+    /** It applies commands much more slowly than its peers, and another member does not. */
+    SLOW(0.5, Double.POSITIVE_INFINITY),
     /** A member that is as good has a higher priority. */
     PRIORITY(2, Double.POSITIVE_INFINITY),
     /** A member that is as good is on a host that leads fewer groups. */
@@ -99,6 +101,7 @@ record Decision(
    * What is known about one member, which may be this one.
    *
    * @param process the id by which reports name the member's process
+   * @param priority the sum of its own and that of its host
    * @param report its process's latest one; empty if that is silent, or a real etcd member
    * @param running false if its replica has stopped, or its disk hangs
    * @param inContact whether its replica responds to this one
@@ -312,8 +315,10 @@ record Decision(
     } else if (facts.reach(member) < reach || member.report.getStarting()) {
       // That member would give the leadership back, or is busy with the start of its other groups.
       return Cause.NONE;
-    } else if (member.priority > self.priority) {
-      return Cause.PRIORITY;
+    } else if (member.report.getSlow() != self.report.getSlow()) {
+      return self.report.getSlow() ? Cause.SLOW : Cause.NONE;
+    } else if (member.priority != self.priority) {
+      return member.priority > self.priority ? Cause.PRIORITY : Cause.NONE;
     }
     return member.id.equals(facts.request.offered) ? Cause.BALANCE : Cause.NONE;
   }
@@ -321,7 +326,7 @@ record Decision(
   /** Returns the members that could take over for a cause, the best one first. */
   private static List<Replica> successors(Facts facts, Cause cause) {
     // No command is accepted while a successor catches up, so a leader that serves waits for one.
-    boolean serves = cause == Cause.REACH || cause.isOptional();
+    boolean serves = cause == Cause.REACH || cause == Cause.SLOW || cause.isOptional();
     return facts.others().stream()
         .filter(member -> member.mayLead() && member.inContact && (member.caughtUp || !serves))
         .filter(member -> !facts.request.leaving.contains(member.id))
@@ -333,6 +338,7 @@ record Decision(
                 .thenComparingLong(facts::reach)
                 .thenComparing(facts.self::reaches)
                 .thenComparing(member -> !member.report.getStarting())
+                .thenComparing(member -> !member.report.getSlow())
                 .thenComparingInt(Replica::priority)
                 .reversed())
         .toList();

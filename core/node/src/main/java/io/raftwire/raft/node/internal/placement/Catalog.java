@@ -196,10 +196,12 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
               GroupRecord.newBuilder()
                   .setGroup(command.getGroup())
                   .setOmitted(!command.getDeleted())
+                  .setRestoring(command.getRestoring())
                   .build());
       case MOVE -> move(existing(command.getGroup()), from, to);
       case START_MOVE -> startMove(command, from, to);
       case SETTLE -> settle(existing(command.getGroup()), command.getVersion());
+      case STALL -> stall(existing(command.getGroup()), command);
       case RENEW -> renew(existing(command.getGroup()), command.getMember());
       case UNPIN -> put(existing(command.getGroup()).toBuilder().clearPinned());
       case DRAIN -> drain(from, command);
@@ -218,7 +220,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
     GroupRecord known = groups.get(command.getGroup());
     if (known != null) {
       require(
-          known.getClusterId() != 0,
+          known.getClusterId() != 0 || known.getRestoring(),
           "group %d was deleted, or the restored backup omits it (expected: another id, or a restore of this group)",
           known.getGroup());
       return;
@@ -268,6 +270,9 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
           .clearFounders()
           .clearSuccessors()
           .clearLostVoters()
+          .clearStalled()
+          .clearObstacle()
+          .clearRestoring()
           .setReplaces(command.getReplaces())
           .addVoters(command.getMember())
           .clearPinned()
@@ -349,7 +354,19 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
               .clearLeaving()
               .clearSuccessors()
               .clearLostVoters()
+              .clearStalled()
+              .clearObstacle()
               .clearVersion());
+    }
+  }
+
+  /** Records the finding of a group's leader that a joining member makes no progress. */
+  private void stall(GroupRecord before, CatalogCommand command) {
+    if (before.getVersion() == command.getVersion()) {
+      probe.accept("MOVE_STALLED", true);
+      GroupRecord.Builder group = before.toBuilder().setObstacle(command.getObstacle());
+      boolean known = before.getStalledList().contains(command.getMember());
+      put(known ? group : group.addStalled(command.getMember()));
     }
   }
 
@@ -532,6 +549,9 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
     if (member != 0) {
       probe.accept("MEMBER_WANTED_BACK", true);
       drop(group, host);
+      List<Long> others =
+          group.getStalledList().stream().filter(id -> !hostOf(id).equals(host)).toList();
+      group.clearStalled().addAllStalled(others);
     } else if (group.getIncarnation() < MAX_INCARNATION) {
       group.setIncarnation(group.getIncarnation() + 1);
       member = (long) group.getIncarnation() << HOST_BITS | host.value();

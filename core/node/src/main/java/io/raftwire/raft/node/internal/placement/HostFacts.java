@@ -34,6 +34,8 @@ public record HostFacts(
     SUSPECT,
     /** It runs its replicas, but gives some away. */
     SHORT_OF_SPACE,
+    /** It gives replicas away, because the next group of a backup does not fit on it. */
+    RESTORING,
     /** It is silent, stalled or stopping, and is expected back. */
     DOWN,
     /** It has been down for so long that its replicas are rebuilt. */

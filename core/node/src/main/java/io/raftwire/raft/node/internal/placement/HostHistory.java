@@ -25,12 +25,16 @@ public record HostHistory(Duration downTime, int failures, Duration upTime) {
     return new HostHistory(downTime.plus(time), fails ? failures + 1 : failures, Duration.ZERO);
   }
 
-  /** Returns the history after it has run for a further time, given how long is steady. */
-  public HostHistory up(Duration time, Duration steady) {
+  /**
+   * Returns the history after it has run for a further time. A host has run steadily once it has
+   * been up for as long as it was down, within the given bounds.
+   */
+  public HostHistory up(Duration time, Duration minSteady, Duration maxSteady) {
     Duration total = upTime.plus(time);
-    return failures == 0 || total.compareTo(steady) >= 0
-        ? STEADY
-        : new HostHistory(downTime, failures, total);
+    boolean steady =
+        total.compareTo(maxSteady) >= 0
+            || (total.compareTo(minSteady) >= 0 && total.compareTo(downTime) >= 0);
+    return failures == 0 || steady ? STEADY : new HostHistory(downTime, failures, total);
   }
 
   /** Returns whether the host counts as dead while it is down. */
@@ -38,8 +42,11 @@ public record HostHistory(Duration downTime, int failures, Duration upTime) {
     return downTime.compareTo(timeout) >= 0;
   }
 
-  /** Returns whether the host is suspect while it runs. One restart does not make it so. */
-  public boolean isSuspect(Duration timeout) {
-    return failures > 1 || isDead(timeout);
+  /**
+   * Returns whether the host is suspect while it runs. One restart does not make it so. One long
+   * outage does only briefly, since its groups may lack a zone meanwhile.
+   */
+  public boolean isSuspect(Duration timeout, Duration minSteady) {
+    return failures > 1 || (isDead(timeout) && upTime.compareTo(minSteady) < 0);
   }
 }

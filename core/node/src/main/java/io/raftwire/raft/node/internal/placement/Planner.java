@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  * zone that has the fewest of its group, and there to the host that has the fewest of all groups.
  * Parts 3 to 5 move only groups that are healthy and not pinned. Each move of 3 and 5 lowers a sum
  * of squares, of the replicas per zone or per host, so the plan comes to rest. A host that is only
- * down keeps its replicas, so a restart moves nothing.
+ * down keeps its replicas, so a restart moves nothing. A move waits until its group's size is
+ * known.
  */
 public final class Planner {
 
@@ -71,7 +72,8 @@ public final class Planner {
     NO_SPACE("is short of disk space"),
     OLD_VERSION("has an older application version"),
     TOO_SMALL("has too little disk space for it"),
-    SUSPECT("has failed recently");
+    SUSPECT("has failed recently"),
+    RESTORING("is restoring a backup");
 
     private final String text;
 
@@ -90,6 +92,13 @@ public final class Planner {
    * @param refusals why each host that was left out may not take a replica, if it may not
    */
   public record Choice(List<MemberId> hosts, List<String> refusals) {}
+
+  /**
+   * How many groups of a backup a host may restore now.
+   *
+   * @param obstacle why it may not restore the next one; empty if there is none
+   */
+  public record Admission(int count, Optional<String> obstacle) {}
 
   /**
    * What should happen next.
@@ -147,7 +156,10 @@ public final class Planner {
       if (incomingBytes + group.bytes + snapshots > facts.spareBytes()) {
         return Refusal.TOO_SMALL;
       }
-      return facts.state() == State.SUSPECT && !group.takesSuspects ? Refusal.SUSPECT : null;
+      if (facts.state() == State.LIVE || group.hasNoChoice) {
+        return null;
+      }
+      return facts.state() == State.SUSPECT ? Refusal.SUSPECT : Refusal.RESTORING;
     }
   }
 
@@ -160,15 +172,22 @@ public final class Planner {
     // The hosts of its voters, and then those of its joining members.
     final List<Host> hosts;
     final long bytes;
+    final boolean hasSize;
     // The highest application version that its commands may have.
     int version = Integer.MAX_VALUE;
-    boolean takesSuspects;
+    boolean hasNoChoice;
     boolean planned;
 
     Group(GroupRecord stored, long bytes) {
       this.stored = stored;
       this.hosts = new ArrayList<>(stored.getReplicas());
-      this.bytes = bytes;
+      this.bytes = Math.max(0, bytes);
+      this.hasSize = bytes >= 0;
+    }
+
+    boolean hasStalledOn(Host host) {
+      return stored.getStalledList().stream()
+          .anyMatch(member -> GroupRecords.hostOf(member).equals(host.facts.id()));
     }
 
     /** Returns the number of its replicas in a zone, apart from one that moves. */
@@ -224,7 +243,7 @@ public final class Planner {
     group.version = rank < 0 ? 0 : versions[rank];
     planner.fill(group, count);
     // A suspect host is better than no group, and the planner moves its replica if it dies.
-    group.takesSuspects = true;
+    group.hasNoChoice = true;
     planner.fill(group, count);
     return new Choice(
         group.hosts.stream().map(host -> host.facts.id()).toList(), planner.refusals(group));
@@ -233,7 +252,7 @@ public final class Planner {
   /**
    * Returns the next moves.
    *
-   * @param bytesOf returns the size of a group's replica, or 0 if that is unknown
+   * @param bytesOf returns the size of a group's replica, or -1 if that is unknown
    * @param balances whether the numbers of replicas per host are evened out
    */
   public static Plan plan(
@@ -242,12 +261,7 @@ public final class Planner {
       List<HostFacts> facts,
       boolean balances) {
     Planner planner = new Planner(facts);
-    List<Group> all = new ArrayList<>();
-    for (GroupRecord group : groups) {
-      if (group.getClusterId() != 0) {
-        all.add(planner.count(new Group(group, bytesOf.applyAsLong(group.getGroup()))));
-      }
-    }
+    List<Group> all = planner.count(groups, bytesOf);
     planner.forEach(all, planner::repair);
     planner.forEach(all, planner::drain);
     planner.forEach(all, planner::spread);
@@ -256,6 +270,35 @@ public final class Planner {
       planner.balance();
     }
     return new Plan(planner.moves, planner.starts);
+  }
+
+  /**
+   * Returns how many groups of the given sizes a host may restore at once.
+   *
+   * @param bytesOf as in {@link #plan}
+   */
+  public static Admission admit(
+      Collection<GroupRecord> groups,
+      LongUnaryOperator bytesOf,
+      List<HostFacts> facts,
+      MemberId restoring,
+      List<Long> sizes) {
+    Planner planner = new Planner(facts);
+    planner.count(groups, bytesOf);
+    Host host = planner.hostOf(restoring.value());
+    for (int i = 0; i < sizes.size(); i++) {
+      Group group = new Group(GroupRecord.getDefaultInstance(), sizes.get(i));
+      group.version = 0;
+      group.hasNoChoice = true;
+      Refusal refusal = host.refusal(group);
+      if (refusal != null) {
+        return new Admission(i, Optional.of(refusal.of(host)));
+      }
+      host.add(group, true);
+      // A backup has only the snapshot, and a store may take as much again.
+      host.incomingBytes += group.bytes;
+    }
+    return new Admission(sizes.size(), Optional.empty());
   }
 
   private void fill(Group group, int count) {
@@ -290,6 +333,16 @@ public final class Planner {
 
   private List<Host> hostsOf(List<Long> members) {
     return members.stream().map(this::hostOf).toList();
+  }
+
+  private List<Group> count(Collection<GroupRecord> groups, LongUnaryOperator bytesOf) {
+    List<Group> all = new ArrayList<>();
+    for (GroupRecord group : groups) {
+      if (group.getClusterId() != 0) {
+        all.add(count(new Group(group, bytesOf.applyAsLong(group.getGroup()))));
+      }
+    }
+    return all;
   }
 
   private Group count(Group group) {
@@ -342,10 +395,10 @@ public final class Planner {
       return (host.facts.isUp() ? Refusal.NO_SPACE : Refusal.DOWN).of(host);
     } else if (isTooSmall(group, host)) {
       return Refusal.TOO_SMALL.of(host);
+    } else if (!host.facts.runs(group.stored.getGroup())) {
+      return "the new replica has stopped; see the log of host " + host.facts.id();
     }
-    return host.facts.runs(group.stored.getGroup())
-        ? null
-        : "the new replica has stopped; see the log of host " + host.facts.id();
+    return group.hasStalledOn(host) ? "no progress: " + group.stored.getObstacle() : null;
   }
 
   // A replica that has arrived leaves at least its own size, if it was planned with the right one.
@@ -374,16 +427,34 @@ public final class Planner {
 
   /** Returns whether a joining replica cannot catch up, and is planned anew. */
   private boolean isGivenUp(Group group, Host host) {
+    // A host that restarts keeps the replica, unless its leader has found that it takes too long.
     if (group.stored.getJoiningCount() == 0
-        || !host.facts.isUp()
+        || !(host.facts.isUp() || group.hasStalledOn(host))
         || cannotCatchUp(group, host) == null) {
       return false;
     }
-    // It would keep a dead replica from being rebuilt. Without a dead one it stays unless it does
-    // not fit, since the next plan would choose the same host again, without end.
-    return (isTooSmall(group, host) && !group.stored.getPinned())
-        || GroupRecords.members(group.stored)
-            .anyMatch(id -> hostOf(id).facts.state() == State.DEAD);
+    // A replica that only balances stays with its obstacle unless it does not fit, since the next
+    // plan would choose the same host again, without end.
+    return need(group, host) != null || (isTooSmall(group, host) && !group.stored.getPinned());
+  }
+
+  /** Returns why a group must not wait for its new replica on a host, or null if it may. */
+  private @Nullable Cause need(Group group, Host to) {
+    GroupRecord stored = group.stored;
+    List<HostFacts> all = GroupRecords.members(stored).map(id -> hostOf(id).facts).toList();
+    long places =
+        stored.getVotersCount()
+            + hostsOf(stored.getLeavingList()).stream().filter(h -> !group.hasStalledOn(h)).count();
+    if (all.stream().anyMatch(host -> host.state() == State.DEAD)
+        || (places < stored.getReplicas() && !stored.getPinned())) {
+      return Cause.REPAIR;
+    }
+    long id = to.facts.id().value();
+    return all.stream()
+            .map(HostFacts::removal)
+            .anyMatch(removal -> removal != null && removal.getSuccessor() != id)
+        ? Cause.REMOVAL
+        : null;
   }
 
   private boolean drain(Group group) {
@@ -419,7 +490,8 @@ public final class Planner {
 
   // One replica at a time, because only the next report shows whether that has been enough.
   private void relieve(Host from) {
-    if (from.facts.state() != State.SHORT_OF_SPACE || from.givesReplica) {
+    State state = from.facts.state();
+    if ((state != State.SHORT_OF_SPACE && state != State.RESTORING) || from.givesReplica) {
       return;
     }
     from.movable.sort(Comparator.comparingLong(group -> -group.bytes));
@@ -447,7 +519,8 @@ public final class Planner {
       }
       List<Hop> chain = findChain(fullest.get(), balanced);
       // A part of a chain gains nothing, and the next plan might undo it.
-      boolean starts = chain.stream().allMatch(hop -> hop.to().incoming < MAX_INCOMING);
+      boolean starts =
+          chain.stream().allMatch(hop -> hop.group().hasSize && hop.to().incoming < MAX_INCOMING);
       for (Hop hop : chain) {
         hop.group().planned = true;
         schedule(hop.group(), hop.from(), hop.to(), starts);
@@ -574,7 +647,7 @@ public final class Planner {
   private @Nullable Host target(Group group, @Nullable Host from, int maxCrowd) {
     Host best = null;
     int bestCrowd = maxCrowd;
-    // Two hosts whose new replicas have stopped would otherwise take turns for ever.
+    // Two hosts whose new replicas make no progress would otherwise take turns for ever.
     boolean mustRun = from != null && from.facts.stays();
     for (Zone zone : zones.values()) {
       int crowd = group.countIn(zone, from);
@@ -583,7 +656,7 @@ public final class Planner {
         if ((best == null || crowd < bestCrowd || host.replicas < best.replicas)
             && !group.hosts.contains(host)
             && host.refusal(group) == null
-            && (!mustRun || host.facts.runs(group.stored.getGroup()))) {
+            && (!mustRun || cannotCatchUp(group, host) == null)) {
           best = host;
           bestCrowd = crowd;
         }
@@ -594,7 +667,7 @@ public final class Planner {
 
   private void schedule(Group group, @Nullable Host from, @Nullable Host to) {
     int limit = cause(group, from) == Cause.REPAIR ? MAX_INCOMING_REPAIRS : MAX_INCOMING;
-    schedule(group, from, to, to == null || to.incoming < limit);
+    schedule(group, from, to, to == null || (group.hasSize && to.incoming < limit));
   }
 
   private void schedule(Group group, @Nullable Host from, @Nullable Host to, boolean startsNow) {
@@ -615,7 +688,7 @@ public final class Planner {
     }
   }
 
-  private static Move move(
+  private Move move(
       Group group,
       @Nullable Host from,
       @Nullable Host to,
@@ -630,12 +703,14 @@ public final class Planner {
         Optional.ofNullable(obstacle));
   }
 
-  private static Cause cause(Group group, @Nullable Host from) {
+  private Cause cause(Group group, @Nullable Host from) {
     if (from == null || from.facts.state() == State.DEAD) {
       return Cause.REPAIR;
     } else if (from.facts.removal() != null) {
       return Cause.REMOVAL;
     }
-    return group.stored.getPinned() ? Cause.REQUEST : Cause.BALANCE;
+    boolean joins = group.hosts.indexOf(from) >= group.stored.getVotersCount();
+    Cause need = joins ? need(group, from) : null;
+    return need != null ? need : group.stored.getPinned() ? Cause.REQUEST : Cause.BALANCE;
   }
 }

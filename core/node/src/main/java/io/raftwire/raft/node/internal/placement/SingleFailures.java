@@ -43,12 +43,17 @@ public final class SingleFailures {
 
   /** Returns "host 3" or "zone c", or nothing if the group survives any single failure. */
   public Optional<String> fatalFor(GroupRecord group) {
-    List<HostFacts> serving =
+    List<HostFacts> running =
         GroupRecords.members(group)
             .map(member -> hosts.get(GroupRecords.hostOf(member)))
-            .filter(host -> host != null && host.state() != State.SHORT_OF_SPACE)
-            .filter(host -> host.runs(group.getGroup()))
+            .filter(host -> host != null && host.runs(group.getGroup()))
             .toList();
+    List<HostFacts> serving =
+        running.stream().filter(host -> host.state() != State.SHORT_OF_SPACE).toList();
+    // The group takes no commands as it is, and must not look safe for that reason.
+    if (serving.isEmpty()) {
+      return running.stream().findFirst().map(host -> "host " + host.id());
+    }
     for (HostFacts failed : serving) {
       if (!serves(group, serving, id -> !id.equals(failed.id()))) {
         return Optional.of("host " + failed.id());

@@ -158,6 +158,8 @@ public final class SnapshotManager {
                 groups.setBytes(node.group(), directory.bytes() + DurableFiles.bytes(store));
               } catch (IOException | RuntimeException e) {
                 log.debug("{}: cannot measure the replica: {}", node, e.toString());
+                // Without any size, the group would never be repaired.
+                groups.setBytes(node.group(), Math.max(0, groups.bytes(node.group())));
               }
             });
   }
@@ -267,13 +269,22 @@ public final class SnapshotManager {
             || (latestIndex() < skippedIndex && skippedIndex <= state.dispatchedIndex)
             || onFinalCheckpoint != null;
     if (possible && (due || needsData)) {
-      takePermit = takePermit != null ? takePermit : permits.request(this::permitted);
+      takePermit = takePermit != null ? takePermit : requestPermit();
       if (takePermit.isGranted()) {
         take(needsData || !applier.isDurable(), takePermit);
       }
       return;
     }
     releaseTakePermit();
+  }
+
+  // Each snapshot is written beside the one that it replaces. On a tight volume, several large ones
+  // at a time would make the host short of space, so that its groups refused commands.
+  private Permits.Permit requestPermit() {
+    long bytes = 2 * groups.bytes(node.group()) * node.settings().maxConcurrentSnapshots();
+    return bytes > Math.max(0, volume.freeBytes() - volume.requiredBytes())
+        ? permits.requestExclusive(this::permitted)
+        : permits.request(this::permitted);
   }
 
   private void warnLater() {

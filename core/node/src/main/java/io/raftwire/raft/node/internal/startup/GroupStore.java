@@ -13,6 +13,7 @@ import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
 import io.raftwire.raft.node.internal.cluster.Origin;
 import io.raftwire.raft.node.internal.host.LogWriter;
 import io.raftwire.raft.node.internal.placement.Catalog;
+import io.raftwire.raft.node.internal.placement.ReplicaStep;
 import io.raftwire.raft.node.internal.proto.EndedClusters;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.StoredGroup;
@@ -96,7 +97,7 @@ public final class GroupStore {
         }
       }
     }
-    hasPlaced = DurableFiles.attributes(placedBackup()) != null;
+    hasPlaced = Restore.isPlaced(placedBackup());
     directory.log().sync();
     deleteRemovedStates();
   }
@@ -146,10 +147,24 @@ public final class GroupStore {
     return !stored(group).hasReplaces();
   }
 
-  /** Returns whether a member id is valid, and later than all that this host has had in a group. */
-  public boolean isUnused(long group, MemberId member) {
-    MemberId removed = logOf(group).tombstone();
-    return Long.compareUnsigned(member.value(), removed == null ? 0 : removed.value()) > 0;
+  /** Returns what decides the next step of a group's replica, or null if it has none here. */
+  public ReplicaStep.@Nullable Stored replica(long group) {
+    Identity identity = identity(group);
+    if (identity == null) {
+      return null;
+    }
+    StoredGroup stored = LocalIdentity.stored(identity);
+    ReplicaStep.Origin unregistered =
+        stored.getReplaces() == 0 ? ReplicaStep.Origin.RESTORED : ReplicaStep.Origin.FORCED;
+    return new ReplicaStep.Stored(
+        identity.cluster().value(),
+        identity.member(),
+        stored.hasReplaces() ? unregistered : ReplicaStep.Origin.REGISTERED);
+  }
+
+  /** Returns the last member of a group that this host has removed, or null. */
+  public @Nullable MemberId tombstone(long group) {
+    return logOf(group).tombstone();
   }
 
   /** Returns the backup from which a replica was restored, or null. */
@@ -158,6 +173,11 @@ public final class GroupStore {
     return path.isEmpty()
         ? null
         : new Origin.Backup(config.directory().getFileSystem().getPath(path), group, false);
+  }
+
+  /** Returns whether a replica was restored, and has yet to read its backup. */
+  public boolean needsBackup(long group) {
+    return backup(group) != null && logOf(group).lastIndex() == 0;
   }
 
   /** Returns the number of replicas that a restored group had, or else the given one. */
@@ -285,16 +305,10 @@ public final class GroupStore {
     return Blocking.call(
             applyPool,
             () ->
-                stored(Catalog.GROUP).getBackupId() == 0
-                        || DurableFiles.attributes(placedBackup()) == null
+                stored(Catalog.GROUP).getBackupId() == 0 || !Restore.isPlaced(placedBackup())
                     ? Optional.<BackupFile>empty()
-                    : Optional.of(BackupFile.open(placedBackup())))
+                    : Optional.of(Restore.open(placedBackup())))
         .flatMap(Mono::justOrEmpty);
-  }
-
-  /** Returns whether a group's replica comes from the backup with which this host was founded. */
-  public boolean isRestored(long group) {
-    return stored(group).getBackupId() == stored(Catalog.GROUP).getBackupId();
   }
 
   public Mono<Void> deletePlaced() {

@@ -136,7 +136,7 @@ public final class Restore {
     if (needed
         && backup != null
         && source == null
-        && (!backup.placed() || DurableFiles.attributes(backup.file()) != null)) {
+        && (!backup.placed() || isPlaced(backup.file()))) {
       source = read(backup.file(), backup.group());
     }
   }
@@ -182,7 +182,18 @@ public final class Restore {
         : install;
   }
 
-  /** Deletes a backup that has taken effect, so that it never does again; blocks. */
+  /** Returns whether the admin tool has placed a backup, or a link to one; blocks. */
+  static boolean isPlaced(Path file) throws IOException {
+    // A member that ignored a dangling link would wait for a cluster that nobody restores.
+    if (Files.isSymbolicLink(file) && !Files.exists(file)) {
+      throw new RaftwireException(
+          "%s links to %s, which does not exist (expected: the backup, until it is restored; or that the link is deleted)"
+              .formatted(file, Files.readSymbolicLink(file)));
+    }
+    return DurableFiles.attributes(file) != null;
+  }
+
+  /** Deletes a backup that has taken effect, or the link to it, so that it never does again. */
   static boolean deletePlaced(Path file) throws IOException {
     if (Files.deleteIfExists(file)) {
       DurableFiles.syncDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent()));

@@ -202,8 +202,8 @@ public final class IsolatedRecorder {
     }
 
     @Override
-    public void groupsAtRisk(Supplier<List<Long>> ids) {
-      run(() -> delegate.groupsAtRisk(ids));
+    public void groupsAtRisk(Supplier<List<Risk>> groups) {
+      run(() -> delegate.groupsAtRisk(groups));
     }
 
     @Override

@@ -34,8 +34,16 @@ public final class Permits {
   }
 
   /** Like {@link #request(Runnable)}, but no holder gets all permits unless there is only one. */
-  public synchronized Permit request(Object holder, boolean isUrgent, Runnable onGranted) {
-    Permit permit = new Permit(holder, onGranted);
+  public Permit request(Object holder, boolean isUrgent, Runnable onGranted) {
+    return request(new Permit(holder, Math.max(1, count - 1), onGranted), isUrgent);
+  }
+
+  /** Like {@link #request(Runnable)}, but only one permit of this kind is granted at a time. */
+  public Permit requestExclusive(Runnable onGranted) {
+    return request(new Permit(this, 1, onGranted), false);
+  }
+
+  private synchronized Permit request(Permit permit, boolean isUrgent) {
     if (!tryGrant(permit)) {
       (isUrgent ? urgent : ordinary).add(permit);
     }
@@ -43,11 +51,10 @@ public final class Permits {
   }
 
   private boolean tryGrant(Permit permit) {
-    boolean takesAll =
-        count > 1
-            && granted.size() == count - 1
-            && granted.stream().allMatch(other -> other.holder.equals(permit.holder));
-    permit.isGranted = granted.size() < count && !takesAll;
+    permit.isGranted =
+        granted.size() < count
+            && granted.stream().filter(other -> other.holder.equals(permit.holder)).count()
+                < permit.maxOfHolder;
     return permit.isGranted && granted.add(permit);
   }
 
@@ -74,11 +81,13 @@ public final class Permits {
   public final class Permit {
 
     private final Object holder;
+    private final int maxOfHolder;
     private final Runnable onGranted;
     private volatile boolean isGranted;
 
-    private Permit(Object holder, Runnable onGranted) {
+    private Permit(Object holder, int maxOfHolder, Runnable onGranted) {
       this.holder = holder;
+      this.maxOfHolder = maxOfHolder;
       this.onGranted = onGranted;
     }
 

@@ -71,6 +71,12 @@ class DecisionTest {
           priority, on a slow disk       | leader slow / priority=2 / .                         | PRIORITY      |
           balance                        | leader offered=3 / . / .                             | BALANCE       | 20>3
           balance, over a cut link       | leader offered=3 / . / silent=2                      | NONE          |
+          balance, to a lower priority   | leader priority=2 offered=3 / . / .                  | NONE          |
+          balance, to a slow host        | leader offered=3 / . / sluggish                      | NONE          |
+          priority, on a slow host       | leader / priority=2 sluggish / .                     | NONE          |
+          a slow host                    | leader sluggish priority=2 lagging / sluggish / .    | SLOW          | 5>3 10>3 20>3 40>3
+          a slow host, and one lags      | leader sluggish / sluggish / lagging                 | SLOW          |
+          all hosts are slow             | leader sluggish / sluggish / sluggish                | NONE          |
           etcd members                   | leader stalled / etcd / etcd lagging                 | STALLED       | 0>2 5>3 10>2 15>3 20>2!
           a follower                     | stalled / leader / priority=2                        | NONE          |
           """)
@@ -181,6 +187,7 @@ class DecisionTest {
         MemberReport.newBuilder()
             .setElectionNanos(Long.parseLong(value(words, "timeout", "10")) * TENTH)
             .setStarting(words.contains("starting"))
+            .setSlow(words.contains("sluggish"))
             .addAllSilent(ids(words, "silent"))
             .addAllBroken(ids(words, "broken"))
             .addAllVerified(ids(words, "verified"))

@@ -82,6 +82,7 @@ class TimekeeperTest implements StateMachine<Long, Long> {
               new MemoryBudget(1, 1, () -> 1),
               new MemoryBudget(1, 1, () -> 1),
               new LogLimiter()),
+          groups.pace(),
           true,
           this,
           Codec.LONG,

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  *
  * <p>A host may also be suspect ({@code ~}), have an old version ({@code v}), or have only 45 bytes
  * to spare ({@code %}). A group has 10 bytes, 50 with {@code L}, or an unknown size with {@code u}.
+ * A host with {@code &} waits to restore a group. The digits after {@code s} have stalled.
  */
 class PlannerTest {
 
@@ -71,12 +72,12 @@ class PlannerTest {
           1? 2 3? 4           | 12+4-3         | 0:3>4* BALANCE (the group has)
           1 2 3 4!            | 12+4-3         | 0:3>4* BALANCE (host 4 is), 0:4>3 REPAIR
           1! 2 3 4 5          | 12+4-3         | 0:3>4* BALANCE
-          1 2 3! 4$ 5         | 12+4-3         | 0:3>4* REPAIR (host 4 is), 0:4>5 BALANCE
-          1! 2 3 4$           | 12+4-3         | 0:3>4* BALANCE (host 4 is), 0:4>3 BALANCE
+          1 2 3! 4$ 5         | 12+4-3         | 0:3>4* REPAIR (host 4 is), 0:4>5 REPAIR
+          1! 2 3 4$           | 12+4-3         | 0:3>4* BALANCE (host 4 is), 0:4>3 REPAIR
           1! 2$ 3 4 5         | 12+4-3         | 0:3>4* BALANCE
-          1 2 3! 4# 5         | 12+4-3         | 0:3>4* REPAIR (the new replica), 0:4>5 BALANCE
-          1! 2 3 4#           | 12+4-3         | 0:3>4* BALANCE (the new replica), 0:4>3 BALANCE
-          1 2 3! 4# 5#        | 12+5-34        | 0:3>5* REPAIR (the new replica), 0:4>* BALANCE, 0:5>... BALANCE (no live host)
+          1 2 3! 4# 5         | 12+4-3         | 0:3>4* REPAIR (the new replica), 0:4>5 REPAIR
+          1! 2 3 4#           | 12+4-3         | 0:3>4* BALANCE (the new replica), 0:4>3 REPAIR
+          1 2 3! 4# 5#        | 12+5-34        | 0:3>5* REPAIR (the new replica), 0:4>* BALANCE, 0:5>... REPAIR (no live host)
           1 2 3# 4<           | 12+4-3         | 0:3>4* BALANCE, 0:4>3 REMOVAL
           1 2 3! 4! 5         | 12+5-34        | 0:3>5* REPAIR, 0:4>* REPAIR
           1 2 3! 4! 5! 6      | 12+5-34        | 0:3>5* REPAIR (host 5 is), 0:4>* REPAIR, 0:5>6 REPAIR
@@ -131,6 +132,20 @@ class PlannerTest {
           1a 2b 3c$ 4c        | 123u 124       |
           1a 2b 3c$ 4c        | 123 12+4-3     | 1:3>4* BALANCE
           1a 2b 3c$ 4a        | 123            |
+          1a 2b 3c& 4c        | 123 124        | 0:3>4 BALANCE
+          1 2 3! 4&           | 123            | 0:3>... REPAIR (no live host)
+          1 2 3! 4            | 123u           | 0:3>4... REPAIR
+          1 2 3 4             | 123u 123u      | 0:1>4... BALANCE
+          1 2 3 4 5           | 12+4-3s4       | 0:3>4* BALANCE (no progress: it)
+          1 2 3! 4 5          | 12+4-3s4       | 0:3>4* REPAIR (no progress: it), 0:4>5 REPAIR
+          1 2 3! 4? 5         | 12+4-3s4       | 0:3>4* REPAIR (host 4 is), 0:4>5 REPAIR
+          1 2 3! 4? 5         | 12+4-3         | 0:3>4* REPAIR (host 4 is)
+          1 2 3! 4 5          | 12+5-34s45     | 0:3>5* REPAIR (no progress: it), 0:4>* BALANCE, 0:5>... REPAIR (no live host)
+          1 2 3! 4 5!         | 12+5-34s4      | 0:3>5* REPAIR (host 5 is), 0:4>* BALANCE, 0:5>4 REPAIR
+          1 2 3 4             | 12+3s3         | 0:>3* REPAIR (no progress: it), 0:3>4 REPAIR
+          1 2 3 4             | 12+3s3p        | 0:>3* REPAIR (no progress: it)
+          1 2 3< 4 5          | 12+4-3s4       | 0:3>4* REMOVAL (no progress: it), 0:4>5 REMOVAL
+          1 2 3<4 4 5         | 12+4-3s4       | 0:3>4* REMOVAL (no progress: it)
           """)
   void aPlan(String hosts, String groups, @Nullable String expected) {
     assertThat(describe(plan(groups(groups), hosts(hosts), true)))
@@ -277,6 +292,7 @@ class PlannerTest {
           1a 2b 3c          | 123     |
           1 2 3?            | 123     | host 1
           1 2 3$            | 123     | host 1
+          1$ 2$ 3$          | 123     | host 1
           1 2 3#            | 123     | host 1
           1 2 3~            | 123     |
           1 2^ 3            | 123     | host 3
@@ -294,26 +310,55 @@ class PlannerTest {
         .isEqualTo(Optional.ofNullable(expected));
   }
 
-  /** Each letter is a second, down or up. A host is dead after four, and steady after three. */
+  @ParameterizedTest(name = "{0}; {1}; {2}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          1   | 1L | 10 10 10 | 3 |
+          1%  |    | 8 8 8    | 2 | host 1 has too little disk space for it
+          1%& |    | 22       | 1 |
+          1%  |    | 23 1     | 0 | host 1 has too little disk space for it
+          1%  | 1L | 1        | 0 | host 1 has too little disk space for it
+          1$  |    | 1        | 0 | host 1 is short of disk space
+          """)
+  void aHostRestoresTheGroupsThatFit(
+      String host, @Nullable String stored, String sizes, int count, @Nullable String obstacle) {
+    List<GroupRecord> groups = stored == null ? List.of() : groups(stored);
+    List<Long> bytes = Stream.of(sizes.split(" ", 0)).map(Long::valueOf).toList();
+
+    assertThat(Planner.admit(groups, id -> 50, hosts(host), MemberId.of(1), bytes))
+        .isEqualTo(new Planner.Admission(count, Optional.ofNullable(obstacle)));
+  }
+
+  /**
+   * Each letter is a second, down or up. A host is dead after six, and steady after three to six.
+   */
   @ParameterizedTest
   @CsvSource({
-    "ddd, false, false",
-    "dddd, true, true",
-    "dduudd, true, true",
-    "dduuudd, false, false",
+    "ddddd, false, false",
+    "dddddd, true, true",
+    "ddduuddd, true, true",
+    "ddduuuddd, false, false",
+    "dddduuudd, true, true",
     "dudu, false, true",
-    "dddduu, true, true",
-    "dddduuu, false, false"
+    "duduuu, false, false",
+    "dddddduu, true, true",
+    "dddddduuu, true, false",
+    "dddddduuuduuu, true, true",
+    "dddddddddduuuuuu, false, false"
   })
   void aShortLifeDoesNotResetAHostsHistory(String seconds, boolean dead, boolean suspect) {
     Duration second = Duration.ofSeconds(1);
+    Duration minSteady = Duration.ofSeconds(3);
+    Duration timeout = Duration.ofSeconds(6);
     HostHistory history = HostHistory.STEADY;
     for (char state : seconds.toCharArray()) {
-      history = state == 'd' ? history.down(second) : history.up(second, second.multipliedBy(3));
+      history = state == 'd' ? history.down(second) : history.up(second, minSteady, timeout);
     }
 
-    assertThat(history.isDead(second.multipliedBy(4))).isEqualTo(dead);
-    assertThat(history.isSuspect(second.multipliedBy(4))).isEqualTo(suspect);
+    assertThat(history.isDead(timeout)).isEqualTo(dead);
+    assertThat(history.isSuspect(timeout, minSteady)).isEqualTo(suspect);
   }
 
   private static Planner.Plan plan(
@@ -388,7 +433,8 @@ class PlannerTest {
   private static HostFacts host(String text) {
     State state =
         Map.of("$", State.SHORT_OF_SPACE, "?", State.DOWN, "!", State.DEAD, "~", State.SUSPECT)
-            .getOrDefault(text.replaceAll("[^$?!~]", ""), State.LIVE);
+            .getOrDefault(
+                text.replaceAll("[^$?!~]", ""), text.contains("&") ? State.RESTORING : State.LIVE);
     HostRemoval removal =
         HostRemoval.newBuilder()
             .setAllowsFewer(text.contains("<<"))
@@ -427,11 +473,12 @@ class PlannerTest {
       switch (list) {
         case '+' -> group.addJoining(1L << 48 | (next - '0')).setVersion(1);
         case '-' -> group.addLeaving(next - '0').setVersion(1);
+        case 's' -> group.addStalled(next - '0').setObstacle("it hangs");
         case '/' -> group.setReplicas(next - '0');
         default -> group.addVoters(next - '0');
       }
     }
-    group.setRevision(text.contains("L") ? 50 : text.contains("u") ? 0 : 10);
+    group.setRevision(text.contains("L") ? 50 : text.contains("u") ? -1 : 10);
     return group.setPinned(text.contains("p"));
   }
 
