@@ -405,7 +405,8 @@ class DashboardInteropTest {
     String missed = Long.toString(group.status().commitIndex() - before);
     assertThat(lags).hasText(new String[] {"0", "0", "0", missed, "–"});
     assertThat(page.locator("#stopped")).hasText("1 group stopped without a quorum: 2");
-    assertThat(page.locator("#at-risk")).hasText("One more failure would stop 1 group: 3");
+    assertThat(page.locator("#at-risk"))
+        .hasText("One more failure would stop 1 group: 3 (for example that of host 1)");
     assertThat(page.locator("#timeline")).containsText("No quorum in 1 of the groups");
     assertThat(page.locator("#members tbody th").last()).hasText("host 5 (zone-5)");
 

@@ -15,6 +15,7 @@ import io.raftwire.raft.client.internal.DefaultRaftGroup;
 import io.raftwire.raft.client.internal.Router;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.internal.apply.SessionCommand.Caller;
+import io.raftwire.raft.node.internal.support.Addressing;
 import io.raftwire.raft.node.internal.support.CodecQueue;
 import io.raftwire.raft.node.internal.support.HostConfig;
 import io.raftwire.raft.node.internal.support.SupervisedEnvironment;
@@ -153,7 +154,7 @@ final class GroupAccess {
       case PING ->
           host.running.isDraining() || directory.isCutOff()
               ? refuse(Status.NO_LEADER, config + " is stopping, or has no contact with a leader")
-              : Flux.just(describe(GroupResponse.ok(null)));
+              : unlessSlow(Flux.just(describe(GroupResponse.ok(null))));
       case LOCATE -> route(request).map(one -> one.isOk() ? describe(one) : one);
       case COMMAND, QUERY, WATCH, CLOSE -> session.exchangeOnce(request);
     };
@@ -161,7 +162,21 @@ final class GroupAccess {
 
   /** Serves a request that another host has forwarded. */
   Flux<GroupResponse> serveHost(GroupRequest request) {
-    return ifValid(request, one -> isMisdirected(one) ? misdirected(one) : serveLocally(one));
+    GroupService local = one -> isMisdirected(one) ? misdirected(one) : serveLocally(one);
+    Flux<GroupResponse> responses = ifValid(request, local);
+    return request.kind() == Kind.PING ? unlessSlow(responses) : responses;
+  }
+
+  // The commands that a slow host has accepted as a leader would time out in its queues. One that
+  // still leads a group must stay in use, since it may have the only replica.
+  private Flux<GroupResponse> unlessSlow(Flux<GroupResponse> ping) {
+    return isSlowHost() && host.running.leaders() == 0
+        ? refuse(Status.NO_LEADER, config + " applies commands slowly")
+        : ping;
+  }
+
+  private boolean isSlowHost() {
+    return config.addressing() == Addressing.BY_HOST && host.monitor().own().getSlow();
   }
 
   private boolean isMisdirected(GroupRequest request) {
@@ -244,9 +259,10 @@ final class GroupAccess {
   private boolean isServedLocally(GroupRequest request) {
     DefaultRaftNode<?, ?, ?> replica = directory.replica(request.group());
     NodeStatus status = replica == null ? null : replica.status();
-    // Another replica may have the disk space that this one lacks.
+    // Another replica may have the disk space or the speed that this one lacks.
     return status != null
         && status.condition() != NodeStatus.Condition.NO_DISK_SPACE
+        && (status.isLeader() || !isSlowHost())
         && ReplicaService.accepts(status, request);
   }
 

@@ -125,7 +125,8 @@ record HostRestore(
                 false,
                 admission.obstacle().map(why -> "the group awaits its restore: " + why));
     driver.setRestoreObstacle(blocked);
-    return pending.subList(0, admission.count());
+    int max = host.config.environment().limit("restored groups", Integer.MAX_VALUE);
+    return pending.subList(0, Math.min(max, admission.count()));
   }
 
   // An application that creates its groups at each start would otherwise create the others empty.

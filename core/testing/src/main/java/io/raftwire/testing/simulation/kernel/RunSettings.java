@@ -164,6 +164,11 @@ public final class RunSettings {
     return mix(loop);
   }
 
+  /** Gives an internal limit a value for the whole run. */
+  public void lower(String name, int value) {
+    limits.put(name, value);
+  }
+
   /** Returns the run's value of an internal limit, which is picked at its first use. */
   int limit(SimulationLoop loop, String name) {
     return limits.computeIfAbsent(

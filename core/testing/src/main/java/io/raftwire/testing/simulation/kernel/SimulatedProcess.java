@@ -29,6 +29,8 @@ public final class SimulatedProcess implements Environment {
   // The pool whose task is running, if any.
   @Nullable Pool running;
   private long pausedUntil = -1;
+  // The time that the running task has taken, which the other threads have yet to see.
+  long taskNanos;
 
   public SimulatedProcess(SimulationLoop loop, String name, RunSettings settings) {
     this(loop, name, settings, loop::millis);
@@ -60,7 +62,12 @@ public final class SimulatedProcess implements Environment {
   @Override
   public long nanoTime() {
     loop.called();
-    return clockOffset + (long) (loop.now() * clockRate);
+    return clockOffset + (long) ((loop.now() + taskNanos) * clockRate);
+  }
+
+  /** Lets the running task take some time, for which its thread then runs no other. */
+  public void spend(long nanos) {
+    taskNanos += running == null ? 0 : nanos;
   }
 
   @Override

@@ -24,6 +24,7 @@ public final class SimulatedScheduler implements Scheduler {
   private int hangs;
   private long resumedAt = Long.MIN_VALUE;
   private long slowdown;
+  private long busyUntil;
 
   SimulatedScheduler(SimulatedProcess process, Pool pool, RunSettings settings) {
     this.process = process;
@@ -102,6 +103,7 @@ public final class SimulatedScheduler implements Scheduler {
     if (!awake && hangs == 0 && !ready.isEmpty() && process.alive()) {
       awake = true;
       long extra = isSlow() ? slowdown + process.loop.skewed(slowdown / 4) : 0;
+      extra += Math.max(0, busyUntil - process.loop.now());
       process.loop.after(process.loop.skewed(settings.latency(pool)) + extra, runNext);
     }
   }
@@ -132,6 +134,8 @@ public final class SimulatedScheduler implements Scheduler {
       process.running = pool;
       process.run(ready.remove());
       process.running = null;
+      busyUntil = process.loop.now() + process.taskNanos;
+      process.taskNanos = 0;
     }
     awake = false;
     wake();

@@ -37,9 +37,14 @@ public record Application<C, R extends @Nullable Object, S extends StateMachine<
 
   /** Picks one of the built-in applications. */
   public static Application<?, ?, ?> builtIn(RandomGenerator random) {
+    return builtIn(random, 0);
+  }
+
+  /** Picks a built-in application whose state has at least a number of bytes. */
+  public static Application<?, ?, ?> builtIn(RandomGenerator random, int bytes) {
     int kind = random.nextInt(4);
     return new Application<ByteString, @Nullable ByteString, HashChain>(
-        () -> kind < 2 ? new HashChain(kind == 1) : new HashChain.Durable(kind == 3),
+        () -> kind < 2 ? new HashChain(kind == 1, bytes) : new HashChain.Durable(kind == 3, bytes),
         Codec.BYTES,
         Codec.BYTES,
         HashChain::command,

@@ -129,6 +129,7 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
   @SuppressWarnings("NullAway") // R is nullable, which NullAway sees only in its JSpecify mode.
   public final @Nullable ByteString apply(ByteString command, Context context) throws Exception {
     enter("apply");
+    process.spend(node.host.commandNanos);
     if (node.host.wiped) {
       node.violation("a member whose directory was wiped applies commands");
     }

@@ -39,9 +39,12 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
   private static final ByteString TIMER = ByteString.copyFrom(new byte[] {1, 2});
 
   private final boolean directorySnapshot;
+  private final int padding;
   private State state = new State(0, 0, Collections.nCopies(TIMERS, 0L));
 
-  HashChain(boolean directorySnapshot) {
+  /** Creates a state machine whose snapshot and store have a number of further bytes. */
+  HashChain(boolean directorySnapshot, int padding) {
+    this.padding = padding;
     this.directorySnapshot = directorySnapshot;
   }
 
@@ -127,16 +130,17 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
     return directorySnapshot ? snapshot.resolve("nested/state") : snapshot;
   }
 
-  /** Pads the state, so that it spans up to four sectors. */
-  private static byte[] encode(State state) {
-    byte[] bytes = new byte[Math.max(16 + 8 * TIMERS, 16 + Math.floorMod(state.hash, 1600))];
+  /** Pads the state, so that it spans several sectors. */
+  final byte[] encode(State state) {
+    byte[] bytes =
+        new byte[padding + Math.max(16 + 8 * TIMERS, 16 + Math.floorMod(state.hash, 1600))];
     Arrays.fill(bytes, (byte) state.hash);
     ByteBuffer buffer = ByteBuffer.wrap(bytes).putLong(state.position).putLong(state.hash);
     state.timers.forEach(buffer::putLong);
     return bytes;
   }
 
-  private static State decode(byte[] bytes) {
+  private State decode(byte[] bytes) {
     ByteBuffer buffer = ByteBuffer.wrap(bytes);
     State state =
         new State(
@@ -156,8 +160,8 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
     private final boolean commitsOnItsOwn;
     private @Nullable Path directory;
 
-    Durable(boolean commitsOnItsOwn) {
-      super(false);
+    Durable(boolean commitsOnItsOwn, int padding) {
+      super(false, padding);
       this.commitsOnItsOwn = commitsOnItsOwn;
     }
 

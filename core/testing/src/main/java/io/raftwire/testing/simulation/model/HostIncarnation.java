@@ -53,6 +53,7 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
             ? RaftHost.builder(replicas, cluster.codecs)
             : RaftHost.builder(host.id, replicas, cluster.codecs);
     settings.configureHost(builder);
+    builder.priority(host.hostPriority);
     if (!host.zone.isEmpty()) {
       builder.zone(host.zone);
     }

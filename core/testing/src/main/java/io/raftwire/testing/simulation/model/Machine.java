@@ -31,6 +31,12 @@ public final class Machine {
   /** The zone of a host, or "". */
   public String zone = "";
 
+  /** The priority of a host, as opposed to that of a node. */
+  public int hostPriority = 1;
+
+  /** The nanoseconds that each command takes to apply. */
+  public long commandNanos;
+
   /** The application version of the latest start. */
   public int version;
 

@@ -58,6 +58,9 @@ public final class Network {
      */
     public boolean losesLarge;
 
+    /** Whether all snapshots fail, as behind a proxy with a limit for requests. */
+    public boolean refusesSnapshots;
+
     int inFlight;
     private long lastArrival;
 
@@ -77,6 +80,7 @@ public final class Network {
       extraDelay = 0;
       bandwidth = 0;
       losesLarge = false;
+      refusesSnapshots = false;
     }
   }
 

@@ -174,7 +174,8 @@ final class SnapshotTransfer extends BaseSubscriber<ByteBuf> {
         && receiver != null
         && receiver.running()
         && !link.blocked
-        && !link.losesLarge;
+        && !link.losesLarge
+        && !link.refusesSnapshots;
   }
 
   /** Runs the next step in the receiver's process, in order. */

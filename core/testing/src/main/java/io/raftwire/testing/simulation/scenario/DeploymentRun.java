@@ -103,6 +103,10 @@ final class DeploymentRun {
     if (zoned && loop.chance(0.5)) {
       settings.deadHostTimeout = settings.electionTimeout * loop.between(2, 8);
     }
+    if (hosted && loop.chance(0.5)) {
+      // The restore then takes several rounds, as on a small volume, and hosts join in between.
+      settings.lower("restored groups", 1);
+    }
     this.root = new Cluster(loop, settings, hosted, null);
   }
 

@@ -65,7 +65,12 @@ final class HostDriver {
 
   /** Adds a group, and begins to create it. */
   Hosted create(long id, List<Machine> initial) {
-    Group group = new Group(cluster, id, Application.builtIn(loop.random), initial);
+    return create(id, initial, 0);
+  }
+
+  /** Like {@link #create(long, List)}, for a state of at least a number of bytes. */
+  Hosted create(long id, List<Machine> initial, int bytes) {
+    Group group = new Group(cluster, id, Application.builtIn(loop.random, bytes), initial);
     Hosted added = new Hosted(group, new Workload(group), new LivenessChecker(group));
     groups.put(id, added);
     operator.create(added.group);

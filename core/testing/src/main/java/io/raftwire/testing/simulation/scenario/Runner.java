@@ -131,11 +131,18 @@ public final class Runner {
               // By the seed, so that a series has a fixed share, and one can be picked by hand.
               if (loop.seed() % 3 == 0) {
                 new ZoneRun(loop).execute();
+              } else if (loop.seed() % 6 == 1) {
+                new ConditionRun(loop).execute();
               } else {
                 new DeploymentRun(loop).execute();
               }
             },
-            Stream.of(DeploymentRun.Step.values(), ZoneRun.Step.values(), ZoneRun.State.values())
+            Stream.of(
+                    DeploymentRun.Step.values(),
+                    ZoneRun.Step.values(),
+                    ZoneRun.State.values(),
+                    ConditionRun.Step.values(),
+                    ConditionRun.State.values())
                 .flatMap(Stream::of)
                 .toArray(Enum<?>[]::new),
             trace)
