@@ -170,7 +170,7 @@ final class GroupAccess {
   // The commands that a slow host has accepted as a leader would time out in its queues. One that
   // still leads a group must stay in use, since it may have the only replica.
   private Flux<GroupResponse> unlessSlow(Flux<GroupResponse> ping) {
-    return isSlowHost() && host.running.leaders() == 0
+    return isSlowHost() && host.monitor().hasJustResigned()
         ? refuse(Status.NO_LEADER, config + " applies commands slowly")
         : ping;
   }

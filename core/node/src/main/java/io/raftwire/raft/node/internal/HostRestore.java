@@ -43,12 +43,11 @@ record HostRestore(
 
   /** Founds one group that does not exist, if it fits. Only within {@code serially}. */
   Mono<Void> one(long group, Path backup) {
-    return host.onIoThread(
-            () ->
-                driver.admit(
-                    Restore.open(backup).sections().stream()
-                        .filter(section -> section.group() == group && lacks(section))
-                        .toList()))
+    return Mono.just(group)
+        .filter(this::isFree)
+        .flatMap(free -> host.onIoThread(() -> Restore.open(backup)))
+        .map(file -> file.sections().stream().filter(one -> one.group() == group).toList())
+        .flatMap(sections -> host.onIoThread(() -> driver.admit(sections)))
         .flatMap(admission -> Mono.justOrEmpty(admission.obstacle()))
         .map(why -> "cannot restore group %d: %s (expected: another host)".formatted(group, why))
         .flatMap(
@@ -69,7 +68,13 @@ record HostRestore(
   /** Restores the backup with which this host has founded its cluster, if it has. */
   Mono<Void> placed() {
     // The file stays until all of its groups have started, so that a start after a crash continues.
-    return store.foundingBackup().flatMap(this::placed).then(Mono.defer(store::deletePlaced));
+    return store.foundingBackup().flatMap(this::placed).then(Mono.defer(this::deletePlaced));
+  }
+
+  // A force ends the restore, and the file may have the only copy of the remaining groups.
+  private Mono<Void> deletePlaced() {
+    boolean needed = reconciler.catalog.groups().stream().anyMatch(GroupRecord::getRestoring);
+    return needed ? Mono.empty() : store.deletePlaced();
   }
 
   private Mono<Void> placed(BackupFile backup) {
@@ -82,7 +87,14 @@ record HostRestore(
           backup.omitted().size(),
           backup.omitted().stream().limit(20).toList());
     }
-    return inRounds(backup, group -> foundIfLacking(group, backup).then(install(group)))
+    // An operator may restore a waiting group on another host first.
+    Function<Long, Mono<Long>> step =
+        group ->
+            foundIfLacking(group, backup)
+                .onErrorComplete(e -> !isFree(group) && store.identity(group) == null)
+                .then(install(group));
+    return Mono.defer(() -> record(backup))
+        .thenMany(inRounds(backup, step))
         .retryWhen(reconciler.untilStopped())
         .then();
   }
@@ -94,10 +106,9 @@ record HostRestore(
 
   /** Runs a step for each group of a backup as soon as the group fits, and again at the end. */
   private Flux<Long> inRounds(BackupFile backup, Function<Long, Mono<Long>> step) {
-    Function<List<Section>, Flux<Long>> run =
-        sections ->
-            Flux.fromIterable(sections)
-                .map(Section::group)
+    Function<List<Long>, Flux<Long>> run =
+        ids ->
+            Flux.fromIterable(ids)
                 .flatMap(group -> groups.serially(group, () -> step.apply(group)), Host.PACE);
     Flux<Long> round =
         host.onIoThread(() -> admitted(backup))
@@ -106,16 +117,22 @@ record HostRestore(
     // The last pass completes the groups that an earlier attempt has begun.
     return round
         .repeat(() -> !pending(backup).isEmpty())
-        .concatWith(run.apply(backup.sections()))
+        .concatWith(run.apply(ids(backup.sections())))
         .doFinally(signal -> driver.setRestoreObstacle(null));
   }
 
-  private List<Section> admitted(BackupFile backup) {
+  private static List<Long> ids(List<Section> sections) {
+    return sections.stream().map(Section::group).toList();
+  }
+
+  private List<Long> admitted(BackupFile backup) {
+    // A nightly job may replace the file, and the groups would then come from different backups.
+    Restore.open(backup.path(), backup.id());
     List<Section> pending = pending(backup);
     Planner.Admission admission = driver.admit(pending);
     // A part of the groups may fit. Their real sizes then decide whether the host needs more space.
     Move blocked =
-        admission.count() > 0 || pending.isEmpty()
+        !admission.groups().isEmpty() || pending.isEmpty()
             ? null
             : new Move(
                 pending.get(0).group(),
@@ -126,24 +143,28 @@ record HostRestore(
                 admission.obstacle().map(why -> "the group awaits its restore: " + why));
     driver.setRestoreObstacle(blocked);
     int max = host.config.environment().limit("restored groups", Integer.MAX_VALUE);
-    return pending.subList(0, Math.min(max, admission.count()));
+    return admission.groups().stream().limit(max).toList();
   }
 
-  // An application that creates its groups at each start would otherwise create the others empty.
   private Mono<Void> afterRound(BackupFile backup) {
-    List<Long> pending = pending(backup).stream().map(Section::group).toList();
-    Mono<Void> recorded =
-        omit(backup.omitted(), CatalogCommand.newBuilder())
-            .then(omit(backup.deleted(), CatalogCommand.newBuilder().setDeleted(true)))
-            .then(omit(pending, CatalogCommand.newBuilder().setRestoring(true)));
     // The next round needs a measurement of the volume, and a report that has it.
     Mono<?> measured =
         Mono.delay(
             host.config.electionTimeout().multipliedBy(2),
             host.config.environment().scheduler(Environment.Pool.RAFT));
-    return pending.isEmpty()
-        ? recorded
-        : recorded.doOnSuccess(done -> reconciler.open()).then(measured).then(requireRunning());
+    return pending(backup).isEmpty()
+        ? record(backup)
+        : record(backup)
+            .doOnSuccess(done -> reconciler.open())
+            .then(measured)
+            .then(requireRunning());
+  }
+
+  // An application that creates its groups at each start would otherwise create these empty.
+  private Mono<Void> record(BackupFile backup) {
+    return omit(backup.omitted(), CatalogCommand.newBuilder())
+        .then(omit(backup.deleted(), CatalogCommand.newBuilder().setDeleted(true)))
+        .then(omit(ids(backup.sections()), CatalogCommand.newBuilder().setRestoring(true)));
   }
 
   private Mono<Void> requireRunning() {
@@ -161,11 +182,12 @@ record HostRestore(
   }
 
   private List<Section> pending(BackupFile backup) {
-    return backup.sections().stream().filter(this::lacks).toList();
+    return backup.sections().stream().filter(one -> reconciler.catalog.lacks(one.group())).toList();
   }
 
-  private boolean lacks(Section section) {
-    return reconciler.catalog.lacks(section.group());
+  private boolean isFree(long group) {
+    GroupRecord existing = reconciler.catalog.group(group);
+    return existing == null || existing.getClusterId() == 0;
   }
 
   // Following the catalog completes a restore that an earlier call has begun.
@@ -184,12 +206,8 @@ record HostRestore(
         .then(
             Mono.defer(
                 () -> {
-                  GroupRecord existing = reconciler.catalog.group(group);
                   Arguments.check(
-                      existing == null || existing.getClusterId() == 0,
-                      "group",
-                      group,
-                      "one that was never created, or was deleted");
+                      isFree(group), "group", group, "one that was never created, or was deleted");
                   return store.restore(group, backup);
                 }))
         .then(Mono.fromSupplier(() -> store.replica(group)))

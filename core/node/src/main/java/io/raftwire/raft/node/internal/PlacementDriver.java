@@ -151,21 +151,18 @@ public final class PlacementDriver implements Ticker.Target {
     } else if (report.getAwaitsSpace()) {
       return State.RESTORING;
     }
-    return history.isSuspect(settings.deadHostTimeout(), minSteady()) ? State.SUSPECT : State.LIVE;
-  }
-
-  private Duration minSteady() {
-    return config.electionTimeout().multipliedBy(STEADY_TIME);
+    return history.isSuspect(settings.deadHostTimeout()) ? State.SUSPECT : State.LIVE;
   }
 
   private void updateHistories(NodeStatus status) {
     Duration timeout = settings.deadHostTimeout();
+    Duration minSteady = config.electionTimeout().multipliedBy(STEADY_TIME);
     Set<MemberId> listed = catalog.hosts().keySet();
     histories.keySet().retainAll(listed);
     for (MemberId id : listed) {
       HostHistory before = histories.getOrDefault(id, HostHistory.STEADY);
       if (catalog.host(id) != null && !monitor.isDown(id)) {
-        histories.put(id, before.up(config.heartbeatInterval(), minSteady(), timeout));
+        histories.put(id, before.up(config.heartbeatInterval(), minSteady, timeout));
       } else if (status.ready()) {
         // To a host that is cut off, and so is not ready, all others seem to be down.
         HostHistory now = before.down(config.heartbeatInterval());
@@ -187,9 +184,10 @@ public final class PlacementDriver implements Ticker.Target {
     return Stream.concat(Stream.ofNullable(blockedRestore), plan().moves().stream()).toList();
   }
 
-  /** Returns how many of a backup's groups this host may restore now. */
+  /** Returns which of a backup's groups this host may restore now. */
   Planner.Admission admit(List<BackupFile.Section> sections) {
-    List<Long> sizes = sections.stream().map(BackupFile.Section::length).toList();
+    Map<Long, Long> sizes = new TreeMap<>();
+    sections.forEach(section -> sizes.put(section.group(), section.length()));
     return Planner.admit(catalog.groups(), monitor::groupBytes, facts(), config.id(), sizes);
   }
 

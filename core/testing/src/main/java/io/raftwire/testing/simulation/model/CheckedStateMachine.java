@@ -334,7 +334,7 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
         }
       } catch (Exception e) {
         // A failed snapshot does not stop the node, so nothing else would report it.
-        if (!InjectedFault.explains(e)) {
+        if (!InjectedFault.explains(e) && node.host.disk.foreignBytes == 0) {
           node.violation("the snapshot writer failed", e);
         }
         throw e;

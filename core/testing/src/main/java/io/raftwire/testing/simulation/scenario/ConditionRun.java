@@ -56,7 +56,7 @@ final class ConditionRun {
 
   private static final int KIB = 1024;
   private static final int DEAD_TIME = 6;
-  private static final List<Integer> SIZES = List.of(0, 0, 8 * KIB, 30 * KIB, 90 * KIB);
+  private static final List<Integer> SIZES = List.of(0, 0, 4 * KIB, 15 * KIB, 45 * KIB);
 
   private final SimulationLoop loop;
   private final HostDriver hosts;
@@ -76,8 +76,9 @@ final class ConditionRun {
     settings.generatedIds = false;
     settings.size = layout.length();
     settings.deadHostTimeout = DEAD_TIME * settings.electionTimeout;
-    settings.maxLogBytes = 16 * KIB;
+    settings.maxLogBytes = 8 * KIB;
     settings.memoryBytes = 64 << 20;
+    settings.snapshotCount = 60;
     settings.snapshotCatchUpEntries = 0;
     settings.snapshotLatency = Math.min(settings.snapshotLatency, settings.electionTimeout / 10);
     settings.maxConcurrentSnapshots = (int) loop.between(1, 4);
@@ -146,7 +147,7 @@ final class ConditionRun {
             .mapToLong(group -> 2L * sizes.getOrDefault(group, 0))
             .sum();
     long needed = host.disk.used() + snapshots + 8 * cluster.settings.maxLogBytes;
-    host.disk.capacity = (needed + loop.skewed(400 * KIB)) * 10 / 9;
+    host.disk.capacity = (needed + loop.skewed(200 * KIB)) * 10 / 9;
     loop.note(host.id + " has a volume of " + host.disk.capacity + " bytes");
   }
 
@@ -162,7 +163,7 @@ final class ConditionRun {
       case HOST_FLAPS -> flap(host);
       case HOST_APPLIES_SLOWLY -> slowDown(host);
       case OLD_HOST_ADDED -> unfit.add(add(0));
-      case SMALL_HOST_ADDED -> add(1).disk.capacity = loop.between(120, 400) * KIB;
+      case SMALL_HOST_ADDED -> add(1).disk.capacity = loop.between(80, 200) * KIB;
       case VOLUME_FILLED -> fill(host);
       case SNAPSHOTS_REFUSED -> refuseSnapshots(host);
     }

@@ -617,7 +617,7 @@ public final class Applier<C, R extends @Nullable Object> {
     machine.flush();
     // The catalog's commands say nothing about the application's.
     if (applied > 0 && node.group() >= 0) {
-      pace.applied(applied, node.now() - start);
+      pace.applied(node.group(), applied, node.now() - start);
     }
     reached(position);
     progress.incrementAndGet();

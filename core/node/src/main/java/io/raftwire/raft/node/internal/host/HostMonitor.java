@@ -101,6 +101,7 @@ public final class HostMonitor {
   private volatile MemberReport own;
   private volatile String clientUrl = "";
   private volatile boolean awaitsSpace;
+  private volatile long ledAt;
 
   // Accessed on the first worker.
   private long generations;
@@ -177,6 +178,12 @@ public final class HostMonitor {
   public @Nullable MemberReport report(MemberId member) {
     Remote remote = remote(member);
     return remote != null ? remote.report : isLocal(member) ? own : null;
+  }
+
+  /** Returns whether this process leads no group, but has within the request timeout. */
+  public boolean hasJustResigned() {
+    long elapsed = config.environment().nanoTime() - ledAt;
+    return groups.leaders() == 0 && elapsed >= 0 && elapsed < config.requestTimeout().toNanos();
   }
 
   /** Returns the reports of the peers that are neither silent nor stalled. */
@@ -401,6 +408,7 @@ public final class HostMonitor {
         .clearReceiveProgress()
         .clearLeaders()
         .clearSpareBytes()
+        .clearBusiestGroup()
         .clearCommandNanos()
         .clearGroupBytes()
         .build();
@@ -498,10 +506,8 @@ public final class HostMonitor {
       describeSizes(report);
       sizes.putAll(report.getGroupBytesMap());
     }
-    if (++periodTicks == electionTicks) {
-      periodTicks = 0;
-      describePace(report);
-    }
+    describePace(report);
+    ledAt = groups.leaders() > 0 ? config.environment().nanoTime() : ledAt;
     return report
         .setStarting(!groups.isStarted())
         .setStopping(groups.isStopping())
@@ -516,25 +522,32 @@ public final class HostMonitor {
   }
 
   private void describePace(MemberReport.Builder report) {
-    long fastest =
-        liveHosts().values().stream()
-            .mapToLong(MemberReport::getCommandNanos)
-            .filter(nanos -> nanos > 0)
-            .min()
-            .orElse(0);
     ApplyPace pace = groups.pace();
+    long fastest = 0;
+    report.clearCommandNanos();
+    for (MemberReport peer : liveHosts().values()) {
+      report.putCommandNanos(peer.getBusiestGroup(), pace.commandNanos(peer.getBusiestGroup()));
+      long nanos = peer.getCommandNanosOrDefault(pace.busiest(), 0);
+      fastest = nanos > 0 && (fastest == 0 || nanos < fastest) ? nanos : fastest;
+    }
+    if (++periodTicks < electionTicks) {
+      return;
+    }
+    periodTicks = 0;
+    long group = pace.busiest();
     pace.endPeriod(report.getElectionNanos(), fastest);
     if (pace.isSlow() && !report.getSlow()) {
       log.warn(
-          "{}: a command takes {} microseconds to apply, and {} on a peer; this {} avoids leading for now",
+          "{}: a command of group {} takes {} microseconds to apply, and {} on a peer; this {} avoids leading for now",
           config,
-          pace.commandNanos() / 1000,
+          group,
+          pace.commandNanos(group) / 1000,
           fastest / 1000,
           config.noun());
     } else if (!pace.isSlow() && report.getSlow()) {
       log.info("{}: no longer applies commands slowly", config);
     }
-    report.setCommandNanos(pace.commandNanos()).setSlow(pace.isSlow());
+    report.setBusiestGroup(pace.busiest()).setSlow(pace.isSlow());
   }
 
   private void describeSizes(MemberReport.Builder report) {

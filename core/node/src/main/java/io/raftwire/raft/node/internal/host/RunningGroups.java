@@ -77,6 +77,7 @@ public final class RunningGroups {
     if (running.remove(group, replica)) {
       stalled.remove(group);
       ownSizes.remove(group);
+      pace.forget(group);
     }
   }
 

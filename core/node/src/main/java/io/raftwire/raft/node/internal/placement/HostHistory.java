@@ -27,14 +27,22 @@ public record HostHistory(Duration downTime, int failures, Duration upTime) {
 
   /**
    * Returns the history after it has run for a further time. A host has run steadily once it has
-   * been up for as long as it was down, within the given bounds.
+   * been up for as long as it was down, but at least for the given time. The timeout always
+   * suffices.
    */
-  public HostHistory up(Duration time, Duration minSteady, Duration maxSteady) {
+  public HostHistory up(Duration time, Duration minSteady, Duration timeout) {
     Duration total = upTime.plus(time);
     boolean steady =
-        total.compareTo(maxSteady) >= 0
+        total.compareTo(timeout) >= 0
             || (total.compareTo(minSteady) >= 0 && total.compareTo(downTime) >= 0);
-    return failures == 0 || steady ? STEADY : new HostHistory(downTime, failures, total);
+    if (failures == 0 || steady) {
+      return STEADY;
+    }
+    // After one long outage, the groups may lack a zone, and a restart must not count as a death.
+    Duration half = timeout.dividedBy(2);
+    boolean forgiven = failures == 1 && total.compareTo(minSteady) >= 0;
+    return new HostHistory(
+        forgiven && downTime.compareTo(half) > 0 ? half : downTime, failures, total);
   }
 
   /** Returns whether the host counts as dead while it is down. */
@@ -42,11 +50,8 @@ public record HostHistory(Duration downTime, int failures, Duration upTime) {
     return downTime.compareTo(timeout) >= 0;
   }
 
-  /**
-   * Returns whether the host is suspect while it runs. One restart does not make it so. One long
-   * outage does only briefly, since its groups may lack a zone meanwhile.
-   */
-  public boolean isSuspect(Duration timeout, Duration minSteady) {
-    return failures > 1 || (isDead(timeout) && upTime.compareTo(minSteady) < 0);
+  /** Returns whether the host is suspect while it runs. One restart does not make it so. */
+  public boolean isSuspect(Duration timeout) {
+    return failures > 1 || isDead(timeout);
   }
 }

@@ -62,8 +62,11 @@ public final class Planner {
 
   private static final int MAX_REFUSALS = 10;
 
-  /** How many snapshots a host writes at a time by default, each beside the one it replaces. */
-  private static final int CONCURRENT_SNAPSHOTS = 4;
+  /**
+   * How many large snapshots a tight volume holds beside those that they replace: one that is being
+   * written, and one whose predecessor is being deleted.
+   */
+  private static final int CONCURRENT_SNAPSHOTS = 2;
 
   /** Why a host may not take a replica. */
   private enum Refusal {
@@ -94,11 +97,11 @@ public final class Planner {
   public record Choice(List<MemberId> hosts, List<String> refusals) {}
 
   /**
-   * How many groups of a backup a host may restore now.
+   * The groups of a backup that a host may restore now.
    *
-   * @param obstacle why it may not restore the next one; empty if there is none
+   * @param obstacle why it may not restore another one; empty if there is none
    */
-  public record Admission(int count, Optional<String> obstacle) {}
+  public record Admission(List<Long> groups, Optional<String> obstacle) {}
 
   /**
    * What should happen next.
@@ -273,7 +276,7 @@ public final class Planner {
   }
 
   /**
-   * Returns how many groups of the given sizes a host may restore at once.
+   * Returns the groups, given their sizes by id, that a host may restore at once.
    *
    * @param bytesOf as in {@link #plan}
    */
@@ -282,23 +285,26 @@ public final class Planner {
       LongUnaryOperator bytesOf,
       List<HostFacts> facts,
       MemberId restoring,
-      List<Long> sizes) {
+      Map<Long, Long> sizes) {
     Planner planner = new Planner(facts);
     planner.count(groups, bytesOf);
     Host host = planner.hostOf(restoring.value());
-    for (int i = 0; i < sizes.size(); i++) {
-      Group group = new Group(GroupRecord.getDefaultInstance(), sizes.get(i));
+    List<Long> admitted = new ArrayList<>();
+    Refusal first = null;
+    for (Map.Entry<Long, Long> size : sizes.entrySet()) {
+      Group group = new Group(GroupRecord.getDefaultInstance(), size.getValue());
       group.version = 0;
       group.hasNoChoice = true;
       Refusal refusal = host.refusal(group);
-      if (refusal != null) {
-        return new Admission(i, Optional.of(refusal.of(host)));
+      if (refusal == null) {
+        admitted.add(size.getKey());
+        host.add(group, true);
+        // A backup has only the snapshot, and a store may take as much again.
+        host.incomingBytes += group.bytes;
       }
-      host.add(group, true);
-      // A backup has only the snapshot, and a store may take as much again.
-      host.incomingBytes += group.bytes;
+      first = first != null ? first : refusal;
     }
-    return new Admission(sizes.size(), Optional.empty());
+    return new Admission(admitted, Optional.ofNullable(first).map(refusal -> refusal.of(host)));
   }
 
   private void fill(Group group, int count) {
@@ -462,7 +468,7 @@ public final class Planner {
   }
 
   private boolean spread(Group group) {
-    if (group.stored.getVersion() != 0 || group.stored.getPinned()) {
+    if (group.stored.getVersion() != 0 || group.stored.getPinned() || !group.hasSize) {
       return false;
     }
     Host from = null;
@@ -519,8 +525,7 @@ public final class Planner {
       }
       List<Hop> chain = findChain(fullest.get(), balanced);
       // A part of a chain gains nothing, and the next plan might undo it.
-      boolean starts =
-          chain.stream().allMatch(hop -> hop.group().hasSize && hop.to().incoming < MAX_INCOMING);
+      boolean starts = chain.stream().allMatch(hop -> hop.to().incoming < MAX_INCOMING);
       for (Hop hop : chain) {
         hop.group().planned = true;
         schedule(hop.group(), hop.from(), hop.to(), starts);
@@ -616,6 +621,9 @@ public final class Planner {
     } else {
       to = null;
     }
+    if (obstacle == null && to != null && !group.hasSize) {
+      obstacle = "the leader of the group has yet to report its size to this host";
+    }
     if (obstacle == null) {
       schedule(group, from, to);
     } else if (blocked++ < MAX_WAITING) {
@@ -649,6 +657,13 @@ public final class Planner {
     int bestCrowd = maxCrowd;
     // Two hosts whose new replicas make no progress would otherwise take turns for ever.
     boolean mustRun = from != null && from.facts.stays();
+    // A host that has stalled earlier is still better than one that is down or full now.
+    long id = group.stored.getGroup();
+    boolean avoidsStalled =
+        from != null
+            && from.facts.stays()
+            && from.facts.runs(id)
+            && from.facts.state() != State.SHORT_OF_SPACE;
     for (Zone zone : zones.values()) {
       int crowd = group.countIn(zone, from);
       for (int i = 0; i < zone.hosts.size() && crowd <= bestCrowd; i++) {
@@ -656,7 +671,8 @@ public final class Planner {
         if ((best == null || crowd < bestCrowd || host.replicas < best.replicas)
             && !group.hosts.contains(host)
             && host.refusal(group) == null
-            && (!mustRun || cannotCatchUp(group, host) == null)) {
+            && (!mustRun || host.facts.runs(id))
+            && !(avoidsStalled && group.hasStalledOn(host))) {
           best = host;
           bestCrowd = crowd;
         }
@@ -667,7 +683,7 @@ public final class Planner {
 
   private void schedule(Group group, @Nullable Host from, @Nullable Host to) {
     int limit = cause(group, from) == Cause.REPAIR ? MAX_INCOMING_REPAIRS : MAX_INCOMING;
-    schedule(group, from, to, to == null || (group.hasSize && to.incoming < limit));
+    schedule(group, from, to, to == null || to.incoming < limit);
   }
 
   private void schedule(Group group, @Nullable Host from, @Nullable Host to, boolean startsNow) {

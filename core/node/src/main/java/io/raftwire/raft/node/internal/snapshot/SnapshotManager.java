@@ -251,6 +251,10 @@ public final class SnapshotManager {
     if (inProgress) {
       if (node.now() - warnAt >= 0) {
         warnLater();
+        // A writer that hangs must not keep all other groups from compacting the shared log.
+        if (takePermit != null) {
+          takePermit.endExclusion();
+        }
         remoteLines.warn(
             log,
             "{}: a snapshot is still in progress; until the state machine and its writer return, the log grows, and on a host it counts towards maxConcurrentSnapshots",

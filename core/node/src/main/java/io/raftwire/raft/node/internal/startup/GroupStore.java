@@ -307,7 +307,8 @@ public final class GroupStore {
             () ->
                 stored(Catalog.GROUP).getBackupId() == 0 || !Restore.isPlaced(placedBackup())
                     ? Optional.<BackupFile>empty()
-                    : Optional.of(Restore.open(placedBackup())))
+                    : Optional.of(
+                        Restore.open(placedBackup(), stored(Catalog.GROUP).getBackupId())))
         .flatMap(Mono::justOrEmpty);
   }
 

@@ -104,6 +104,17 @@ public final class Restore {
     }
   }
 
+  /** Like {@link #open(Path)}, but requires that the file still is the backup with an id. */
+  public static BackupFile open(Path backup, long id) {
+    BackupFile file = open(backup);
+    if (file.id() != id) {
+      throw new RaftwireException(
+          "%s was replaced (expected: the backup with which the restore has begun)"
+              .formatted(backup));
+    }
+    return file;
+  }
+
   private static RaftwireException refusal(Path backup, IOException cause) {
     String problem = cause instanceof FileSystemException ? cause.toString() : cause.getMessage();
     return new RaftwireException("cannot restore from " + backup + ": " + problem, cause);
@@ -187,7 +198,7 @@ public final class Restore {
     // A member that ignored a dangling link would wait for a cluster that nobody restores.
     if (Files.isSymbolicLink(file) && !Files.exists(file)) {
       throw new RaftwireException(
-          "%s links to %s, which does not exist (expected: the backup, until it is restored; or that the link is deleted)"
+          "%s links to %s, which does not exist (expected: the backup, until it is restored)"
               .formatted(file, Files.readSymbolicLink(file)));
     }
     return DurableFiles.attributes(file) != null;

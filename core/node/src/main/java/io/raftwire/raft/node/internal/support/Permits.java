@@ -62,15 +62,22 @@ public final class Permits {
     urgent.remove(permit);
     ordinary.remove(permit);
     permit.isGranted = false;
+    return granted.remove(permit) ? grantWaiting() : List.of();
+  }
+
+  private synchronized List<Permit> share(Permit permit) {
+    permit.holder = permit;
+    return grantWaiting();
+  }
+
+  private List<Permit> grantWaiting() {
     List<Permit> next = new ArrayList<>();
-    if (granted.remove(permit)) {
-      for (Set<Permit> queue : List.of(urgent, ordinary)) {
-        for (Iterator<Permit> each = queue.iterator(); granted.size() < count && each.hasNext(); ) {
-          Permit waiting = each.next();
-          if (tryGrant(waiting)) {
-            each.remove();
-            next.add(waiting);
-          }
+    for (Set<Permit> queue : List.of(urgent, ordinary)) {
+      for (Iterator<Permit> each = queue.iterator(); granted.size() < count && each.hasNext(); ) {
+        Permit waiting = each.next();
+        if (tryGrant(waiting)) {
+          each.remove();
+          next.add(waiting);
         }
       }
     }
@@ -80,7 +87,8 @@ public final class Permits {
   /** A permit, or a place in the queue for one. */
   public final class Permit {
 
-    private final Object holder;
+    // Guarded by the semaphore.
+    private Object holder;
     private final int maxOfHolder;
     private final Runnable onGranted;
     private volatile boolean isGranted;
@@ -93,6 +101,11 @@ public final class Permits {
 
     public boolean isGranted() {
       return isGranted;
+    }
+
+    /** Keeps the permit, but lets another exclusive one be granted. */
+    public void endExclusion() {
+      share(this).forEach(next -> next.onGranted.run());
     }
 
     /** Gives the permit up. Idempotent. */

@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,11 +32,26 @@ class ApplyPaceTest {
     ApplyPace pace = new ApplyPace();
     for (char period : periods.toCharArray()) {
       int count = period == '.' ? 0 : period == 'o' ? 1 : 3;
-      pace.applied(count, count * (period == 'f' ? 79L : 80L));
+      if (count > 0) {
+        pace.applied(0, count, count * (period == 'f' ? 79L : 80L));
+      }
       pace.endPeriod(1000, fastest);
     }
 
     assertThat(pace.isSlow()).isEqualTo(slow);
-    assertThat(pace.commandNanos()).isEqualTo(periods.endsWith("f") ? 79 : 80);
+    assertThat(pace.commandNanos(0)).isEqualTo(periods.endsWith("f") ? 79 : 80);
+  }
+
+  @Test
+  void onlyTheGroupThatThePeersHaveReportedIsCompared() {
+    ApplyPace pace = new ApplyPace();
+    for (int period = 0; period < 3; period++) {
+      pace.applied(0, 1, 10);
+      pace.applied(7, 1, 900);
+      pace.endPeriod(1000, 10);
+    }
+
+    assertThat(pace.busiest()).isEqualTo(7);
+    assertThat(pace.isSlow()).isFalse();
   }
 }

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -134,14 +135,15 @@ class PlannerTest {
           1a 2b 3c$ 4a        | 123            |
           1a 2b 3c& 4c        | 123 124        | 0:3>4 BALANCE
           1 2 3! 4&           | 123            | 0:3>... REPAIR (no live host)
-          1 2 3! 4            | 123u           | 0:3>4... REPAIR
-          1 2 3 4             | 123u 123u      | 0:1>4... BALANCE
+          1 2 3! 4            | 123u           | 0:3>4... REPAIR (the leader of)
+          1 2 3 4             | 123u 123u      |
           1 2 3 4 5           | 12+4-3s4       | 0:3>4* BALANCE (no progress: it)
           1 2 3! 4 5          | 12+4-3s4       | 0:3>4* REPAIR (no progress: it), 0:4>5 REPAIR
           1 2 3! 4? 5         | 12+4-3s4       | 0:3>4* REPAIR (host 4 is), 0:4>5 REPAIR
           1 2 3! 4? 5         | 12+4-3         | 0:3>4* REPAIR (host 4 is)
           1 2 3! 4 5          | 12+5-34s45     | 0:3>5* REPAIR (no progress: it), 0:4>* BALANCE, 0:5>... REPAIR (no live host)
           1 2 3! 4 5!         | 12+5-34s4      | 0:3>5* REPAIR (host 5 is), 0:4>* BALANCE, 0:5>4 REPAIR
+          1 2 3! 4 5$         | 12+5-34s4      | 0:3>5* REPAIR (host 5 is), 0:4>* BALANCE, 0:5>4 REPAIR
           1 2 3 4             | 12+3s3         | 0:>3* REPAIR (no progress: it), 0:3>4 REPAIR
           1 2 3 4             | 12+3s3p        | 0:>3* REPAIR (no progress: it)
           1 2 3< 4 5          | 12+4-3s4       | 0:3>4* REMOVAL (no progress: it), 0:4>5 REMOVAL
@@ -262,13 +264,13 @@ class PlannerTest {
   }
 
   @Test
-  void aHostKeepsSpaceForTheSnapshotsOfItsFourLargestGroups() {
+  void aHostKeepsSpaceForTheSnapshotsOfItsTwoLargestGroups() {
     List<GroupRecord> groups = groups("123 124L 124 124 124 124");
-    for (long spare : new long[] {89, 90}) {
+    for (long spare : new long[] {69, 70}) {
       List<HostFacts> hosts = new ArrayList<>(hosts("1 2 3!"));
       hosts.add(new HostFacts(MemberId.of(4), "", State.LIVE, Set.of(), null, 2, spare, Set.of()));
 
-      assertThat(plan(groups, hosts, false).starts()).hasSize(spare == 90 ? 1 : 0);
+      assertThat(plan(groups, hosts, false).starts()).hasSize(spare == 70 ? 1 : 0);
     }
   }
 
@@ -315,20 +317,25 @@ class PlannerTest {
       delimiter = '|',
       textBlock =
           """
-          1   | 1L | 10 10 10 | 3 |
-          1%  |    | 8 8 8    | 2 | host 1 has too little disk space for it
-          1%& |    | 22       | 1 |
-          1%  |    | 23 1     | 0 | host 1 has too little disk space for it
-          1%  | 1L | 1        | 0 | host 1 has too little disk space for it
-          1$  |    | 1        | 0 | host 1 is short of disk space
+          1   | 1L | 10 10 10 | 012 |
+          1%  |    | 8 8 8    | 01  | host 1 has too little disk space for it
+          1%& |    | 22       | 0   |
+          1%  |    | 23 1     | 1   | host 1 has too little disk space for it
+          1%  | 1L | 1        | ''  | host 1 has too little disk space for it
+          1$  |    | 1        | ''  | host 1 is short of disk space
           """)
   void aHostRestoresTheGroupsThatFit(
-      String host, @Nullable String stored, String sizes, int count, @Nullable String obstacle) {
+      String host, @Nullable String stored, String sizes, String ids, @Nullable String obstacle) {
     List<GroupRecord> groups = stored == null ? List.of() : groups(stored);
-    List<Long> bytes = Stream.of(sizes.split(" ", 0)).map(Long::valueOf).toList();
+    Map<Long, Long> bytes = new TreeMap<>();
+    for (String size : sizes.split(" ", 0)) {
+      bytes.put((long) bytes.size(), Long.valueOf(size));
+    }
 
     assertThat(Planner.admit(groups, id -> 50, hosts(host), MemberId.of(1), bytes))
-        .isEqualTo(new Planner.Admission(count, Optional.ofNullable(obstacle)));
+        .isEqualTo(
+            new Planner.Admission(
+                ids(ids).map(MemberId::value).toList(), Optional.ofNullable(obstacle)));
   }
 
   /**
@@ -340,12 +347,13 @@ class PlannerTest {
     "dddddd, true, true",
     "ddduuddd, true, true",
     "ddduuuddd, false, false",
-    "dddduuudd, true, true",
+    "duddduuudd, true, true",
     "dudu, false, true",
     "duduuu, false, false",
     "dddddduu, true, true",
-    "dddddduuu, true, false",
-    "dddddduuuduuu, true, true",
+    "dddddduuud, false, true",
+    "dddddddduuu, false, false",
+    "duddddduuuu, true, true",
     "dddddddddduuuuuu, false, false"
   })
   void aShortLifeDoesNotResetAHostsHistory(String seconds, boolean dead, boolean suspect) {
@@ -358,7 +366,7 @@ class PlannerTest {
     }
 
     assertThat(history.isDead(timeout)).isEqualTo(dead);
-    assertThat(history.isSuspect(timeout, minSteady)).isEqualTo(suspect);
+    assertThat(history.isSuspect(timeout)).isEqualTo(suspect);
   }
 
   private static Planner.Plan plan(
