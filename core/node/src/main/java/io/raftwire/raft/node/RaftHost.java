@@ -221,14 +221,17 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
    * @param group one that was never created, or was deleted
    * @param backup on the file system provider of the host's directory
    * @return the running node. If the backup lacks the group, or the group's part is damaged, it
-   *     fails with a {@link RaftwireException} and stores nothing.
+   *     fails with a {@link RaftwireException} and stores nothing. If the group does not fit on
+   *     this host, it fails with a {@link RequestException} whose reason is {@code REJECTED}.
    */
   Mono<RaftNode<C, R, S>> restoreGroup(long group, Path backup);
 
   /**
    * Founds all groups of a backup that this cluster lacks, of any type, like {@link #restoreGroup}.
    * Those are the {@linkplain #omittedGroups omitted} ones, and those that were never created.
-   * Existing and deleted groups stay as they are, so repeat the call after a failure.
+   * Existing and deleted groups stay as they are, so repeat the call after a failure. A group that
+   * does not fit on this host waits, without a timeout, until replicas have moved away; {@link
+   * #moves} lists it meanwhile.
    *
    * @return the groups that this call has founded, in order
    */

@@ -20,6 +20,7 @@ import io.raftwire.raft.node.admin.RaftFiles;
 import io.raftwire.raft.node.internal.placement.Catalog;
 import io.raftwire.testing.MemoryNetwork;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -220,6 +221,28 @@ class RaftHostIdentityTest {
     createGroups(2);
     awaitSettled();
     assertThat(root.resolve("2").resolve("raft.backup")).doesNotExist();
+  }
+
+  @Test
+  void aLinkedBackupMustExistAndOutlivesTheRestore() throws IOException {
+    found();
+    Path backup = root.resolve("backup");
+    get(hosts.get(1).backup(backup));
+    for (int host = 1; host <= 3; host++) {
+      wipe(host);
+    }
+    // This is what a restore places on a small volume.
+    Path moved = root.resolve("moved");
+    Path link = Files.createDirectories(root.resolve("2")).resolve("raft.backup");
+    Files.createSymbolicLink(link, moved);
+    assertThatThrownBy(() -> start(2)).hasMessageContaining(moved + ", which does not exist");
+
+    Files.move(backup, moved);
+    start(1, 2, 3);
+
+    awaitSettled();
+    await(() -> !Files.isSymbolicLink(link));
+    assertThat(moved).isRegularFile();
   }
 
   @Test

@@ -12,9 +12,11 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.node.admin.GroupStatus.OwnState;
 import io.raftwire.raft.node.admin.RaftAdmin;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -178,7 +180,46 @@ class RaftHostPlannerTest extends HostFixture {
   }
 
   @Test
+  @Tag("long")
+  void theHostsWithTheHighestPriorityShareTheLeaders() {
+    for (int host = 1; host <= 3; host++) {
+      int priority = host == 1 ? 0 : 5;
+      settings = builder -> builder.priority(priority).balanceLeaders(true);
+      start(host);
+    }
+    get(Flux.range(0, 8).flatMap(group -> host(1).createGroup(group, on(1, 2, 3))).then());
+
+    await(() -> leaders(2) == 4 && leaders(3) == 4);
+    get(host(2).stop());
+    await(() -> leaders(3) == 8);
+  }
+
+  @Test
+  @Tag("long")
+  void theStatusSaysWhenAllInitialMembersWereRemoved() {
+    start(1);
+    start(2, 3);
+    awaitReady(2, 3);
+    assertThat(ownStates(2)).hasSize(3).noneMatch(OwnState::initialMembersRemoved);
+
+    get(host(2).removeHost(id(1)));
+
+    await(() -> ownStates(2).stream().filter(OwnState::initialMembersRemoved).count() == 2);
+  }
+
+  private List<OwnState> ownStates(int host) {
+    Mono<RaftAdmin> admin =
+        RaftAdmin.connect(network, PeerUrls.of(url(host)), Duration.ofSeconds(30));
+    return get(admin.flatMap(RaftAdmin::status)).members().stream()
+        .flatMap(member -> member.own().stream())
+        .toList();
+  }
+
+  @Test
   void aWrongSettingIsNamed() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> builder(1).priority(-1))
+        .withMessageStartingWith("priority: -1 (expected: ");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> builder(1).zone("eu 1"))
         .withMessageStartingWith("zone: \"eu 1\" (expected: ");
