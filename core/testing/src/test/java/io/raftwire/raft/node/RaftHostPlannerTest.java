@@ -187,6 +187,7 @@ class RaftHostPlannerTest extends HostFixture {
       settings = builder -> builder.priority(priority).balanceLeaders(true);
       start(host);
     }
+    await(() -> host(1).hosts().size() == 3);
     get(Flux.range(0, 8).flatMap(group -> host(1).createGroup(group, on(1, 2, 3))).then());
 
     await(() -> leaders(2) == 4 && leaders(3) == 4);

@@ -27,11 +27,11 @@ record SnapshotFiles(SnapshotStore files) implements SnapshotStore {
     return Mono.defer(
         () -> {
           MessageDigest digest = SnapshotDigest.sha256();
+          // The store releases what these operators discard, so a hook here would do so twice.
           return files.save(
               snapshot,
               body.publishOn(Schedulers.boundedElastic(), 16)
                   .doOnNext(bytes -> update(digest, bytes))
-                  .doOnDiscard(ByteBuf.class, ByteBuf::release)
                   .concatWith(Mono.fromSupplier(() -> Unpooled.wrappedBuffer(digest.digest()))));
         });
   }
