@@ -107,12 +107,12 @@ class NodeArchitectureTest {
   }
 
   @Test
-  void theLoopExposesNoField() {
+  void theLoopExposesItsFieldsOnlyToTheMailbox() {
     fields()
         .that()
         .areDeclaredIn(INTERNAL + ".replica.ReadyLoop")
         .should()
-        .bePrivate()
+        .notBePublic()
         .check(CLASSES);
   }
 

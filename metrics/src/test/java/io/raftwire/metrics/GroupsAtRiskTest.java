@@ -47,7 +47,7 @@ class GroupsAtRiskTest {
       awaitMeters(one, "at_risk_groups 2.0", "stopped_groups 0.0", "groups 1.0");
 
       // The move waits for host 3, so the call does not complete.
-      one.raft.addReplica(2, MemberId.of(3)).onErrorComplete().subscribe();
+      one.raft.admin().addReplica(2, MemberId.of(3)).onErrorComplete().subscribe();
       awaitMeters(one, "running_moves 1.0", "moves_blocked 1.0");
 
       two.kill();

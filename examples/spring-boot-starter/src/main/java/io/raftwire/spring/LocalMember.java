@@ -95,7 +95,7 @@ record LocalMember(
                 });
     return Flux.defer(
             () -> {
-              Set<Long> existing = host.placements().keySet();
+              Set<Long> existing = host.catalog().placements().keySet();
               return Flux.range(0, count).filter(id -> !existing.contains((long) id));
             })
         .flatMap(
@@ -144,7 +144,7 @@ record LocalMember(
     Map<String, Object> report = new LinkedHashMap<>();
     report.put("id", host.id().toString());
     report.put("ready", host.isReady());
-    report.put("storedGroups", host.storedGroups().size());
+    report.put("storedGroups", host.catalog().storedGroups().size());
     report.put("runningGroups", groups.size());
     report.put("readyGroups", groups.stream().filter(NodeStatus::ready).count());
     report.put("ledGroups", groups.stream().filter(NodeStatus::isLeader).count());

@@ -69,8 +69,9 @@ class JobQueueTest {
     List<RaftHost<?, ?, ?>> hosts = new ArrayList<>();
     IntStream.range(0, HOSTS).forEach(index -> hosts.add(startHost(index)));
     hosts.get(0).found().block();
-    eventually().until(() -> hosts.stream().allMatch(one -> one.placements().size() == SHARDS));
-    assertThat(hosts.get(0).hosts()).hasSize(HOSTS);
+    eventually()
+        .until(() -> hosts.stream().allMatch(one -> one.catalog().placements().size() == SHARDS));
+    assertThat(hosts.get(0).catalog().hosts()).hasSize(HOSTS);
 
     // The client is given only the host that will be killed, which leads the first shard.
     eventually().until(() -> leader(hosts) >= 0);

@@ -159,11 +159,11 @@ class RaftwireAutoConfigurationTest {
                 RaftHost<?, ?, ?> host = context.getBean(RaftHost.class);
                 ApplicationAvailability state = started(context);
                 eventually().until(() -> isReady(state));
-                assertThat(host.placements()).isEmpty();
-                assertThat(host.zones()).containsEntry(host.id(), "eu-1a");
+                assertThat(host.catalog().placements()).isEmpty();
+                assertThat(host.catalog().zones()).containsEntry(host.id(), "eu-1a");
 
                 start.accept(2);
-                eventually().until(() -> host.placements().containsKey(0L));
+                eventually().until(() -> host.catalog().placements().containsKey(0L));
               });
     } finally {
       hosts.forEach(host -> host.kill().block());

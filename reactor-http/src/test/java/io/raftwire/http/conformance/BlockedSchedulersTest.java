@@ -199,10 +199,10 @@ class BlockedSchedulersTest {
     assertThat(replica.read(sum -> sum.restored).retryWhen(AFTER_PAUSE).block(WAIT)).isTrue();
 
     lagging.stop().block(WAIT);
-    hosts.get(1).removeReplica(7, lagging.id()).retryWhen(AFTER_PAUSE).block(WAIT);
+    hosts.get(1).admin().removeReplica(7, lagging.id()).retryWhen(AFTER_PAUSE).block(WAIT);
     RaftHost<Long, Long, Sum> removed = host(3);
     removed.start().block(WAIT);
-    Await.until("the removed replica is deleted", () -> removed.storedGroups().isEmpty());
+    Await.until("the removed replica is deleted", () -> removed.catalog().storedGroups().isEmpty());
 
     Flux.fromIterable(hosts).flatMap(RaftHost::stop).blockLast(WAIT);
   }

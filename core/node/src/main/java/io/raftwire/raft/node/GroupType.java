@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A further type of state machine on a {@link RaftHost}, and the groups that have it. Register it
- * with {@link RaftHostBuilder#groupType}, and reach its groups through {@link RaftHost#ofType}.
+ * with {@link RaftHostBuilder#groupType}, create its groups through {@link RaftHost#admin}, and
+ * reach them through {@link RaftHost#group(long, Codecs)}.
  *
  * @param groups whether a group id has this type. It must be quick, and must give the same result
  *     on all hosts and after restarts, since the type is not stored. Called on any thread.

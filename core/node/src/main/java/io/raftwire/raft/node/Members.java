@@ -19,7 +19,7 @@ import java.util.TreeSet;
  * @param removed the ids of former members, in order
  * @param barred the former members that an operator has removed, oldest first and at most the last
  *     256. No process joins with the id or the URL of one until it is admitted, by {@link
- *     Membership#add} or {@link RaftHost#admitHost(MemberId)}.
+ *     Membership#add} or {@code RaftAdmin.admitHost}.
  * @param outgoing empty, except for a moment while voters are exchanged by joint consensus (Raft
  *     thesis, section 4.3): then the previous voters, of which a quorum needs a majority as well
  */

@@ -6,7 +6,7 @@ import io.raftwire.MemberId;
 import java.util.Optional;
 
 /**
- * A change of a group's hosts that is running or waiting; see {@link RaftHost#moves}.
+ * A change of a group's hosts that is running or waiting; see {@link CatalogView#moves}.
  *
  * @param group the group's id
  * @param from the host that loses a replica; empty if the group only gains one

@@ -72,8 +72,8 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
   }
 
   /**
-   * Adds a further type of group; see {@link RaftHost#ofType}. A group has the first added type
-   * that includes its id, and otherwise the type that was passed to {@link RaftHost#builder}.
+   * Adds a further type of group; see {@link GroupType}. A group has the first added type that
+   * includes its id, and otherwise the type that was passed to {@link RaftHost#builder}.
    */
   public RaftHostBuilder<C, R, S> groupType(GroupType<?, ?, ?> type) {
     types.add(Objects.requireNonNull(type, "type"));
@@ -143,8 +143,8 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
    * Sets for how long a host may be down before its replicas are rebuilt on other hosts. Default 10
    * minutes; choose more than a restart takes. Time without a leader of the catalog does not count.
    * The setting of that leader counts, so give all hosts the same. The down times of a host add up
-   * until it has run for as long as it was down and for 30 election timeouts, or else for this
-   * time.
+   * until it has run for as long as it was down and for 30 election timeouts, or else for twice
+   * this time.
    *
    * @param timeout positive; it starts once all hosts have missed the reports for an election
    *     timeout
@@ -225,14 +225,12 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
             balanceLeaders,
             quiescence,
             IsolatedRecorder.of(recorder, "host " + label(id, ownUrls)));
-    return new DefaultRaftHost(
-            config,
-            required("transport", transport),
-            defaultType,
-            types,
-            initialMembers,
-            new PlacementDriver.Settings(
-                replicas, zone, priority, balanceReplicas, deadHostTimeout))
-        .ofType(defaultType);
+    return new DefaultRaftHost<>(
+        config,
+        required("transport", transport),
+        defaultType,
+        types,
+        initialMembers,
+        new PlacementDriver.Settings(replicas, zone, priority, balanceReplicas, deadHostTimeout));
   }
 }

@@ -35,8 +35,8 @@ class StorageFormatTest {
           + "5cd555140f712f62fb0ccecd8ebaaa77994448870e05268c377bc2408d4fa2a1"
           + "0000000000000000000000000000000000000000000000000000000000000000";
   private static final String IDENTITY_FILE =
-      "52574944000000030000002c0000000100000000000000010000000000000002"
-          + "000000000000000300000001000000010000012054c57c0f12f26715";
+      "52574944000000040000002c0000000100000000000000010000000000000002"
+          + "000000000000000300000001000000010000012054c57c0f4fbbb0f9";
   private static final String IDENTITY_FILE_OF_VERSION_1 =
       "5257494400000001000000400000000000000001000000000000000200000000"
           + "0000000300000000000000030000000100000001000000a081c7464f00000000"
@@ -58,7 +58,7 @@ class StorageFormatTest {
 
     assertThatThrownBy(() -> DataDirectory.open(directory, 1024, 0))
         .hasMessage(
-            file + " was written by another version of Raftwire: format version 1 (expected: 3)");
+            file + " was written by another version of Raftwire: format version 1 (expected: 4)");
   }
 
   @Test

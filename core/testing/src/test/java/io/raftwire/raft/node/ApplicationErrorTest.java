@@ -217,7 +217,7 @@ class ApplicationErrorTest {
 
     assertThat(causes(host.createGroup(0))).contains(error);
     get(host.createGroup(1).flatMap(group -> group.propose(1L)));
-    get(host.deleteGroup(1));
+    get(host.admin().deleteGroup(1));
     assertThat(causes(host.stop().then(host.onTermination()))).isEmpty();
   }
 

@@ -200,18 +200,17 @@ class BackupTest extends ClusterFixture {
 
   @Test
   @Tag("long")
-  void anArchiveWaitsWhileAnotherInitialMemberBelongsToACluster() throws IOException {
+  void aForcedCopyWaitsWhileAnotherInitialMemberBelongsToACluster() throws IOException {
     RaftNode<Long, Long, Sum> one = started(member(1, 1, 2));
     RaftNode<Long, Long, Sum> two =
         started(build(2, "live-2", b -> b.initialMembers(members(1, 2))));
     get(two.found().then(two.propose(5L)).then(two.stop()));
-    Path file = root.resolve("archive");
-    RaftFiles.backup(root.resolve("live-2"), file);
+    ClusterFixture.forceCopy(root.resolve("live-2"), root.resolve("new-2"));
 
-    assertWaits(restored(2, file, 1, 2));
-    // The URL distinguishes a rehearsal from a repair, whatever id the archive has.
+    assertWaits(member(2, 1, 2));
+    // The URL distinguishes a rehearsal from a repair, whatever id the copy has.
     assertWaits(build(2, "new-2", b -> b.initialMembers("1=" + url(1) + ",7=" + url(2))));
-    restore(file, root.resolve("rehearsal"));
+    ClusterFixture.forceCopy(root.resolve("live-2"), root.resolve("rehearsal"));
     RaftNode<Long, Long, Sum> rehearsal =
         build(2, "rehearsal", b -> b.initialMembers(members(1, 2)).url(url(9)));
     assertThat(get(started(rehearsal).propose(100L))).isEqualTo(105);
@@ -224,19 +223,18 @@ class BackupTest extends ClusterFixture {
   }
 
   @Test
-  void anArchiveIsRestoredOnceTheOtherInitialMemberIsEmptied() throws IOException {
+  void aForcedCopyStartsOnceTheOtherInitialMemberIsEmptied() throws IOException {
     RaftNode<Long, Long, Sum> one = started(member(1, 1, 2));
     RaftNode<Long, Long, Sum> two =
         started(build(2, "live-2", b -> b.initialMembers(members(1, 2))));
     get(two.found().then(two.propose(5L)).then(two.stop()));
-    Path file = root.resolve("archive");
-    RaftFiles.backup(root.resolve("live-2"), file);
-    assertWaits(restored(2, file, 1, 2));
+    ClusterFixture.forceCopy(root.resolve("live-2"), root.resolve("new-2"));
+    assertWaits(member(2, 1, 2));
     get(one.stop());
     started(build(3, "empty-3", b -> b.initialMembers(members(2, 3))));
     RaftNode<Long, Long, Sum> absent = started(member(2, 2, 3, 4));
 
-    // Meanwhile, the archive's own hellos have reached member 3.
+    // Meanwhile, the copy's own hellos have reached member 3.
     started(build(4, "empty-4", b -> b.initialMembers(members(2, 4))));
 
     assertThat(get(absent.propose(1L))).isEqualTo(6);
@@ -265,7 +263,7 @@ class BackupTest extends ClusterFixture {
     assertRefused(new byte[100], "is not a backup");
     ByteBuffer newer = ByteBuffer.wrap(intact).putInt(4, 3);
     newer.putInt(60, Envelope.checksum(newer, 0, 60));
-    assertRefused(intact, "format version 3 (expected: 2)");
+    assertRefused(intact, "format version 4 (expected: 3)");
   }
 
   private void assertRefused(byte[] content, String reason) throws IOException {

@@ -18,6 +18,7 @@ import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.testing.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -29,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -231,5 +233,15 @@ abstract class ClusterFixture {
         recorded.add(event);
       }
     };
+  }
+
+  /** Copies a stopped member's directory, and gives the copy a cluster id of its own. */
+  static void forceCopy(Path directory, Path copy) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(directory.relativize(file)));
+      }
+    }
+    RaftFiles.forceCopy(copy, RaftFiles.inspect(copy).membership().orElseThrow().cluster());
   }
 }

@@ -26,6 +26,7 @@ import io.raftwire.TransportFactory;
 import io.raftwire.TransportRecorder;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.admin.RaftFiles;
 import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
@@ -152,21 +153,72 @@ class FrozenFormatsTest extends HostFixture {
   void readsTheDirectoryOfAHost() throws IOException {
     startHost();
 
-    assertThat(host(1).storedGroups()).containsExactly(0L, 1L);
+    assertThat(host(1).catalog().storedGroups()).containsExactly(0L, 1L);
     for (long group = 0; group < 2; group++) {
       assertThat(read(1, group)).isEqualTo(30 + group);
       assertThat(node(1, group).status().members().minApplicationVersion()).isEqualTo(7);
       assertThat(get(node(1, group).propose("first", 10 + group))).isEqualTo(10 + group);
       assertThat(add(1, group, 1)).isEqualTo(31 + group);
     }
-    assertThat(host(1).placements()).containsOnlyKeys(0L, 1L);
+    assertThat(host(1).catalog().placements()).containsOnlyKeys(0L, 1L);
     assertFails(host(1).createGroup(2)).hasMessageContaining("was deleted");
+  }
+
+  // Four hosts in the zones a, b, c and c were killed. They had created the groups 0 to 3, with
+  // "first" (10 + group) and a client's command 100 in their snapshots, and "second" (20) and the
+  // client's command 200 in their logs. The client's session is open. Group 1 is durable. Group 0
+  // was pinned on the hosts 1, 2 and 3, and then moved from host 3 to 4, which installed a
+  // snapshot.
+  // The catalog has a snapshot too. After that, group 3 was deleted, and a move of group 2 has been
+  // recorded but not begun.
+  @Test
+  void readsTheDirectoriesOfACluster() throws IOException {
+    unpack("cluster", root);
+    startCluster();
+
+    awaitPlaced(0, 1, 2, 4);
+    assertThat(host(3).catalog().placements().get(0L).pinned()).isTrue();
+    awaitPlaced(2, 1, 2, 4);
+    assertCluster();
+  }
+
+  // The backup was taken from that cluster after its last command.
+  @Test
+  void restoresTheBackupOfACluster() throws IOException {
+    RaftFiles.restore(unpack("cluster-backup", root).resolve("raft.backup"), directory(1));
+    startCluster();
+
+    assertCluster();
+  }
+
+  private void startCluster() {
+    zones = "abcc";
+    settings = builder -> builder.initialMembers(members(1, 2, 3));
+    machines = group -> Sum.of(group == 1 ? Sum.Kind.DURABLE : Sum.Kind.MEMORY);
+    launch(1, 2, 3, 4);
+    awaitReady(1, 2, 3, 4);
+  }
+
+  private void assertCluster() {
+    for (long group = 0; group < 3; group++) {
+      RaftGroup<Long, Long, Long, Long> sum = host(3).group(group);
+      assertThat(get(sum.propose("first", 10 + group))).isEqualTo(10 + group);
+      assertThat(get(sum.propose("second", 20L))).isEqualTo(130 + group);
+      assertThat(get(sum.propose(1L))).isEqualTo(331 + group);
+    }
+    assertThat(host(1).catalog().placements()).containsOnlyKeys(0L, 1L, 2L);
+    assertFails(host(1).createGroup(3)).hasMessageContaining("was deleted");
   }
 
   // A store of that format has indexes in the place of positions, so commands would be applied
   // twice.
   @ParameterizedTest
-  @CsvSource({"earlier-node, 2, 3", "earlier-backup, 1, 2"})
+  @CsvSource({
+    "earlier-node, 2, 4",
+    "previous-node, 3, 4",
+    "earlier-backup, 1, 3",
+    "previous-backup, 2, 3"
+  })
   void aNodeRefusesAnEarlierFormatAndChangesNothing(String fixture, int found, int supported)
       throws IOException {
     Map<Path, ByteString> before = contents(unpack(fixture, root));
@@ -176,11 +228,14 @@ class FrozenFormatsTest extends HostFixture {
     assertThat(contents(root)).isEqualTo(before);
   }
 
-  @Test
-  void aHostRefusesAnEarlierFormatAndChangesNothing() throws IOException {
-    Map<Path, ByteString> before = contents(unpack("earlier-host", directory(1)));
+  // In the previous format, the catalog's commands had another meaning.
+  @ParameterizedTest
+  @CsvSource({"earlier-host, 2", "previous-host, 3"})
+  void aHostRefusesAnEarlierFormatAndChangesNothing(String fixture, int found) throws IOException {
+    Map<Path, ByteString> before = contents(unpack(fixture, directory(1)));
 
-    assertFails(builder(1).build().start()).hasMessageEndingWith("format version 2 (expected: 3)");
+    assertFails(builder(1).build().start())
+        .hasMessageEndingWith("format version %d (expected: 4)", found);
     assertThat(contents(directory(1))).isEqualTo(before);
   }
 
@@ -296,10 +351,10 @@ class FrozenFormatsTest extends HostFixture {
 
   @ParameterizedTest
   @CsvSource({
-    "node, raft.identity, 3",
+    "node, raft.identity, 4",
     "node, .seg, 2",
     "node, manifest, 1",
-    "backup, raft.backup, 2"
+    "backup, raft.backup, 3"
   })
   void aNodeRefusesANewerFileAndChangesNothing(String fixture, String name, int supported)
       throws IOException {

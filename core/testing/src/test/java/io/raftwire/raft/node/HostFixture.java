@@ -196,7 +196,7 @@ abstract class HostFixture {
     for (int id : ids) {
       await(
           () -> {
-            Placement placement = host(id).placements().get(group);
+            Placement placement = host(id).catalog().placements().get(group);
             Members members =
                 host(id).replica(group).map(node -> node.status().members()).orElse(Members.NONE);
             return placement != null
@@ -215,7 +215,7 @@ abstract class HostFixture {
   final void awaitHealth(int host, long group, GroupHealth health) {
     await(
         () -> {
-          Placement placement = host(host).placements().get(group);
+          Placement placement = host(host).catalog().placements().get(group);
           return placement != null && placement.health() == health;
         });
   }

@@ -53,7 +53,7 @@ class LateInventoryTest extends HostFixture {
           written.incrementAndGet();
         };
 
-    CompletableFuture<Void> added = host(1).addReplica(0, id(2)).toFuture();
+    CompletableFuture<Void> added = host(1).admin().addReplica(0, id(2)).toFuture();
 
     await(() -> added.isDone() || written.get() > MAX_SNAPSHOTS);
     assertThat(written).hasValueBetween(1, MAX_SNAPSHOTS);

@@ -173,9 +173,9 @@ class NodeIdentityTest {
     awaitVoters("abc");
   }
 
-  @ParameterizedTest(name = "from an archive: {0}")
+  @ParameterizedTest(name = "from a copy: {0}")
   @ValueSource(booleans = {false, true})
-  void aRestoreWaitsWhileALivingClusterMissesThisMember(boolean archive) throws IOException {
+  void aRestoreWaitsWhileALivingClusterMissesThisMember(boolean copied) throws IOException {
     initial = urls("a");
     found("a", 100);
     Path backup = root.resolve("backup");
@@ -184,11 +184,12 @@ class NodeIdentityTest {
     awaitVoters("abc");
     get(node("b").propose(20L));
     stop("a");
-    if (archive) {
-      RaftFiles.backup(root.resolve("a"), backup);
+    if (copied) {
+      RaftFiles.forceCopy(root.resolve("a"), clusters.get("a"));
+    } else {
+      wipe("a");
+      ClusterFixture.restore(backup, root.resolve("a"));
     }
-    wipe("a");
-    ClusterFixture.restore(backup, root.resolve("a"));
 
     // The member listens for the cluster's hello, however slow the machine is.
     settings =
@@ -223,9 +224,7 @@ class NodeIdentityTest {
     assertFails(create("b", "b").start()).hasMessageContaining("a force has ended");
 
     // Both remedies of the error work.
-    Path archive = root.resolve("archive");
-    RaftFiles.backup(root.resolve("b"), archive);
-    ClusterFixture.restore(archive, root.resolve("y"));
+    ClusterFixture.forceCopy(root.resolve("b"), root.resolve("y"));
     start("y");
     assertThat(read("y")).isEqualTo(120);
     wipe("b");
@@ -598,7 +597,7 @@ class NodeIdentityTest {
   }
 
   @Test
-  void aCopyOfARunningMembersDirectoryIsRefusedUnlessItIsRestored() throws IOException {
+  void aCopyOfARunningMembersDirectoryIsRefusedUnlessItIsForced() throws IOException {
     found("abc", 100);
     assertThat(read("a")).isEqualTo(100);
     stop("a");
@@ -607,10 +606,7 @@ class NodeIdentityTest {
 
     assertFails(create("x", "x").start()).hasMessageContaining("is a copy of the directory");
 
-    Path archive = root.resolve("archive");
-    RaftFiles.backup(root.resolve("x"), archive);
-    wipe("x");
-    ClusterFixture.restore(archive, root.resolve("x"));
+    RaftFiles.forceCopy(root.resolve("x"), clusters.get("a"));
     start("x");
     initial = urls("xy");
     start("y");

@@ -245,9 +245,9 @@ class RaftClientTest extends HostFixture {
       int successor = old + 3;
       start(successor);
       awaitReady(successor);
-      get(change(host(successor).moveReplica(0, id(old), id(successor))));
+      get(change(host(successor).admin().moveReplica(0, id(old), id(successor))));
       await(() -> learned.contains(id(successor)));
-      get(change(host(successor).removeHost(id(old))));
+      get(change(host(successor).admin().removeHost(id(old))));
       get(host(old).kill());
 
       assertThat(get(group.propose(1L).retryWhen(AFTER_PAUSE))).isEqualTo(old);

@@ -116,7 +116,7 @@ class RaftGroupTest extends HostFixture {
     assertFails(unknown.watch(1L).next()).isInstanceOf(UnknownGroupException.class);
 
     get(handle(4).propose(1L));
-    get(host(4).deleteGroup(0));
+    get(host(4).admin().deleteGroup(0));
     assertFails(handle(4).propose(1L)).isInstanceOf(UnknownGroupException.class);
     assertFails(handle(4).read(1L)).isInstanceOf(UnknownGroupException.class);
   }
@@ -165,7 +165,7 @@ class RaftGroupTest extends HostFixture {
     get(handle(1).propose(1L));
     await(() -> local.contains(1L) && remote.contains(1L));
 
-    get(ClusterFixture.change(host(5).moveReplica(0, id(1), id(4))));
+    get(ClusterFixture.change(host(5).admin().moveReplica(0, id(1), id(4))));
     awaitPlaced(0, 2, 3, 4);
     long sum = 1;
     for (int cut = 2; cut <= 4; cut++) {

@@ -6,14 +6,12 @@ import static io.raftwire.raft.node.ClusterFixture.assertFails;
 import static io.raftwire.raft.node.ClusterFixture.await;
 import static io.raftwire.raft.node.ClusterFixture.get;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.node.admin.RaftAdmin;
-import io.raftwire.raft.node.admin.RaftFiles;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.AdminResponseEnvelope;
 import io.raftwire.raft.node.internal.proto.StoredGroup;
@@ -49,19 +47,20 @@ class RaftHostBackupTest extends HostFixture {
     Path all = root.resolve("all");
     Path some = root.resolve("some");
     get(host(2).backup(all));
-    get(host(1).backup(some, Set.of(2L)));
+    get(host(1).admin().backup(some, Set.of(2L), bytes -> {}));
     assertThat(BackupInfo.verify(all).indexes().keySet()).containsExactly(0L, 1L, 2L);
     assertThat(BackupInfo.verify(some).indexes().keySet()).containsExactly(2L);
-    assertFails(host(3).restoreGroup(1, all)).hasMessageContaining("never created, or was deleted");
+    assertFails(host(3).admin().restoreGroup(1, all))
+        .hasMessageContaining("never created, or was deleted");
 
     for (long group = 0; group < 3; group++) {
       add(1, group, 1000);
-      get(host(3).deleteGroup(group));
+      get(host(3).admin().deleteGroup(group));
     }
-    assertFails(host(3).restoreGroup(1, some)).hasMessageContaining("group 1 among");
-    assertThat(host(3).storedGroups()).isEmpty();
+    assertFails(host(3).admin().restoreGroup(1, some)).hasMessageContaining("group 1 among");
+    assertThat(host(3).catalog().storedGroups()).isEmpty();
     for (int group = 0; group < 3; group++) {
-      get(host(1 + group).restoreGroup(group, all));
+      get(host(1 + group).admin().restoreGroup(group, all));
       awaitPlaced(group, 1, 2, 3);
       assertThat(add(3, group, 100)).isEqualTo(110 + group);
       assertThat(get(node(2, group).propose("first", 10L + group))).isEqualTo(10 + group);
@@ -93,7 +92,7 @@ class RaftHostBackupTest extends HostFixture {
     for (long group = 0; group < groups; group++) {
       get(
           Mono.when(
-              host(2).restoreGroup(group, file).onErrorComplete(),
+              host(2).admin().restoreGroup(group, file).onErrorComplete(),
               host(1).createGroup(group).delaySubscription(Duration.ofMillis(group % 4))));
     }
 
@@ -114,35 +113,13 @@ class RaftHostBackupTest extends HostFixture {
     ByteString restored = StoredGroup.newBuilder().setReplaces(0).build().toByteString();
     data.log().group(0).writeIdentity(new Identity(host(3).id(), ClusterId.of(7), 1, restored));
     data.close(true);
-    host(1).addReplica(0, host(3).id()).onErrorComplete().subscribe();
-    await(() -> !host(1).placements().get(0L).isSettled());
+    host(1).admin().addReplica(0, host(3).id()).onErrorComplete().subscribe();
+    await(() -> !host(1).catalog().placements().get(0L).isSettled());
 
     start(3);
 
     awaitPlaced(0, 1, 3);
     assertThat(read(3, 0)).isEqualTo(5);
-  }
-
-  @Test
-  @Tag("long")
-  void anArchiveWithAnEmptyReplicaDoesNotReplaceABackup() throws IOException {
-    start(1, 2, 3);
-    create(1, 1, 2, 3);
-    add(1, 0, 5);
-    Path good = root.resolve("good");
-    get(host(1).backup(good));
-    wipe(3);
-    get(host(2).stopGroup(0));
-    start(3);
-    await(() -> host(3).replica(0).isPresent());
-    get(host(3).stop());
-
-    assertThatThrownBy(() -> RaftFiles.backup(directory(3), good))
-        .hasMessageContaining("groups [0]");
-
-    assertThat(BackupInfo.verify(good).indexes()).containsOnlyKeys(0L);
-    assertThat(RaftFiles.backup(directory(3), root.resolve("other")).indexes())
-        .containsEntry(0L, 0L);
   }
 
   @Test
@@ -177,7 +154,7 @@ class RaftHostBackupTest extends HostFixture {
     Path file = root.resolve("backup");
 
     get(host(6).backup(file));
-    assertThat(host(6).storedGroups()).isEmpty();
+    assertThat(host(6).catalog().storedGroups()).isEmpty();
     assertThat(streams.get()).isLessThanOrEqualTo(5);
     // Each host serves two backups, and meanwhile its part of all others.
     get(
@@ -197,9 +174,9 @@ class RaftHostBackupTest extends HostFixture {
     launch(1, 2, 3, 4, 5, 6);
     awaitReady(1, 2, 3, 4, 5, 6);
     assertSums(host(6), 11);
-    assertThat(host(6).omittedGroups()).isEmpty();
-    assertThat(host(1).placements().get(9L).replicas()).isEqualTo(3);
-    assertThat(host(1).placements().get(10L).replicas()).isEqualTo(1);
+    assertThat(host(6).catalog().omittedGroups()).isEmpty();
+    assertThat(host(1).catalog().placements().get(9L).replicas()).isEqualTo(3);
+    assertThat(host(1).catalog().placements().get(10L).replicas()).isEqualTo(1);
   }
 
   @Test
@@ -231,6 +208,7 @@ class RaftHostBackupTest extends HostFixture {
         (url, events) ->
             hostAt(url) == 1
                 ? host(2)
+                    .admin()
                     .moveReplica(0, host(1).id(), host(2).id())
                     .then(host(1).kill())
                     .thenMany(events)
@@ -256,10 +234,11 @@ class RaftHostBackupTest extends HostFixture {
     awaitHealth(1, 5, GroupHealth.STOPPED);
 
     assertFails(host(1).backup(file)).hasMessageContaining("the groups [2, 5]");
-    assertFails(host(1).backup(file, Set.of(1L, 9L))).hasMessageStartingWith("group: 9");
+    assertFails(host(1).admin().backup(file, Set.of(1L, 9L), bytes -> {}))
+        .hasMessageStartingWith("group: 9");
 
     assertThat(file).hasBinaryContent(before);
-    get(host(1).backup(file, Set.of(1L)));
+    get(host(1).admin().backup(file, Set.of(1L), bytes -> {}));
     assertThat(BackupInfo.verify(file).indexes()).containsOnlyKeys(1L);
   }
 
@@ -269,28 +248,32 @@ class RaftHostBackupTest extends HostFixture {
     spread(5);
     Path all = root.resolve("all");
     Path some = root.resolve("some");
-    get(host(1).backup(all).then(host(1).deleteGroup(4)).then(host(6).backup(some, Set.of(0L))));
+    get(
+        host(1)
+            .backup(all)
+            .then(host(1).admin().deleteGroup(4))
+            .then(host(6).admin().backup(some, Set.of(0L), bytes -> {})));
 
     restored(
         7,
         some,
         host -> {
           get(host.createGroup(0));
-          assertThat(host.omittedGroups()).containsExactly(1L, 2L, 3L);
+          assertThat(host.catalog().omittedGroups()).containsExactly(1L, 2L, 3L);
           assertFails(host.createGroup(1)).hasMessageContaining("backup omits it");
           assertFails(host.createGroup(4)).hasMessageContaining("was deleted");
           assertFails(host.backup(all)).hasMessageContaining("omitted: [1, 2, 3]");
-          get(host.deleteGroup(3).then(host.backup(some, Set.of(0L))));
+          get(host.admin().deleteGroup(3).then(host.admin().backup(some, Set.of(0L), bytes -> {})));
         });
     restored(
         8,
         some,
         host -> {
           get(host.createGroup(0));
-          assertThat(host.omittedGroups()).containsExactly(1L, 2L);
-          assertThat(get(host.restoreGroups(all))).containsExactly(1L, 2L);
-          assertThat(get(host.restoreGroups(all))).isEmpty();
-          assertThat(host.omittedGroups()).isEmpty();
+          assertThat(host.catalog().omittedGroups()).containsExactly(1L, 2L);
+          assertThat(get(host.admin().restoreGroups(all))).containsExactly(1L, 2L);
+          assertThat(get(host.admin().restoreGroups(all))).isEmpty();
+          assertThat(host.catalog().omittedGroups()).isEmpty();
           assertSums(host, 3);
         });
   }
@@ -300,16 +283,16 @@ class RaftHostBackupTest extends HostFixture {
     start(1);
     create(8, 1);
     Path some = root.resolve("some");
-    get(host(1).backup(some, Set.of(0L)));
+    get(host(1).admin().backup(some, Set.of(0L), bytes -> {}));
     // The catalog of this other cluster admits one request at a time.
     settings = builder -> builder.memoryBytes(4096).initialMembers(members(2));
     launch(2);
     get(host(2).found());
     awaitReady(2);
 
-    assertThat(get(host(2).restoreGroups(some))).containsExactly(0L);
+    assertThat(get(host(2).admin().restoreGroups(some))).containsExactly(0L);
 
-    assertThat(host(2).omittedGroups()).hasSize(7);
+    assertThat(host(2).catalog().omittedGroups()).hasSize(7);
   }
 
   /** Starts six hosts, and creates groups on the first five. Each sum is 100 plus the group. */
@@ -328,10 +311,10 @@ class RaftHostBackupTest extends HostFixture {
   private static void assertSums(RaftHost<Long, Long, Sum> host, int groups) {
     for (long group = 0; group < groups; group++) {
       long id = group;
-      await(() -> host.placements().containsKey(id));
+      await(() -> host.catalog().placements().containsKey(id));
       assertThat(get(host.group(id).propose(1L))).isEqualTo(101 + id);
     }
-    assertThat(host.placements()).hasSize(groups);
+    assertThat(host.catalog().placements()).hasSize(groups);
   }
 
   /** Restores a backup on a single host beside the others. */
@@ -373,7 +356,7 @@ class RaftHostBackupTest extends HostFixture {
     start(1);
     create(1, 1);
     Path file = root.resolve("backup");
-    get(host(1).backup(file).then(host(1).deleteGroup(0)));
+    get(host(1).backup(file).then(host(1).admin().deleteGroup(0)));
 
     assertFails(host(1).backup(file)).hasMessageStartingWith("groups: none");
 

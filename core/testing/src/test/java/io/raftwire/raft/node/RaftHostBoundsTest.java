@@ -180,7 +180,7 @@ class RaftHostBoundsTest extends HostFixture {
             .setResponder(1)
             .setGroup(0)
             .addSelected(0)
-            .setClusterId(host(1).placements().get(0L).cluster().value());
+            .setClusterId(host(1).catalog().placements().get(0L).cluster().value());
     ByteString request =
         AdminRequestEnvelope.newBuilder().setRequest(backup).build().toByteString();
 

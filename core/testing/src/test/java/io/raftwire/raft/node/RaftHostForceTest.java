@@ -38,7 +38,7 @@ class RaftHostForceTest extends HostFixture {
     get(host(1).stopGroup(0));
     add(2, 0, 20);
 
-    assertFails(host(1).forceGroup(0, cluster))
+    assertFails(host(1).admin().forceGroup(0, cluster))
         .hasMessageContainingAll("majority of group 0", "hosts [2, 3]", "remove-replica");
     assertFails(admin(1).forceHosts(admin(1).cluster()))
         .hasMessageContainingAll("majority of the catalog", "hosts [1, 2, 3, 4, 5]");
@@ -49,7 +49,7 @@ class RaftHostForceTest extends HostFixture {
     // A host that has just started has no report of the others yet.
     get(host(1).kill());
     start(1);
-    assertFails(host(1).forceGroup(0, cluster)).hasMessageContaining("majority of group 0");
+    assertFails(host(1).admin().forceGroup(0, cluster)).hasMessageContaining("majority of group 0");
     assertThat(cluster(0)).isEqualTo(cluster);
     assertThat(read(2, 0)).isEqualTo(120);
   }
@@ -59,10 +59,10 @@ class RaftHostForceTest extends HostFixture {
     start(1, 2, 3, 4, 5);
     place(0, 1, 2, 3);
     get(host(2).stopGroup(0).then(host(3).stopGroup(0)));
-    host(1).moveReplica(0, id(3), id(4)).onErrorComplete().subscribe();
+    host(1).admin().moveReplica(0, id(3), id(4)).onErrorComplete().subscribe();
     await(() -> host(4).replica(0).isPresent());
 
-    get(host(1).forceGroup(0, cluster(0)));
+    get(host(1).admin().forceGroup(0, cluster(0)));
 
     assertThat(read(1, 0)).isEqualTo(100);
   }
@@ -83,7 +83,7 @@ class RaftHostForceTest extends HostFixture {
     add(2, 0, 3);
     get(host(2).stopGroup(0).then(host(3).stop()));
 
-    get(host(1).forceGroup(0, ended));
+    get(host(1).admin().forceGroup(0, ended));
 
     awaitPlaced(0, 1, 2);
     assertThat(read(2, 0)).isEqualTo(100);
@@ -99,7 +99,7 @@ class RaftHostForceTest extends HostFixture {
     } finally {
       get(spare.kill());
     }
-    get(host(1).deleteGroup(0).then(host(1).restoreGroup(0, file)));
+    get(host(1).admin().deleteGroup(0).then(host(1).admin().restoreGroup(0, file)));
     assertThat(read(1, 0)).isEqualTo(123);
   }
 
@@ -158,8 +158,8 @@ class RaftHostForceTest extends HostFixture {
                         frame.host(), frame.messages().stream().filter(lost.negate()).toList()));
     start(1);
     awaitReady(1);
-    host(1).forceGroup(0, ended).onErrorComplete().subscribe();
-    await(() -> !host(2).placements().get(0L).cluster().equals(ended));
+    host(1).admin().forceGroup(0, ended).onErrorComplete().subscribe();
+    await(() -> !host(2).catalog().placements().get(0L).cluster().equals(ended));
 
     assertThat(get(admin(2).forceGroups()).get(0L)).contains("hosts [1]", "try again");
   }
@@ -196,7 +196,7 @@ class RaftHostForceTest extends HostFixture {
     for (long group : new long[] {0, 1, 2, 4}) {
       assertThat(get(host(1).group(group).propose(1L))).isEqualTo(101);
     }
-    assertThat(host(1).placements().get(3L).health()).isEqualTo(GroupHealth.STOPPED);
+    assertThat(host(1).catalog().placements().get(3L).health()).isEqualTo(GroupHealth.STOPPED);
   }
 
   @Test
@@ -235,9 +235,9 @@ class RaftHostForceTest extends HostFixture {
     wipe(3);
     start(2, 3);
     get(host(1).startGroup(0));
-    await(() -> host(1).placements().get(0L).joining().equals(on(2, 3)));
+    await(() -> host(1).catalog().placements().get(0L).joining().equals(on(2, 3)));
 
-    assertThat(host(1).placements().get(0L).health()).isEqualTo(GroupHealth.STOPPED);
+    assertThat(host(1).catalog().placements().get(0L).health()).isEqualTo(GroupHealth.STOPPED);
     awaitReady(2, 3);
     assertThat(get(admin(1).forceGroups())).containsExactly(Map.entry(0L, ""));
     awaitHealth(1, 0, GroupHealth.HEALTHY);
@@ -281,7 +281,7 @@ class RaftHostForceTest extends HostFixture {
   }
 
   private ClusterId cluster(long group) {
-    return host(1).placements().get(group).cluster();
+    return host(1).catalog().placements().get(group).cluster();
   }
 
   private RaftAdmin admin(int host) {

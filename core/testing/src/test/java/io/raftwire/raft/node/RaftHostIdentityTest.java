@@ -84,11 +84,11 @@ class RaftHostIdentityTest {
     if (!removedWhileRunning) {
       get(third.stop());
     }
-    get(change(hosts.get(1).removeHost(third.id(), true)));
+    get(change(hosts.get(1).admin().removeHost(third.id(), true)));
     if (removedWhileRunning) {
       assertFails(third.onTermination()).isInstanceOf(MemberRemovedException.class);
     }
-    await(() -> hosts.get(1).hosts().size() == 2);
+    await(() -> hosts.get(1).catalog().hosts().size() == 2);
     awaitSettled();
     assertStaysOut(3, third.id());
     settings = builder -> builder.url(url(9));
@@ -96,10 +96,10 @@ class RaftHostIdentityTest {
     settings = builder -> {};
     assertThat(root.resolve("3").resolve("removed-1")).doesNotExist();
 
-    assertFails(change(hosts.get(1).admitHost(PeerUrls.of(url(8)))))
+    assertFails(change(hosts.get(1).admin().admitHost(PeerUrls.of(url(8)))))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(third.id() + " at " + url(3));
-    get(change(hosts.get(1).admitHost(third.id())));
+    get(change(hosts.get(1).admin().admitHost(third.id())));
     start(3);
 
     awaitSettled();
@@ -111,12 +111,12 @@ class RaftHostIdentityTest {
     found();
     for (int round = 0; round < 2; round++) {
       MemberId third = hosts.get(3).id();
-      get(change(hosts.get(1).removeHost(third, true)));
+      get(change(hosts.get(1).admin().removeHost(third, true)));
       wipe(3);
       assertStaysOut(3, third);
       awaitSettled();
 
-      get(change(hosts.get(2).admitHost(PeerUrls.of(url(3)))));
+      get(change(hosts.get(2).admin().admitHost(PeerUrls.of(url(3)))));
       start(3);
       awaitSettled();
     }
@@ -140,7 +140,7 @@ class RaftHostIdentityTest {
     get(fourth.createGroup(7, first));
     get(hosts.get(1).startGroup(7).flatMap(node -> node.propose(100L)));
     for (int host = 1; host <= 3; host++) {
-      get(fourth.moveReplica(7, hosts.get(host).id(), hosts.get(host + 3).id()));
+      get(fourth.admin().moveReplica(7, hosts.get(host).id(), hosts.get(host + 3).id()));
     }
 
     for (int host = 1; host <= 3; host++) {
@@ -151,7 +151,7 @@ class RaftHostIdentityTest {
       get(empty.createGroup(7));
       assertThat(empty.replica(7)).isEmpty();
       await(empty::isReady);
-      assertThat(empty.storedGroups()).doesNotContain(7L);
+      assertThat(empty.catalog().storedGroups()).doesNotContain(7L);
     }
 
     assertThat(get(get(fourth.startGroup(7)).read(Sum::value))).isEqualTo(100);

@@ -137,9 +137,9 @@ class RaftHostIsolationTest extends HostFixture {
     start(3);
     create(1, 1, 2, 3);
 
-    get(host(1).removeReplica(0, id(3)));
+    get(host(1).admin().removeReplica(0, id(3)));
 
-    await(() -> host(3).storedGroups().isEmpty());
+    await(() -> host(3).catalog().storedGroups().isEmpty());
     await(() -> DurableFiles.list(directory(3).resolve("state")).isEmpty());
   }
 

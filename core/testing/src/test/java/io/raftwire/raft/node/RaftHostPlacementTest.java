@@ -45,8 +45,8 @@ class RaftHostPlacementTest extends HostFixture {
     awaitPlaced(0, 1, 2, 3);
     assertThat(read(3, 0)).isEqualTo(5);
     awaitHealth(4, 0, GroupHealth.HEALTHY);
-    assertThat(host(4).hosts()).containsOnlyKeys(on(1, 2, 3, 4));
-    assertThat(host(4).storedGroups()).isEmpty();
+    assertThat(host(4).catalog().hosts()).containsOnlyKeys(on(1, 2, 3, 4));
+    assertThat(host(4).catalog().storedGroups()).isEmpty();
   }
 
   @Test
@@ -104,7 +104,7 @@ class RaftHostPlacementTest extends HostFixture {
     assertThat(add(3, 0, 1)).isEqualTo(6);
     assertThat(node(3, 0).id()).isEqualTo(MemberId.of(1L << 48 | 3));
     assertThat(node(3, 0).status().members().removed()).containsExactly(id(3));
-    assertThat(host(3).placements().get(1L).joining()).isEqualTo(on(3));
+    assertThat(host(3).catalog().placements().get(1L).joining()).isEqualTo(on(3));
     // A stopped group counts against no host.
     awaitReady(3);
 
@@ -128,11 +128,11 @@ class RaftHostPlacementTest extends HostFixture {
     // Without a quorum, the group keeps the lost member as a voter.
     get(host(2).stopGroup(0));
     start(3);
-    await(() -> host(1).placements().get(0L).joining().equals(on(3)));
+    await(() -> host(1).catalog().placements().get(0L).joining().equals(on(3)));
 
-    CompletableFuture<Void> move = host(3).moveReplica(0, id(3), id(4)).toFuture();
+    CompletableFuture<Void> move = host(3).admin().moveReplica(0, id(3), id(4)).toFuture();
 
-    await(() -> host(3).placements().get(0L).joining().equals(on(4)));
+    await(() -> host(3).catalog().placements().get(0L).joining().equals(on(4)));
     await(() -> host(3).replica(0).isPresent());
     assertThat(host(3).isReady()).isFalse();
     get(host(2).startGroup(0));
@@ -147,8 +147,8 @@ class RaftHostPlacementTest extends HostFixture {
     create(1, 1);
     add(1, 0, 5);
     get(host(2).stop());
-    CompletableFuture<Void> move = host(3).moveReplica(0, id(1), id(2)).toFuture();
-    await(() -> host(1).placements().get(0L).joining().equals(on(2)));
+    CompletableFuture<Void> move = host(3).admin().moveReplica(0, id(1), id(2)).toFuture();
+    await(() -> host(1).catalog().placements().get(0L).joining().equals(on(2)));
     get(host(3).kill());
     assertFails(Mono.fromFuture(move), RequestException.Reason.NOT_RUNNING);
 
@@ -156,7 +156,7 @@ class RaftHostPlacementTest extends HostFixture {
 
     awaitPlaced(0, 2);
     assertThat(read(2, 0)).isEqualTo(5);
-    await(() -> host(1).storedGroups().isEmpty());
+    await(() -> host(1).catalog().storedGroups().isEmpty());
   }
 
   @ParameterizedTest
@@ -169,18 +169,18 @@ class RaftHostPlacementTest extends HostFixture {
     wipe(3);
     // The group takes neither change until the catalog has both.
     get(host(2).stopGroup(0));
-    Mono<Void> move = host(4).moveReplica(0, id(1), id(5));
-    Mono<Void> replacement = Mono.defer(() -> change(host(5).replaceHost(id(3), id(4))));
+    Mono<Void> move = host(4).admin().moveReplica(0, id(1), id(5));
+    Mono<Void> replacement = Mono.defer(() -> change(host(5).admin().replaceHost(id(3), id(4))));
     CompletableFuture<Void> first = (moveFirst ? move : replacement).toFuture();
-    await(() -> !host(1).moves().isEmpty());
+    await(() -> !host(1).catalog().moves().isEmpty());
     CompletableFuture<Void> second = (moveFirst ? replacement : move).toFuture();
-    await(() -> host(1).placements().get(0L).joining().contains(id(5)));
+    await(() -> host(1).catalog().placements().get(0L).joining().contains(id(5)));
 
     get(host(2).startGroup(0));
 
     get(Mono.when(Mono.fromFuture(first), Mono.fromFuture(second)));
     awaitPlaced(0, 2, 4, 5);
-    await(() -> host(2).hosts().keySet().equals(on(1, 2, 4, 5)));
+    await(() -> host(2).catalog().hosts().keySet().equals(on(1, 2, 4, 5)));
     get(host(2).kill());
     assertThat(add(4, 0, 1)).isEqualTo(6);
   }
@@ -192,10 +192,10 @@ class RaftHostPlacementTest extends HostFixture {
     create(1, 1, 2, 3);
     add(1, 0, 5);
     wipe(4);
-    CompletableFuture<Void> move = host(1).moveReplica(0, id(3), id(4)).toFuture();
+    CompletableFuture<Void> move = host(1).admin().moveReplica(0, id(3), id(4)).toFuture();
     await(() -> node(1, 0).status().members().all().size() == 4);
 
-    get(change(host(2).replaceHost(id(4), id(5))));
+    get(change(host(2).admin().replaceHost(id(4), id(5))));
 
     assertFails(Mono.fromFuture(move), RequestException.Reason.REJECTED);
     awaitPlaced(0, 1, 2, 5);
@@ -226,28 +226,29 @@ class RaftHostPlacementTest extends HostFixture {
     start(1, 2, 3);
     create(2, 1, 2, 3);
     add(1, 0, 5);
-    ClusterId ended = host(1).placements().get(0L).cluster();
-    ClusterId untouched = host(1).placements().get(1L).cluster();
+    ClusterId ended = host(1).catalog().placements().get(0L).cluster();
+    ClusterId untouched = host(1).catalog().placements().get(1L).cluster();
     get(host(2).stopGroup(0));
     get(host(3).stop());
 
-    get(host(1).forceGroup(0, ended));
+    get(host(1).admin().forceGroup(0, ended));
 
     assertThat(add(1, 0, 1)).isEqualTo(6);
 
     start(3);
     awaitPlaced(0, 1, 2, 3);
-    ClusterId forced = host(1).placements().get(0L).cluster();
+    ClusterId forced = host(1).catalog().placements().get(0L).cluster();
     assertThat(forced).isNotEqualTo(ended);
     for (int host = 1; host <= 3; host++) {
-      assertFails(host(host).forceGroup(0, ended)).hasMessageStartingWith("cluster id: " + ended);
+      assertFails(host(host).admin().forceGroup(0, ended))
+          .hasMessageStartingWith("cluster id: " + ended);
       assertThat(add(host, 0, 1)).isEqualTo(6 + host);
     }
     get(host(1).stop());
     start(1);
     awaitReady(1);
-    assertThat(host(1).placements().get(0L).cluster()).isEqualTo(forced);
-    assertThat(host(1).placements().get(1L).cluster()).isEqualTo(untouched);
+    assertThat(host(1).catalog().placements().get(0L).cluster()).isEqualTo(forced);
+    assertThat(host(1).catalog().placements().get(1L).cluster()).isEqualTo(untouched);
     assertThat(read(1, 0)).isEqualTo(9);
   }
 
@@ -258,13 +259,13 @@ class RaftHostPlacementTest extends HostFixture {
     create(2, 1, 2, 3);
     get(host(3).stop());
 
-    get(host(1).deleteGroup(0));
+    get(host(1).admin().deleteGroup(0));
 
-    assertThat(host(1).storedGroups()).containsExactly(1L);
+    assertThat(host(1).catalog().storedGroups()).containsExactly(1L);
     start(3);
-    await(() -> !host(3).storedGroups().contains(0L));
+    await(() -> !host(3).catalog().storedGroups().contains(0L));
     await(() -> DurableFiles.list(directory(3).resolve("state")).size() == 1);
-    assertThat(host(3).placements()).containsOnlyKeys(1L);
+    assertThat(host(3).catalog().placements()).containsOnlyKeys(1L);
     assertFails(host(3).createGroup(0)).hasMessageContaining("was deleted");
   }
 
@@ -275,9 +276,9 @@ class RaftHostPlacementTest extends HostFixture {
     create(1, 1, 2, 3);
     add(3, 0, 5);
     get(host(3).stop());
-    get(host(1).removeReplica(0, id(3)));
-    CompletableFuture<Void> added = host(1).addReplica(0, id(3)).toFuture();
-    await(() -> host(1).placements().get(0L).joining().equals(on(3)));
+    get(host(1).admin().removeReplica(0, id(3)));
+    CompletableFuture<Void> added = host(1).admin().addReplica(0, id(3)).toFuture();
+    await(() -> host(1).catalog().placements().get(0L).joining().equals(on(3)));
 
     start(3);
 
@@ -295,7 +296,7 @@ class RaftHostPlacementTest extends HostFixture {
     add(3, 0, 5);
     get(node(3, 0).snapshot());
 
-    get(host(1).removeReplica(0, id(3)));
+    get(host(1).admin().removeReplica(0, id(3)));
     await(() -> DurableFiles.list(directory(3).resolve("state")).isEmpty());
     assertThat(directory(3).resolve("snapshots")).isEmptyDirectory();
     get(host(3).kill());
@@ -304,9 +305,9 @@ class RaftHostPlacementTest extends HostFixture {
     awaitReady(3);
     get(host(3).createGroup(0, on(1, 2, 3)));
     assertThat(host(3).replica(0)).isEmpty();
-    assertThat(host(3).storedGroups()).isEmpty();
+    assertThat(host(3).catalog().storedGroups()).isEmpty();
 
-    get(host(3).addReplica(0, id(3)));
+    get(host(3).admin().addReplica(0, id(3)));
     MemberId again = node(3, 0).id();
     assertThat(again).isEqualTo(MemberId.of(1L << 48 | 3));
     assertThat(add(3, 0, 1)).isEqualTo(6);
@@ -361,11 +362,11 @@ class RaftHostPlacementTest extends HostFixture {
     start(1, 2, 3);
     create(1, 1, 2, 3);
     add(1, 0, 5);
-    ClusterId cluster = host(1).placements().get(0L).cluster();
+    ClusterId cluster = host(1).catalog().placements().get(0L).cluster();
     get(host(2).stopGroup(0).then(host(3).stopGroup(0)));
     armed.set(true);
 
-    host(1).forceGroup(0, cluster).onErrorComplete().subscribe();
+    host(1).admin().forceGroup(0, cluster).onErrorComplete().subscribe();
     await(() -> !armed.get());
     get(host(2).startGroup(0).then(host(3).startGroup(0)));
     assertThat(add(2, 0, 100)).isEqualTo(105);
@@ -377,7 +378,7 @@ class RaftHostPlacementTest extends HostFixture {
     awaitReady(1);
 
     assertThat(read(1, 0)).isEqualTo(105);
-    assertThat(host(1).placements().get(0L).cluster()).isEqualTo(cluster);
+    assertThat(host(1).catalog().placements().get(0L).cluster()).isEqualTo(cluster);
   }
 
   @Test
@@ -386,8 +387,8 @@ class RaftHostPlacementTest extends HostFixture {
     start(1, 2, 3, 4, 5);
     create(1, 1, 2, 3);
     get(host(4).stop());
-    CompletableFuture<Void> move = host(1).moveReplica(0, id(3), id(4)).toFuture();
-    await(() -> host(1).placements().get(0L).leaving().contains(id(3)));
+    CompletableFuture<Void> move = host(1).admin().moveReplica(0, id(3), id(4)).toFuture();
+    await(() -> host(1).catalog().placements().get(0L).leaving().contains(id(3)));
 
     wipe(3);
     start(3);
@@ -417,18 +418,18 @@ class RaftHostPlacementTest extends HostFixture {
     start(1, 2, 3);
     create(1, 1);
     add(1, 0, 5);
-    ClusterId cluster = host(1).placements().get(0L).cluster();
+    ClusterId cluster = host(1).catalog().placements().get(0L).cluster();
     get(host(1).stopGroup(0));
 
     // The replica on host 2 is joining, and then leaving, without ever having received an entry.
-    CompletableFuture<Void> first = host(2).moveReplica(0, id(1), id(2)).toFuture();
+    CompletableFuture<Void> first = host(2).admin().moveReplica(0, id(1), id(2)).toFuture();
     await(() -> host(2).replica(0).isPresent());
-    assertFails(host(2).forceGroup(0, cluster));
-    CompletableFuture<Void> second = host(2).moveReplica(0, id(2), id(3)).toFuture();
-    await(() -> host(2).placements().get(0L).leaving().contains(id(2)));
-    assertFails(host(2).forceGroup(0, cluster)).hasMessageContaining("itself among them");
+    assertFails(host(2).admin().forceGroup(0, cluster));
+    CompletableFuture<Void> second = host(2).admin().moveReplica(0, id(2), id(3)).toFuture();
+    await(() -> host(2).catalog().placements().get(0L).leaving().contains(id(2)));
+    assertFails(host(2).admin().forceGroup(0, cluster)).hasMessageContaining("itself among them");
 
-    assertThat(host(2).placements().get(0L).cluster()).isEqualTo(cluster);
+    assertThat(host(2).catalog().placements().get(0L).cluster()).isEqualTo(cluster);
     assertThat(host(2).replica(0)).isPresent();
     get(host(1).startGroup(0));
     get(Mono.fromFuture(second));
@@ -441,12 +442,12 @@ class RaftHostPlacementTest extends HostFixture {
   void aCompletedRemovalOfAHostMayBeRepeated() {
     start(1, 2, 3);
     create(1, 1, 2, 3);
-    get(change(host(1).removeHost(id(3), true)));
-    await(() -> !host(1).hosts().containsKey(id(3)));
+    get(change(host(1).admin().removeHost(id(3), true)));
+    await(() -> !host(1).catalog().hosts().containsKey(id(3)));
 
-    get(change(host(1).removeHost(id(3))));
-    get(change(host(1).replaceHost(id(3), id(2))));
-    assertFails(host(1).removeHost(id(9))).hasMessageStartingWith("host: 9");
+    get(change(host(1).admin().removeHost(id(3))));
+    get(change(host(1).admin().replaceHost(id(3), id(2))));
+    assertFails(host(1).admin().removeHost(id(9))).hasMessageStartingWith("host: 9");
   }
 
   // Such a host fails "status --check" for as long as it is a member.
@@ -458,7 +459,7 @@ class RaftHostPlacementTest extends HostFixture {
     start(3);
 
     // The call is rejected until the host has joined as a learner.
-    await(() -> get(host(1).removeHost(id(3)).thenReturn(true).onErrorReturn(false)));
+    await(() -> get(host(1).admin().removeHost(id(3)).thenReturn(true).onErrorReturn(false)));
 
     assertFails(host(3).onTermination()).isInstanceOf(MemberRemovedException.class);
   }

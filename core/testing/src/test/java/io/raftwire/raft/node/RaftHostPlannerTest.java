@@ -40,12 +40,12 @@ class RaftHostPlannerTest extends HostFixture {
 
     awaitCounts(6, 6, 6, 6, 6, 6);
     // The catalog of another host may lag behind that of host 6, which has shown the counts.
-    assertThat(host(6).placements().values())
+    assertThat(host(6).catalog().placements().values())
         .allSatisfy(
             group ->
-                assertThat(group.voters().stream().map(host(1).zones()::get))
+                assertThat(group.voters().stream().map(host(1).catalog().zones()::get))
                     .containsExactlyInAnyOrder("a", "b", "c"));
-    assertThat(host(1).placements().get(10L).voters()).isEqualTo(on(1, 2, 3));
+    assertThat(host(1).catalog().placements().get(10L).voters()).isEqualTo(on(1, 2, 3));
     assertSums(6, 10);
   }
 
@@ -56,10 +56,10 @@ class RaftHostPlannerTest extends HostFixture {
     create(2, 1, 2, 3);
     awaitCounts(2, 2, 2, 0, 0, 0);
 
-    get(host(6).unpinGroup(1));
+    get(host(6).admin().unpinGroup(1));
 
     awaitCounts(1, 1, 1, 1, 1, 1);
-    assertThat(host(1).placements().get(0L).voters()).isEqualTo(on(1, 2, 3));
+    assertThat(host(1).catalog().placements().get(0L).voters()).isEqualTo(on(1, 2, 3));
   }
 
   @Test
@@ -92,14 +92,14 @@ class RaftHostPlannerTest extends HostFixture {
 
     fill(4);
 
-    Map<Long, Placement> placed = host(1).placements();
+    Map<Long, Placement> placed = host(1).catalog().placements();
     for (long group = 0; group < 4; group++) {
       assertThat(placed.get(group).voters()).isEqualTo(on(1, 2, 3));
     }
-    assertThat(host(1).moves()).isEmpty();
+    assertThat(host(1).catalog().moves()).isEmpty();
     start(4, 5);
     awaitReady(4, 5);
-    assertThat(host(4).moves()).isEmpty();
+    assertThat(host(4).catalog().moves()).isEmpty();
   }
 
   @Test
@@ -114,7 +114,7 @@ class RaftHostPlannerTest extends HostFixture {
         .hasMessage("live hosts with disk space for group 1: 2 (expected: 3; host 3 is down)");
     assertFails(host(1).createGroup(1, on(1, 3)), RequestException.Reason.REJECTED);
 
-    assertThat(host(1).placements()).containsOnlyKeys(0L);
+    assertThat(host(1).catalog().placements()).containsOnlyKeys(0L);
     get(host(1).createGroup(0));
   }
 
@@ -127,10 +127,10 @@ class RaftHostPlannerTest extends HostFixture {
     get(host(2).stopGroup(0).then(host(3).stopGroup(0)));
     awaitHealth(1, 0, GroupHealth.STOPPED);
 
-    CompletableFuture<Void> removal = host(1).removeHost(id(3)).toFuture();
+    CompletableFuture<Void> removal = host(1).admin().removeHost(id(3)).toFuture();
 
-    await(() -> !host(2).moves().isEmpty());
-    assertThat(host(2).moves())
+    await(() -> !host(2).catalog().moves().isEmpty());
+    assertThat(host(2).catalog().moves())
         .containsExactly(
             new Move(
                 0,
@@ -139,10 +139,10 @@ class RaftHostPlannerTest extends HostFixture {
                 Move.Cause.REMOVAL,
                 false,
                 Optional.of("the group has no quorum; start its hosts and replicas, or force it")));
-    get(host(2).cancelRemoval(id(3)));
+    get(host(2).admin().cancelRemoval(id(3)));
     assertFails(Mono.fromFuture(removal)).hasMessage("the removal of host 3 was cancelled");
-    assertThat(host(2).moves()).isEmpty();
-    assertThat(host(2).hosts()).containsOnlyKeys(on(1, 2, 3, 4));
+    assertThat(host(2).catalog().moves()).isEmpty();
+    assertThat(host(2).catalog().hosts()).containsOnlyKeys(on(1, 2, 3, 4));
   }
 
   @Test
@@ -153,14 +153,14 @@ class RaftHostPlannerTest extends HostFixture {
     fill(12);
 
     for (int host = 6; host > 3; host--) {
-      get(change(host(1).removeHost(id(host))));
+      get(change(host(1).admin().removeHost(id(host))));
     }
 
     awaitCounts(12, 12, 12);
-    assertFails(host(1).removeHost(id(3))).hasMessageContaining("allowFewerReplicas");
-    get(change(host(1).removeHost(id(3), true)));
+    assertFails(host(1).admin().removeHost(id(3))).hasMessageContaining("allowFewerReplicas");
+    get(change(host(1).admin().removeHost(id(3), true)));
     assertSums(1, 12);
-    assertThat(host(1).placements().get(0L).voters()).isEqualTo(on(1, 2));
+    assertThat(host(1).catalog().placements().get(0L).voters()).isEqualTo(on(1, 2));
   }
 
   @Test
@@ -171,7 +171,9 @@ class RaftHostPlannerTest extends HostFixture {
     create(1, 1, 2, 3);
     get(host(4).kill());
 
-    assertThat(assertFails(host(1).moveReplica(0, id(3), id(4)), RequestException.Reason.REJECTED))
+    assertThat(
+            assertFails(
+                host(1).admin().moveReplica(0, id(3), id(4)), RequestException.Reason.REJECTED))
         .hasMessageStartingWith("a later change has put group 0 on the hosts [1, 2, 3]")
         .matches(RequestException::isIndeterminate);
 
@@ -187,7 +189,7 @@ class RaftHostPlannerTest extends HostFixture {
       settings = builder -> builder.priority(priority).balanceLeaders(true);
       start(host);
     }
-    await(() -> host(1).hosts().size() == 3);
+    await(() -> host(1).catalog().hosts().size() == 3);
     get(Flux.range(0, 8).flatMap(group -> host(1).createGroup(group, on(1, 2, 3))).then());
 
     await(() -> leaders(2) == 4 && leaders(3) == 4);
@@ -203,7 +205,7 @@ class RaftHostPlannerTest extends HostFixture {
     awaitReady(2, 3);
     assertThat(ownStates(2)).hasSize(3).noneMatch(OwnState::initialMembersRemoved);
 
-    get(host(2).removeHost(id(1)));
+    get(host(2).admin().removeHost(id(1)));
 
     await(() -> ownStates(2).stream().filter(OwnState::initialMembersRemoved).count() == 2);
   }
@@ -249,11 +251,11 @@ class RaftHostPlannerTest extends HostFixture {
     await(
         () -> {
           int[] counts = new int[expected.length];
-          observer.placements().values().stream()
+          observer.catalog().placements().values().stream()
               .flatMap(group -> group.voters().stream())
               .filter(id -> id.value() <= counts.length)
               .forEach(id -> counts[(int) id.value() - 1]++);
-          return Arrays.equals(counts, expected) && observer.moves().isEmpty();
+          return Arrays.equals(counts, expected) && observer.catalog().moves().isEmpty();
         });
   }
 

@@ -100,11 +100,11 @@ class RaftHostRoutingTest extends HostFixture {
     // The founders' catalogs started at different times.
     drops.clear();
     long learner = 1L << 48 | 2;
-    host(1).addReplica(0, id(2)).onErrorComplete().subscribe();
+    host(1).admin().addReplica(0, id(2)).onErrorComplete().subscribe();
     await(() -> node(1, 0).status().members().all().size() == 2);
 
     // The learner has sent nothing so far.
-    get(host(1).removeReplica(0, id(2)));
+    get(host(1).admin().removeReplica(0, id(2)));
     await(() -> notices.size() == 1);
     assertThat(notices.get(0).cluster()).isEqualTo(cluster);
     assertThat(notices.get(0).message().getTo()).isEqualTo(learner);
@@ -139,12 +139,12 @@ class RaftHostRoutingTest extends HostFixture {
       get(host(3).stop());
     }
 
-    get(host(1).removeReplica(0, id(3)));
+    get(host(1).admin().removeReplica(0, id(3)));
     if (downMeanwhile) {
       start(3);
     }
 
-    await(() -> host(3).storedGroups().isEmpty());
+    await(() -> host(3).catalog().storedGroups().isEmpty());
     assertThat(add(1, 0, 1)).isEqualTo(6);
   }
 

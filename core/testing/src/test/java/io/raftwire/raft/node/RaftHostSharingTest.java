@@ -238,7 +238,7 @@ class RaftHostSharingTest extends HostFixture {
     padding = 8000;
     start(1);
     create(12, 1);
-    get(host(1).deleteGroup(11));
+    get(host(1).admin().deleteGroup(11));
     add(1, 10, 1);
     get(host(1).stopGroup(10));
 
@@ -253,7 +253,7 @@ class RaftHostSharingTest extends HostFixture {
     await(() -> logBytes(1) <= 256 << 10);
     get(host(1).kill());
     start(1);
-    assertThat(host(1).storedGroups()).hasSize(11);
+    assertThat(host(1).catalog().storedGroups()).hasSize(11);
     for (int group = 0; group <= 10; group++) {
       assertThat(read(1, group)).isEqualTo(group < 10 ? 3 : 1);
     }

@@ -70,7 +70,7 @@ class RaftHostSignalsTest extends HostFixture {
     get(host(2).stopGroup(0).then(host(3).stopGroup(0)));
     awaitReady(4);
 
-    CompletableFuture<Void> move = host(1).moveReplica(0, id(3), id(4)).toFuture();
+    CompletableFuture<Void> move = host(1).admin().moveReplica(0, id(3), id(4)).toFuture();
     await(() -> host(4).replica(0).isPresent());
 
     awaitReady(4);

@@ -10,9 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.raftwire.MemberId;
+import io.raftwire.PeerUrls;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.RequestException.Reason;
+import io.raftwire.raft.node.admin.RaftAdmin;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import java.io.IOException;
@@ -21,6 +23,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -33,6 +38,50 @@ import reactor.core.publisher.Mono;
 
 /** The lifecycle of a host and its groups, and the places of their leaders. */
 class RaftHostTest extends HostFixture {
+
+  @Test
+  void aJobRunsForEachGroupWhileThisHostLeadsIt() {
+    start(1, 2);
+    create(1, 1, 2);
+    moveLeaders(1);
+    Set<Long> running = ConcurrentHashMap.newKeySet();
+    CompletableFuture<Void> jobs =
+        host(1)
+            .whileLeader(
+                group ->
+                    Mono.never()
+                        .doOnSubscribe(subscription -> running.add(group))
+                        .doOnCancel(() -> running.remove(group)))
+            .then()
+            .toFuture();
+    await(() -> running.equals(Set.of(0L)));
+
+    get(host(2).createGroup(5, on(1)));
+    await(() -> running.equals(Set.of(0L, 5L)));
+    get(host(2).admin().moveReplica(5, id(1), id(2)));
+    moveLeaders(2);
+    await(running::isEmpty);
+
+    get(host(1).stop());
+    get(Mono.fromFuture(jobs));
+  }
+
+  @Test
+  void onlyACallerInTheProcessMayNameTheFileOfARestore() {
+    start(1);
+    create(1, 1);
+    Path file = root.resolve("backup");
+    get(host(1).backup(file).then(host(1).admin().deleteGroup(0)));
+    RaftAdmin remote = get(RaftAdmin.connect(network, PeerUrls.of(url(1)), Duration.ofMinutes(1)));
+
+    assertFails(remote.restoreGroup(0, file))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("(expected: groups.backup");
+    get(host(1).admin().restoreGroup(0, file));
+
+    assertThat(get(host(1).admin().hosts())).isEqualTo(get(remote.hosts())).hasSize(1);
+    assertThat(get(host(1).admin().groups().single()).group()).isZero();
+  }
 
   @Test
   @Tag("long")
@@ -61,7 +110,7 @@ class RaftHostTest extends HostFixture {
     get(node(2, 3).snapshot());
     get(host(2).stopGroup(4));
     assertThat(host(2).replicas()).containsOnlyKeys(0L, 1L, 2L, 3L);
-    assertThat(host(2).storedGroups()).containsExactly(0L, 1L, 2L, 3L, 4L);
+    assertThat(host(2).catalog().storedGroups()).containsExactly(0L, 1L, 2L, 3L, 4L);
 
     get(Mono.when(host(1).kill(), host(2).kill(), host(3).kill()));
     start(1, 2, 3);
@@ -78,7 +127,7 @@ class RaftHostTest extends HostFixture {
   void invalidCallsAreRefused() {
     RaftHost<Long, Long, Sum> unstarted = builder(1).build();
     assertFails(unstarted.createGroup(1, on(1)), Reason.NOT_RUNNING);
-    assertThat(unstarted.storedGroups()).isEmpty();
+    assertThat(unstarted.catalog().storedGroups()).isEmpty();
     get(unstarted.stop());
     assertFails(unstarted.start(), Reason.NOT_RUNNING);
     assertThatIllegalArgumentException()
@@ -92,9 +141,10 @@ class RaftHostTest extends HostFixture {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("host: 2 (expected: one of [1])");
     assertFails(host(1).startGroup(1)).hasMessageContaining("a replica on host 1");
-    assertFails(host(1).deleteGroup(1)).hasMessage("group: 1 (expected: one that was created)");
-    assertFails(host(1).removeHost(id(2))).hasMessage("host: 2 (expected: one of [1])");
-    assertThat(host(1).storedGroups()).isEmpty();
+    assertFails(host(1).admin().deleteGroup(1))
+        .hasMessage("group: 1 (expected: one that was created)");
+    assertFails(host(1).admin().removeHost(id(2))).hasMessage("host: 2 (expected: one of [1])");
+    assertThat(host(1).catalog().storedGroups()).isEmpty();
 
     get(host(1).stop());
     assertFails(host(1).createGroup(1, on(1)), Reason.NOT_RUNNING);
@@ -157,7 +207,7 @@ class RaftHostTest extends HostFixture {
     // Several rounds, in which each finds the other empty.
     int before = controlRequests.get();
     await(() -> controlRequests.get() >= before + 6);
-    assertThat(host(1).hosts()).isEmpty();
+    assertThat(host(1).catalog().hosts()).isEmpty();
     assertThat(host(2).isReady()).isFalse();
 
     get(Mono.when(host(1).found(), host(2).found()));
@@ -247,7 +297,7 @@ class RaftHostTest extends HostFixture {
     assertThat(created).hasSize(6);
     assertThat(read(1, 0)).isEqualTo(5);
 
-    get(host(1).deleteGroup(0));
+    get(host(1).admin().deleteGroup(0));
     assertFails(host(1).startGroup(0)).isInstanceOf(IllegalArgumentException.class);
     assertThat(created).allMatch(each -> each.closed);
   }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.Codecs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,35 +17,29 @@ import org.junit.jupiter.api.Test;
 
 class RaftHostTypesTest extends HostFixture {
 
+  private static final Codecs<String, String, ?, ?> CODECS =
+      Codecs.withoutQueries(Codec.STRING, Codec.STRING);
   private static final GroupType<String, String, Text> TEXT =
-      new GroupType<>(group -> group == 0, group -> new Text(), Codec.STRING, Codec.STRING);
+      new GroupType<>(group -> group == 0, group -> new Text(), CODECS);
 
   @Test
   void groupsOfDifferentTypesSurviveARestart() {
     settings = builder -> builder.groupType(TEXT);
     start(1);
-    get(host(1).ofType(TEXT).createGroup(0, on(1)).flatMap(node -> node.propose("a")));
+    get(host(1).admin().createGroup(0).then(host(1).group(0, CODECS).propose("a")));
     get(host(1).createGroup(1, on(1)).flatMap(node -> node.propose(5L)));
 
     get(host(1).stop());
     start(1);
 
-    RaftHost<String, String, Text> texts = host(1).ofType(TEXT);
-    assertThat(get(texts.replica(0).orElseThrow().propose("b"))).isEqualTo("ab");
+    assertThat(get(host(1).group(0, CODECS).propose("b"))).isEqualTo("ab");
     assertThat(get(node(1, 1).propose(1L))).isEqualTo(6);
-    assertThat(texts.replicas()).containsOnlyKeys(0L);
     assertThat(host(1).replicas()).containsOnlyKeys(1L);
     assertThat(host(1).replica(0)).isEmpty();
-    assertFails(texts.createGroup(2, on(1))).isInstanceOf(IllegalArgumentException.class);
-    assertFails(host(1).startGroup(0)).isInstanceOf(IllegalArgumentException.class);
-    assertThat(host(1).storedGroups()).containsExactly(0L, 1L);
-  }
-
-  @Test
-  void aTypeMustBeRegistered() {
-    start(1);
-
-    assertThatIllegalArgumentException().isThrownBy(() -> host(1).ofType(TEXT));
+    assertThat(get(host(1).startGroup(0).hasElement())).isFalse();
+    assertFails(host(1).createGroup(0)).hasMessageContaining("use admin().createGroup");
+    assertThatIllegalArgumentException().isThrownBy(() -> host(1).group(0));
+    assertThat(host(1).catalog().storedGroups()).containsExactly(0L, 1L);
   }
 
   @Test

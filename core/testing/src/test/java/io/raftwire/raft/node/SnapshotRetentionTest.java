@@ -109,7 +109,7 @@ class SnapshotRetentionTest extends HostFixture {
     add(1, 0, 1);
     get(node(1, 0).snapshot());
 
-    CompletableFuture<Void> added = host(1).addReplica(0, id(2)).toFuture();
+    CompletableFuture<Void> added = host(1).admin().addReplica(0, id(2)).toFuture();
     ClusterFixture.await(() -> !transfers.isEmpty());
     for (int i = 0; i < COMMANDS; i++) {
       add(1, 0, 1);

@@ -241,7 +241,7 @@ public final class AdminTool {
 
   @Command(
       description =
-          "Download and verify a backup; on a host, of all groups of all hosts. Needs a quorum; see also backup-directory.")
+          "Download and verify a backup; on a host, of all groups of all hosts. Needs a quorum.")
   void backup(@Mixin Connection to, @Parameters(paramLabel = "FILE") Path file) throws IOException {
     RaftAdmin admin = to.process();
     confirmTarget(file);
@@ -253,7 +253,7 @@ public final class AdminTool {
       throw new IOException(
           e.getMessage()
               + (e.reason() == RequestException.Reason.NO_LEADER
-                  ? "; without a quorum, stop the member and run backup-directory"
+                  ? "; without a quorum, stop the member and copy its directory"
                   : ""),
           e);
     }
@@ -281,20 +281,6 @@ public final class AdminTool {
   }
 
   // ---- with files
-
-  @Command(
-      name = "backup-directory",
-      description = "Back up a stopped member's directory. Needs no quorum.")
-  void backupDirectory(
-      @Parameters(paramLabel = "DIRECTORY") Path directory,
-      @Parameters(paramLabel = "FILE") Path file)
-      throws IOException {
-    confirmTarget(file);
-    Terminal.Progress progress = terminal.progress("copying", "");
-    try (progress) {
-      wrote(file, RaftFiles.backup(directory, file));
-    }
-  }
 
   @Command(
       description = "Show the identity, members, indexes and snapshots of a directory or a backup.")
@@ -423,10 +409,15 @@ public final class AdminTool {
               paramLabel = "ID",
               description = "The cluster that this ends, as \"inspect\" shows it.")
           ClusterId ended,
+      @Option(
+              names = "--copy",
+              description =
+                  "The directory is a copy that runs at a spare URL. This ends no cluster.")
+          boolean copy,
       @Mixin TlsOptions security)
       throws IOException {
     Inspection found = RaftFiles.inspect(directory);
-    if (found.membership().isPresent()) {
+    if (found.membership().isPresent() && !copy) {
       refuseBesideMajority(found.membership().orElseThrow(), security.transport());
     }
     List<Long> empty =
@@ -451,7 +442,10 @@ public final class AdminTool {
             + " forms a new cluster alone. Writes that only other members have are lost.");
     Terminal.Progress progress = terminal.progress("verifying", "");
     try (progress) {
-      ClusterId next = RaftFiles.forceNewCluster(directory, ended);
+      ClusterId next =
+          copy
+              ? RaftFiles.forceCopy(directory, ended)
+              : RaftFiles.forceNewCluster(directory, ended);
       terminal.done(
           "Start the member to form cluster %s. The others join it with empty directories."
               .formatted(next),
@@ -474,7 +468,7 @@ public final class AdminTool {
             .blockOptional();
     if (led.isPresent()) {
       throw new IOException(
-          "a majority of cluster %s is running, with the leader %s (expected: that it is lost for good; to replace this member, start it with an empty directory; to run a copy beside it, use \"backup-directory\" and \"restore\")"
+          "a majority of cluster %s is running, with the leader %s (expected: that it is lost for good; to replace this member, start it with an empty directory; to run a copy beside it, add --copy)"
               .formatted(replica.cluster(), led.get().leader().orElseThrow()));
     }
   }

@@ -8,6 +8,7 @@ import io.raftwire.MemberId;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.admin.RaftAdmin;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -114,11 +115,12 @@ final class GroupCommands {
           @Nullable List<Long> groups)
       throws IOException {
     RaftAdmin admin = to.host();
+    Path file = Path.of(RaftAdmin.GROUPS_BACKUP);
     if (groups != null) {
-      groups.forEach(group -> run(group, admin.restoreGroup(group), "is restored"));
+      groups.forEach(group -> run(group, admin.restoreGroup(group, file), "is restored"));
       return;
     }
-    List<Long> restored = terminal.await(WAITING, admin.restoreGroups()).orElseThrow();
+    List<Long> restored = terminal.await(WAITING, admin.restoreGroups(file)).orElseThrow();
     ObjectNode result = Terminal.object();
     restored.forEach(result.putArray("groups")::add);
     terminal.done(

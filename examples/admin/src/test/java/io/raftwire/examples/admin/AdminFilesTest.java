@@ -5,7 +5,6 @@ package io.raftwire.examples.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.client.Codec;
@@ -20,11 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.FutureTask;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -69,79 +64,8 @@ class AdminFilesTest {
       assertThat(lab.fails(1, "restore", root, text)).contains("backup: " + root, "file");
       assertThat(lab.fails(1, "restore", text, text)).contains("directory: " + text);
       assertThat(lab.fails(2, "force-new-cluster", root, "-y")).contains("--cluster");
-      assertThat(lab.fails(1, "backup-directory", text, root)).contains("FILE: " + root);
-      assertThat(lab.fails(1, "backup-directory", root, text, "-y"))
-          .contains("not a data directory");
       assertThat(text).hasContent("this is not a backup");
       assertThat(root.toFile().list()).containsExactly("text");
-    }
-  }
-
-  @Test
-  void anArchiveCannotWriteOutsideItsDirectory(@TempDir Path root) throws Exception {
-    try (Lab lab = new Lab(root, false)) {
-      Path file = root.resolve("archive");
-      try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(file))) {
-        zip.putNextEntry(new ZipEntry("log/../../../escaped"));
-      }
-      assertThat(lab.fails(1, "restore", file, lab.directory(1)))
-          .contains("not a backup", "escaped");
-      assertThat(root.toFile().list()).containsExactlyInAnyOrder("archive", "member-1");
-    }
-  }
-
-  @Test
-  @Tag("long")
-  void aSurvivorIsBackedUpWithoutAQuorumAndRestoredAsANewCluster(@TempDir Path root)
-      throws Exception {
-    try (Lab lab = new Lab(root, false)) {
-      List<RaftNode<Long, Long, Lab.Sum>> nodes = lab.cluster(1000, 1, 2);
-      RaftNode<Long, Long, Lab.Sum> survivor = nodes.get(0);
-      survivor
-          .propose(90L)
-          .then(survivor.snapshot())
-          .then(survivor.propose("last", 10L))
-          .block(Lab.PATIENCE);
-      ClusterId former = lab.admin(1).cluster();
-      Path file = Files.createDirectory(root.resolve("backups")).resolve("survivor");
-      assertThat(lab.fails(1, "backup-directory", lab.directory(1), file)).contains("in use");
-      Mono.when(nodes.get(1).kill(), survivor.kill()).block(Lab.PATIENCE);
-
-      assertThat(
-              lab.fails(1, "backup-directory", lab.directory(1), lab.directory(1).resolve("log/x")))
-          .contains("outside of");
-      lab.ok("backup-directory", lab.directory(1), file);
-      assertThat(lab.json("verify", file)).isEqualTo(lab.json("inspect", lab.directory(1)));
-      assertThat(lab.ok("dump", file)).contains("request id last");
-
-      // Neither a damaged directory nor that of a waiting member replaces the file.
-      byte[] good = Files.readAllBytes(file);
-      flip(lab.directory(1).resolve("log/0000000000000001.seg"), 40);
-      assertThat(lab.fails(1, "backup-directory", lab.directory(1), file, "-y"))
-          .contains("damaged");
-      RaftNode<Long, Long, Lab.Sum> waiting =
-          lab.start(lab.node(3, 0).initialMembers(lab.members(3)));
-      waiting.start().then(waiting.stop()).block(Lab.PATIENCE);
-      assertThat(lab.fails(1, "backup-directory", lab.directory(3), file, "-y"))
-          .contains("no cluster");
-      assertThat(file).hasBinaryContent(good);
-      assertThat(file.resolveSibling(".").toFile().list()).containsExactly("survivor");
-
-      for (int length : List.of(30, good.length / 4, good.length / 2)) {
-        Path truncated = Files.write(root.resolve("truncated"), Arrays.copyOf(good, length));
-        assertThat(lab.fails(1, "verify", truncated)).contains("damaged");
-        lab.fails(1, "restore", truncated, lab.directory(4));
-        assertThat(lab.directory(4).toFile().list()).containsExactly("raft.lock");
-      }
-
-      lab.ok("restore", file, lab.directory(3));
-      RaftNode<Long, Long, Lab.Sum> restored =
-          lab.start(lab.node(1, 0).directory(lab.directory(3)).initialMembers(lab.members(1, 2)));
-      lab.awaitProblems(
-          1, "the cluster is at risk: 1 of 1 voters respond, and one more failure would stop it");
-      assertThat(restored.propose("last", 10L).block(Lab.PATIENCE)).isEqualTo(100);
-      assertThat(restored.propose(1L).block(Lab.PATIENCE)).isEqualTo(101);
-      assertThat(lab.admin(1).cluster()).isNotEqualTo(former);
     }
   }
 
@@ -225,6 +149,8 @@ class AdminFilesTest {
       assertThat(lab.fails(1, "restore", file, lab.directory(1))).contains("in use");
       assertThat(lab.fails(1, "force-new-cluster", ended, lab.directory(1), "-y"))
           .contains("is running");
+      assertThat(lab.fails(1, "force-new-cluster", ended, lab.directory(1), "-y", "--copy"))
+          .contains("in use");
       node.stop().block(Lab.PATIENCE);
       assertThat(lab.fails(1, "restore", file, lab.directory(1))).contains("belongs to cluster");
 
@@ -246,60 +172,5 @@ class AdminFilesTest {
       lab.fails(1, "restore", file, lab.directory(3));
       assertThat(lab.directory(3)).doesNotExist();
     }
-  }
-
-  @Test
-  @Tag("long")
-  void aRestoreIntoTheWrongDirectoryDeletesNothing(@TempDir Path root) throws Exception {
-    try (Lab lab = new Lab(root, false)) {
-      lab.cluster(0, 1).get(0).stop().block(Lab.PATIENCE);
-      Path file = root.resolve("archive");
-      lab.ok("backup-directory", lab.directory(1), file);
-      Path other = Files.createDirectories(root.resolve("var/log")).resolve("messages");
-      Files.writeString(other, "of another program");
-
-      assertThat(lab.fails(1, "restore", file, root.resolve("var")))
-          .contains("expected: an empty directory");
-      assertThat(other).hasContent("of another program");
-    }
-  }
-
-  // Ctrl-C interrupts the command's thread. The command may win the race, and then succeeds.
-  @Test
-  @Tag("long")
-  void anInterruptedCommandLeavesNothingAndMayBeRepeated(@TempDir Path root) throws Exception {
-    try (Lab lab = new Lab(root, false)) {
-      lab.cluster(0, 1).get(0).stop().block(Lab.PATIENCE);
-      Path backups = Files.createDirectory(root.resolve("backups"));
-      Path file = backups.resolve("archive");
-      BooleanSupplier writing = () -> backups.toFile().list().length > 0;
-      if (!succeeds(lab, writing, "backup-directory", lab.directory(1), file)) {
-        // The interrupt may also arrive after the complete file has got its name.
-        assertThat(backups.toFile().list()).isSubsetOf("archive");
-        lab.ok("backup-directory", lab.directory(1), file, "-y");
-      }
-
-      for (String step : List.of("restored.tmp", "restored.tmp/raft.identity", "log")) {
-        Path target = Files.createTempDirectory(root, "target");
-        if (!succeeds(lab, () -> Files.exists(target.resolve(step)), "restore", file, target)) {
-          assertThat(target.toFile().list()).as(step).containsExactly("raft.lock");
-          lab.ok("restore", file, target);
-        }
-        assertThat(RaftFiles.verify(target).forcePending()).isTrue();
-      }
-    }
-  }
-
-  /** Runs a command, and interrupts it as soon as a condition holds. */
-  private static boolean succeeds(Lab lab, BooleanSupplier condition, Object... words)
-      throws Exception {
-    FutureTask<Lab.Result> command = new FutureTask<>(() -> lab.run("", words));
-    Thread thread = new Thread(command);
-    thread.start();
-    while (!command.isDone() && !condition.getAsBoolean()) {
-      Thread.onSpinWait();
-    }
-    thread.interrupt();
-    return command.get().code() == 0;
   }
 }

@@ -129,7 +129,7 @@ class AdminHostTest {
       lab.ok("host", "replace", "@1", "3", lab.url(5), "-y");
       awaitVoters(5, 1, 1, 2, 5);
       awaitVoters(5, 3, 2, 4, 5);
-      assertThat(host(5).storedGroups()).containsExactly(1L, 2L, 3L);
+      assertThat(host(5).catalog().storedGroups()).containsExactly(1L, 2L, 3L);
 
       lab.fails(3, "host", "remove", "@4", "4");
       lab.ok("host", "remove", "@4", "4", "-y");
@@ -374,7 +374,7 @@ class AdminHostTest {
                   != null);
       Lab.await(
           () -> host(2).createGroup(2, Set.of(MemberId.of(2))).onErrorComplete().block() != null);
-      Lab.await(() -> host(1).placements().size() == 2);
+      Lab.await(() -> host(1).catalog().placements().size() == 2);
       Lab.await(
           () ->
               host(2)
@@ -387,11 +387,10 @@ class AdminHostTest {
       Lab.await(() -> lab.run("", "backup", "@2", "--group=2", second).code() == 0);
       host(2).kill().block(Lab.PATIENCE);
       Path file = root.resolve("backup");
-      Lab.await(() -> lab.fails(1, "backup", "@1", file).contains("backup-directory"));
+      Lab.await(() -> lab.fails(1, "backup", "@1", file).contains("copy its directory"));
       host(1).kill().block(Lab.PATIENCE);
 
-      lab.ok("backup-directory", root.resolve("host-1"), file);
-      lab.ok("restore", file, root.resolve("restored"));
+      lab.forceCopy(root.resolve("host-1"), root.resolve("restored"));
       lab.hostSettings = builder -> {};
       hosts.put(1, lab.host(1, 1, "restored", 1, 2));
       Lab.await(host(1)::isReady);

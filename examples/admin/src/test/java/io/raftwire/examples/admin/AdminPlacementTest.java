@@ -102,7 +102,7 @@ class AdminPlacementTest {
       hosts.get(3).kill().then(hosts.get(4).kill()).block(Lab.PATIENCE);
       Lab.await(
           () ->
-              hosts.get(0).placements().values().stream()
+              hosts.get(0).catalog().placements().values().stream()
                   .allMatch(group -> group.health() == GroupHealth.STOPPED));
 
       assertThat(lab.fails(1, "host", "remove", "@1", "3", "-y")).contains("would lose the quorum");

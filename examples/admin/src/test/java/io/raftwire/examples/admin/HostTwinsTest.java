@@ -94,9 +94,8 @@ class HostTwinsTest {
                   "--cluster",
                   lab.admin(1).cluster(),
                   root.resolve("host-3")))
-          .contains("a majority of cluster", "is running", "backup-directory");
-      lab.ok("backup-directory", root.resolve("host-3"), root.resolve("archive"));
-      lab.ok("restore", root.resolve("archive"), root.resolve("copy"));
+          .contains("a majority of cluster", "is running", "--copy");
+      lab.forceCopy(root.resolve("host-3"), root.resolve("copy"));
       RaftHost<Long, Long, Lab.Sum> copy = lab.host(3, 4, "copy", 1, 2, 3);
       Lab.await(copy::isReady);
       assertThat(node(copy).propose(1L).block(Lab.PATIENCE)).isEqualTo(101);
@@ -118,7 +117,7 @@ class HostTwinsTest {
       lab.ok("host", "remove", "@1", "2", "-y", "--allow-fewer-replicas");
 
       Lab.await(() -> node(production.get(0)).status().members().all().size() == 2);
-      assertThat(test.get(0).hosts()).hasSize(3);
+      assertThat(test.get(0).catalog().hosts()).hasSize(3);
       assertThat(node(test.get(0)).status().members().all()).hasSize(3);
     }
   }

@@ -21,6 +21,7 @@ import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.admin.RaftAdmin;
+import io.raftwire.raft.node.admin.RaftFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;
@@ -299,6 +300,22 @@ final class Lab implements AutoCloseable {
         .filter(met -> met)
         .repeatWhenEmpty(repeats -> repeats.delayElements(Duration.ofMillis(20)))
         .block(PATIENCE);
+  }
+
+  /** Copies a stopped member's directory, and forces the copy. */
+  void forceCopy(Path directory, Path copy) throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(directory.relativize(file)));
+      }
+    }
+    ok(
+        "force-new-cluster",
+        "--copy",
+        "-y",
+        "--cluster",
+        RaftFiles.inspect(copy).membership().orElseThrow().cluster(),
+        copy);
   }
 
   @Override

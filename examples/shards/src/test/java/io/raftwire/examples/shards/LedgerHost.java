@@ -101,7 +101,8 @@ final class LedgerHost {
       switch (Report.valueOf(in.next())) {
         case STOPPED -> process.writing.set(false);
         case MOVED ->
-            host.moveReplica(0, MemberId.of(in.nextLong()), MemberId.of(in.nextLong()))
+            host.admin()
+                .moveReplica(0, MemberId.of(in.nextLong()), MemberId.of(in.nextLong()))
                 .retryWhen(PATIENTLY)
                 .subscribe(null, Report::exit, () -> Report.MOVED.print(0, ""));
         default -> host.replicas().forEach(LedgerHost::printLedger);

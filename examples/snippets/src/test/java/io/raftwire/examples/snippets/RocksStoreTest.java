@@ -130,11 +130,11 @@ class RocksStoreTest {
       first.createGroup(7, Set.of(first.id())).block();
       put(first.replica(7).orElseThrow(), 0, 100);
 
-      first.moveReplica(7, first.id(), second.id()).block();
+      first.admin().moveReplica(7, first.id(), second.id()).block();
       assertHas(second.replica(7).orElseThrow(), 100);
       put(second.replica(7).orElseThrow(), 100, 200);
 
-      second.moveReplica(7, second.id(), first.id()).block();
+      second.admin().moveReplica(7, second.id(), first.id()).block();
       assertHas(first.replica(7).orElseThrow(), 200);
     } finally {
       Flux.fromIterable(hosts).flatMap(RaftHost::kill).blockLast();

@@ -106,7 +106,7 @@ class SnapshotBytesTest {
     leader.propose("5").then(leader.snapshot()).block();
     proxy(2).limit = FILE_BYTES / 4;
 
-    first.addReplica(7, second.id()).block();
+    first.admin().addReplica(7, second.id()).block();
 
     assertThat(second.replica(7).orElseThrow().read(state -> state.sum).block()).isEqualTo(5);
     assertResumed(proxy(2));

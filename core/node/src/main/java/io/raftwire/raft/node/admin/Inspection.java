@@ -46,9 +46,9 @@ public record Inspection(
 
   /** What a path is. */
   public enum Kind {
-    /** The directory of a single node, or its {@linkplain RaftFiles#backup archive}. */
+    /** The directory of a single node. */
     NODE,
-    /** The directory of a host, or its archive. */
+    /** The directory of a host. */
     HOST,
     /** A directory that no member has used yet. */
     UNUSED,

@@ -4,53 +4,33 @@ package io.raftwire.raft.node.admin;
 
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
-import io.raftwire.PeerUrl;
+import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.TransportFactory;
-import io.raftwire.internal.TransportThreads;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.BackupInfo;
-import io.raftwire.raft.node.ClusterStatus;
-import io.raftwire.raft.node.GroupHealth;
+import io.raftwire.raft.node.CatalogView;
 import io.raftwire.raft.node.Membership;
 import io.raftwire.raft.node.Move;
 import io.raftwire.raft.node.Placement;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftReplica;
-import io.raftwire.raft.node.internal.admin.AdminCalls;
-import io.raftwire.raft.node.internal.admin.BackupTask;
-import io.raftwire.raft.node.internal.placement.Catalog;
-import io.raftwire.raft.node.internal.proto.AdminEvent;
-import io.raftwire.raft.node.internal.proto.AdminRequest;
-import io.raftwire.raft.node.internal.proto.AdminResponse;
-import io.raftwire.raft.node.internal.proto.ClusterView;
-import io.raftwire.raft.node.internal.proto.GroupReport;
-import io.raftwire.raft.node.internal.proto.MoveReport;
-import io.raftwire.raft.node.internal.proto.Places;
-import io.raftwire.raft.node.internal.support.Arguments;
+import io.raftwire.raft.node.internal.admin.DefaultRaftAdmin;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Administers a running node or host through its peer URL, as the admin tool does.
+ * Administers a running node or host. {@link #connect} reaches one through its peer URL, as the
+ * admin tool does, and {@link RaftHost#admin} is that of a host in this process.
  *
  * <pre>{@code
  * RaftAdmin.connect(RaftHttpTransport.factory(), PeerUrls.of("http://a:2380"), Duration.ofSeconds(10))
@@ -65,34 +45,16 @@ import reactor.core.publisher.Mono;
  * {@link #moveReplica} and its like.
  *
  * <p>Instances are immutable and hold no resources. Methods do not block. Publishers are cold, and
- * signal on the transport's or Reactor's threads. They fail with a {@link RaftwireException}; for a
- * change, a {@link RequestException} states whether it may still take effect. Changes may be
- * repeated. A node abandons one when the subscriber cancels or the connection closes. Hosts
- * complete the moves that their catalog has recorded.
+ * signal on the transport's or Reactor's threads. They fail with an {@link
+ * IllegalArgumentException} if they name an unknown group or host, and otherwise with a {@link
+ * RaftwireException}; for a change, a {@link RequestException} states whether it may still take
+ * effect. Changes may be repeated. A node abandons one when the subscriber cancels or the
+ * connection closes. Hosts complete the moves that their catalog has recorded.
  */
-public final class RaftAdmin {
+public interface RaftAdmin {
 
-  private static final SecureRandom RANDOM = new SecureRandom();
-  private static final Duration MAX_PROBE_TIMEOUT = Duration.ofSeconds(3);
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-
-  private final AdminCalls calls;
-  private final PeerUrl url;
-  private final boolean host;
-  // The responder, the selected group if any, and the cluster id.
-  private final AdminRequest target;
-
-  private RaftAdmin(AdminCalls calls, PeerUrl url, AdminRequest asked, AdminResponse found) {
-    this.calls = calls;
-    this.url = url;
-    this.host = found.getHost();
-    this.target =
-        asked.toBuilder()
-            .clearLocal()
-            .setResponder(found.getResponder())
-            .setClusterId(found.getGroups(0).getClusterId())
-            .build();
-  }
+  /** The only file from which a host restores groups for a remote caller, within its directory. */
+  String GROUPS_BACKUP = "groups.backup";
 
   /**
    * Finds the node or host at the first of some URLs that responds.
@@ -102,164 +64,57 @@ public final class RaftAdmin {
    * @param timeout for each response, at least a second. Long work takes many responses, so this
    *     does not limit it.
    */
-  public static Mono<RaftAdmin> connect(
-      TransportFactory transport, PeerUrls urls, Duration timeout) {
-    if (timeout.compareTo(Duration.ofSeconds(1)) < 0) {
-      throw new IllegalArgumentException(
-          "timeout: " + timeout.toMillis() + " ms (expected: at least 1 s)");
-    }
-    // On a shared timer, a subscriber that blocks after a timeout would stall all other timeouts.
-    AdminCalls calls =
-        new AdminCalls(transport::request, timeout, TransportThreads.timer("raftwire-admin-timer"));
-    AdminRequest request = AdminRequest.newBuilder().setLocal(true).build();
-    return calls
-        .askAny(urls.urls(), request)
-        .map(found -> new RaftAdmin(calls, found.getKey(), request, found.getValue()));
+  static Mono<RaftAdmin> connect(TransportFactory transport, PeerUrls urls, Duration timeout) {
+    return DefaultRaftAdmin.connect(transport, urls, timeout);
   }
 
   /** Returns an instance for a group that has a replica on this host. */
-  public Mono<RaftAdmin> group(long group) {
-    AdminRequest request = AdminRequest.newBuilder().setGroup(group).setLocal(true).build();
-    return calls.ask(url, request).map(found -> new RaftAdmin(calls, url, request, found));
-  }
+  Mono<RaftAdmin> group(long group);
 
   /** Returns the id of the cluster or the selected group; 0 if the member was waiting for one. */
-  public ClusterId cluster() {
-    return ClusterId.of(target.getClusterId());
-  }
+  ClusterId cluster();
 
   /**
    * Founds the cluster of nodes or hosts unless it exists, like {@link RaftNode#found}. An instance
    * stays bound to the cluster id that it has found, so {@link #connect} again for further changes.
    */
-  public Mono<Void> found() {
-    // A node reopens its port when it enters a cluster, and would refuse the caller's next request.
-    Mono<?> reopened =
-        Mono.defer(this::members)
-            .filter(status -> !status.members().isEmpty() || status.cluster().value() == 0)
-            .onErrorComplete()
-            .repeatWhenEmpty(attempts -> attempts.delayElements(POLL_INTERVAL, calls.timers()))
-            .take(calls.timeout(), calls.timers());
-    return run(request(AdminRequest.Kind.FOUND)).then(reopened).then();
-  }
+  Mono<Void> found();
 
   /** Returns the id of the node or host. */
-  public MemberId id() {
-    return MemberId.of(target.getResponder());
-  }
+  MemberId id();
 
   /** Returns whether this is a {@link RaftHost}, and not a single node. */
-  public boolean isHost() {
-    return host;
-  }
+  boolean isHost();
 
   /** Returns the members as this member reports them; needs no leader. */
-  public Mono<GroupStatus> members() {
-    return calls.ask(url, target).map(response -> toStatus(response.getGroups(0)));
-  }
+  Mono<GroupStatus> members();
 
   /**
    * Returns the {@link #members}, and also asks each of them for its own state, for up to 3
    * seconds.
    */
-  public Mono<GroupStatus> status() {
-    return members()
-        .flatMap(
-            status ->
-                Flux.fromIterable(status.members())
-                    .flatMapSequential(
-                        member ->
-                            member.own().isPresent()
-                                ? Mono.just(member)
-                                : probe(status, member)
-                                    .map(
-                                        found ->
-                                            new GroupStatus.MemberDetail(
-                                                member.id(),
-                                                member.urls(),
-                                                member.applicationVersion(),
-                                                member.status(),
-                                                own(found.getValue().getGroups(0))))
-                                    .defaultIfEmpty(member))
-                    .collectList()
-                    .map(
-                        members ->
-                            new GroupStatus(
-                                status.group(),
-                                status.cluster(),
-                                status.responder(),
-                                status.running(),
-                                status.leader(),
-                                status.term(),
-                                status.commitIndex(),
-                                members,
-                                status.placement())));
-  }
+  Mono<GroupStatus> status();
 
-  /** Asks another member directly; empty unless that member of this cluster responds. */
-  private Mono<Map.Entry<PeerUrl, AdminResponse>> probe(
-      GroupStatus status, GroupStatus.MemberDetail member) {
-    return calls
-        .askAny(
-            AdminCalls.followable(url, member.urls()),
-            request(AdminRequest.Kind.STATUS).setLocal(true).build())
-        .filter(
-            found ->
-                found.getValue().getGroups(0).getMember() == member.id().value()
-                    && found.getValue().getGroups(0).getClusterId() == status.cluster().value())
-        .onErrorComplete()
-        .take(MAX_PROBE_TIMEOUT, calls.timers());
-  }
-
-  /** Returns the hosts, like {@link RaftHost#hosts}; none for a single node. */
-  public Mono<Map<MemberId, PeerUrls>> hosts() {
-    return calls
-        .ask(url, AdminRequest.newBuilder().setLocal(true).build())
-        .flatMapIterable(AdminResponse::getHostsList)
-        .collectMap(
-            one -> MemberId.of(one.getId()), one -> PeerUrls.parse(one.getUrls()), TreeMap::new);
-  }
+  /** Returns the hosts, like {@link CatalogView#hosts}; none for a single node. */
+  Mono<Map<MemberId, PeerUrls>> hosts();
 
   /** Returns the hosts that are removed and not yet {@linkplain #admitHost(MemberId) admitted}. */
-  public Mono<Map<MemberId, PeerUrls>> removedHosts() {
-    return calls
-        .ask(url, AdminRequest.newBuilder().setLocal(true).build())
-        .flatMapIterable(response -> response.getGroups(0).getMembers().getBarredList())
-        .collectMap(
-            one -> RaftHost.hostOf(MemberId.of(one.getId())),
-            one -> PeerUrls.parse(one.getUrls()),
-            TreeMap::new);
-  }
+  Mono<Map<MemberId, PeerUrls>> removedHosts();
 
-  /** Returns the hosts' zones, like {@link RaftHost#zones}. */
-  public Mono<Map<MemberId, String>> zones() {
-    return byHost(GroupReport::getZonesMap);
-  }
+  /** Returns the hosts' zones, like {@link CatalogView#zones}. */
+  Mono<Map<MemberId, String>> zones();
 
   /** Returns each host's number of replicas, including those that are joining or leaving. */
-  public Mono<Map<MemberId, Integer>> replicaCounts() {
-    return byHost(GroupReport::getReplicaCountsMap);
-  }
+  Mono<Map<MemberId, Integer>> replicaCounts();
 
-  private <T> Mono<Map<MemberId, T>> byHost(Function<GroupReport, Map<Long, T>> field) {
-    return calls
-        .ask(url, AdminRequest.newBuilder().setLocal(true).build())
-        .flatMapIterable(response -> field.apply(response.getGroups(0)).entrySet())
-        .collectMap(one -> MemberId.of(one.getKey()), Map.Entry::getValue, TreeMap::new);
-  }
-
-  /** Returns the running and the next moves, like {@link RaftHost#moves}. Needs no leader. */
-  public Flux<Move> moves() {
-    return calls.run(url, request(AdminRequest.Kind.MOVES).build()).map(RaftAdmin::toMove);
-  }
+  /** Returns the running and the next moves, like {@link CatalogView#moves}. Needs no leader. */
+  Flux<Move> moves();
 
   /**
    * Returns all groups of all hosts in order, each with its placement. Those that run on this host
    * also have their {@link #members}. Needs no leader, and wakes no quiescent group.
    */
-  public Flux<GroupStatus> groups() {
-    return calls.list(url).map(RaftAdmin::toStatus);
-  }
+  Flux<GroupStatus> groups();
 
   /**
    * Adds a member as a learner. It may be started before or afterwards.
@@ -269,87 +124,25 @@ public final class RaftAdmin {
    *     that
    * @return the member's id
    */
-  public Mono<MemberId> add(@Nullable MemberId id, PeerUrls urls, boolean voter) {
-    Mono<MemberId> chosen =
-        id != null
-            ? Mono.just(id)
-            : members()
-                .map(
-                    status ->
-                        status
-                            .memberAt(urls)
-                            .map(GroupStatus.MemberDetail::id)
-                            .orElseGet(() -> MemberId.of(RANDOM.nextLong(1, Long.MAX_VALUE))));
-    return chosen.delayUntil(
-        member ->
-            change(
-                voter ? AdminRequest.Kind.ADD : AdminRequest.Kind.ADD_LEARNER,
-                member,
-                urls.toString()));
-  }
+  Mono<MemberId> add(@Nullable MemberId id, PeerUrls urls, boolean voter);
 
   /** Promotes a learner, like {@link Membership#promote}. */
-  public Mono<Void> promote(MemberId id) {
-    return change(AdminRequest.Kind.PROMOTE, id, "");
-  }
+  Mono<Void> promote(MemberId id);
 
   /**
    * Removes a member, like {@link Membership#remove}. A member cannot report its own removal, so
    * the request then goes to another member, which this client must be able to reach.
    */
-  public Mono<Void> remove(MemberId id) {
-    return runWithout(id, request(AdminRequest.Kind.REMOVE).setMember(id.value()));
-  }
-
-  /** Runs a task that removes a node or host, on another one if this is that one. */
-  private Mono<Void> runWithout(MemberId removed, AdminRequest.Builder request) {
-    if (!removed.equals(id())) {
-      return run(request);
-    }
-    AdminRequest task = request.build();
-    String problem =
-        id()
-            + " cannot remove itself, and no other member responds (expected: the URL of another member)";
-    return members()
-        .flatMap(
-            status ->
-                status.members().size() < 2
-                    ? calls.run(url, task).then()
-                    : Flux.fromIterable(status.members())
-                        .filter(member -> !member.id().equals(status.responder()))
-                        .flatMap(member -> probe(status, member))
-                        .sort(
-                            Comparator.comparing(
-                                found -> !found.getValue().getGroups(0).getReady()))
-                        .next()
-                        .switchIfEmpty(Mono.error(() -> new RaftwireException(problem)))
-                        .flatMapMany(
-                            other ->
-                                calls.run(
-                                    other.getKey(),
-                                    task.toBuilder()
-                                        .setResponder(other.getValue().getResponder())
-                                        .build()))
-                        .then());
-  }
+  Mono<Void> remove(MemberId id);
 
   /** Changes a member's URLs, like {@link Membership#updateUrls}. */
-  public Mono<Void> updateUrls(MemberId id, PeerUrls urls) {
-    return change(AdminRequest.Kind.UPDATE_URLS, id, urls.toString());
-  }
+  Mono<Void> updateUrls(MemberId id, PeerUrls urls);
 
   /** Transfers the leadership, like {@link Membership#transferLeadership}. */
-  public Mono<Void> transferLeadership(MemberId to) {
-    return change(AdminRequest.Kind.TRANSFER_LEADERSHIP, to, "");
-  }
+  Mono<Void> transferLeadership(MemberId to);
 
   /** Makes this member take a {@linkplain RaftReplica#snapshot snapshot}, and returns its index. */
-  public Mono<Long> snapshot() {
-    return calls
-        .run(url, request(AdminRequest.Kind.SNAPSHOT).build())
-        .single()
-        .map(event -> event.getSnapshot().getIndex());
-  }
+  Mono<Long> snapshot();
 
   /**
    * Downloads a {@linkplain RaftNode#backup backup}, in constant memory on both sides. The member
@@ -357,22 +150,16 @@ public final class RaftAdmin {
    * durable and verified; after a failure nothing remains, and an earlier file is unchanged.
    *
    * @param groups those of a host to include; empty for the selected group, or else for all groups
-   *     of all hosts; see {@link RaftHost#backup(Path, Set)}. This client only connects to this
-   *     host.
+   *     of all hosts, which needs the catalog's quorum and no {@link #omittedGroups}. Each group is
+   *     consistent by itself; they are captured one after the other. This host streams a group that
+   *     is elsewhere from a host that runs it, and turns to another replica if that one fails. The
+   *     file also names the groups that it omits.
    * @param progress receives the number of bytes so far, on a thread that may block
+   * @return fails with an {@link IllegalArgumentException} if there is no group, or one does not
+   *     exist, and with a {@link RequestException} that names the groups which no replica has
+   *     delivered
    */
-  public Mono<BackupInfo> backup(Path file, Set<Long> groups, LongConsumer progress) {
-    AdminRequest.Builder request = request(AdminRequest.Kind.BACKUP).addAllSelected(groups);
-    if (groups.isEmpty() && target.hasGroup()) {
-      request.addSelected(target.getGroup());
-    }
-    return BackupTask.write(
-        calls.run(url, request.build()).publishOn(TransportThreads.WORKERS, 1),
-        file,
-        () -> RANDOM.nextLong(1, Long.MAX_VALUE),
-        progress,
-        /* readBack= */ true);
-  }
+  Mono<BackupInfo> backup(Path file, Set<Long> groups, LongConsumer progress);
 
   /**
    * Sets the replicated time back, like {@link RaftNode#resetTime}. On a host without a selected
@@ -380,116 +167,82 @@ public final class RaftAdmin {
    * needs one reachable replica and a quorum. The error names those that have failed, and the
    * others are reset nevertheless.
    */
-  public Mono<Void> resetTime() {
-    AdminRequest task = request(AdminRequest.Kind.RESET_TIME).build();
-    if (!host || target.hasGroup()) {
-      return calls.run(url, task).then();
-    }
-    Mono<Map<Long, String>> results =
-        hosts()
-            .flatMapIterable(Map::entrySet)
-            .flatMap(one -> runOn(one.getKey(), one.getValue(), task))
-            .filter(AdminEvent::hasTimeReset)
-            .collect(
-                Collectors.toMap(
-                    AdminEvent::getGroup,
-                    AdminEvent::getTimeReset,
-                    (first, second) -> second.isEmpty() ? second : first));
-    return calls
-        .list(url)
-        .map(GroupReport::getGroup)
-        .startWith(Catalog.GROUP)
-        .collectList()
-        .flatMap(groups -> results.doOnNext(found -> requireReset(groups, found)))
-        .then();
-  }
+  Mono<Void> resetTime();
 
-  /** Runs a task on a host of this cluster, and emits its events until it ends or is lost. */
-  private Flux<AdminEvent> runOn(MemberId other, PeerUrls urls, AdminRequest task) {
-    return calls
-        .runAtAny(
-            other.equals(id()) ? List.of(url) : AdminCalls.followable(url, urls),
-            task.toBuilder().setResponder(other.value()).build())
-        .onErrorComplete();
-  }
-
-  private static void requireReset(List<Long> groups, Map<Long, String> results) {
-    Map<String, List<String>> failed = new TreeMap<>();
-    for (long group : groups) {
-      String problem = results.getOrDefault(group, "no host with a replica has responded");
-      if (!problem.isEmpty()) {
-        failed
-            .computeIfAbsent(problem, first -> new ArrayList<>())
-            .add(group == Catalog.GROUP ? "catalog" : Long.toString(group));
-      }
-    }
-    if (!failed.isEmpty()) {
-      throw new RaftwireException(
-          failed.entrySet().stream()
-              .map(one -> "groups " + one.getValue() + ": " + one.getKey())
-              .collect(
-                  Collectors.joining(
-                      "; ", "the time may still be ahead in ", "; repeat this once they run")));
-    }
-  }
-
-  /** Moves a host's replicas to the others and removes it, like {@link RaftHost#removeHost}. */
-  public Mono<Void> removeHost(MemberId former) {
+  /**
+   * Moves all replicas of a running or lost host to other hosts, a few at a time, and then removes
+   * it. The host then terminates with a {@link MemberRemovedException}, also after each further
+   * start, until it is {@linkplain #admitHost(MemberId) admitted}. It also removes a host that has
+   * joined but never caught up. {@link #moves} shows the progress.
+   *
+   * <p>If the caller cancels or fails, the host is still drained but not removed. Repeat the call
+   * then, or call {@link #cancelRemoval}.
+   *
+   * @return completes when the host is removed, or at once if it was removed earlier. The moves
+   *     have no timeout. Fails with an {@link IllegalArgumentException} if too few hosts would
+   *     remain for the replicas of a group, or the removal is cancelled, and with a {@link
+   *     RequestException} if the catalog needs the host's vote because others are down.
+   */
+  default Mono<Void> removeHost(MemberId former) {
     return removeHost(former, false);
   }
 
-  /** Removes a host like {@link RaftHost#removeHost(MemberId, boolean)}. */
-  public Mono<Void> removeHost(MemberId former, boolean allowFewerReplicas) {
-    return runWithout(
-        former,
-        request(AdminRequest.Kind.REMOVE_HOST)
-            .setMember(former.value())
-            .setAllowsFewer(allowFewerReplicas));
-  }
+  /**
+   * Like {@link #removeHost(MemberId)}, but may remove the replicas that no other host can take.
+   * Their groups get them back when a further host joins.
+   */
+  Mono<Void> removeHost(MemberId former, boolean allowFewerReplicas);
 
-  /** Cancels the removal of a host, like {@link RaftHost#cancelRemoval}. */
-  public Mono<Void> cancelRemoval(MemberId id) {
-    return change(AdminRequest.Kind.CANCEL_REMOVAL, id, "");
-  }
+  /**
+   * Cancels the removal of a host, if one has begun. The running moves complete, and the host then
+   * gets replicas like a new one.
+   *
+   * @return fails with an {@link IllegalArgumentException} if the removal has reached its last step
+   */
+  Mono<Void> cancelRemoval(MemberId id);
 
-  /** Moves a host's replicas to one other and removes it, like {@link RaftHost#replaceHost}. */
-  public Mono<Void> replaceHost(MemberId former, MemberId successor) {
-    return runWithout(
-        former,
-        request(AdminRequest.Kind.REPLACE_HOST).setMember(former.value()).setTo(successor.value()));
-  }
+  /**
+   * Like {@link #removeHost(MemberId)}, but moves the replicas to one host, unless that has the
+   * group already.
+   */
+  Mono<Void> replaceHost(MemberId former, MemberId successor);
 
-  /** Lets a removed host join again, like {@link RaftHost#admitHost(MemberId)}. */
-  public Mono<Void> admitHost(MemberId former) {
-    return run(request(AdminRequest.Kind.ADMIT_HOST).setMember(former.value()));
-  }
+  /**
+   * Lets a removed host join again at its next start, with its old or an empty directory. Until
+   * then, its id and its URLs are refused. A further removal needs a further admission.
+   *
+   * @param former the id that the host's {@link MemberRemovedException} names
+   * @return completes when the host may join. It fails with an {@link IllegalArgumentException} if
+   *     the host is not removed or is admitted already, and with a {@link RequestException} if the
+   *     catalog has no quorum.
+   */
+  Mono<Void> admitHost(MemberId former);
 
-  /** Lets a removed host join again, like {@link RaftHost#admitHost(PeerUrls)}. */
-  public Mono<Void> admitHost(PeerUrls urls) {
-    return run(request(AdminRequest.Kind.ADMIT_HOST).setUrls(urls.toString()));
-  }
+  /** Like {@link #admitHost(MemberId)}, for the hosts that were removed at one of these URLs. */
+  Mono<Void> admitHost(PeerUrls urls);
 
-  /** Gives a group a further replica, like {@link RaftHost#addReplica}. */
-  public Mono<Void> addReplica(long group, MemberId to) {
-    return run(request(AdminRequest.Kind.ADD_REPLICA).setSubject(group).setTo(to.value()));
-  }
+  /** Gives a group a replica on a further host, like {@link #moveReplica}. */
+  Mono<Void> addReplica(long group, MemberId to);
 
-  /** Removes a group's replica from a host, like {@link RaftHost#removeReplica}. */
-  public Mono<Void> removeReplica(long group, MemberId from) {
-    return run(request(AdminRequest.Kind.REMOVE_REPLICA).setSubject(group).setMember(from.value()));
-  }
+  /**
+   * Removes a group's replica from a host, like {@link #moveReplica}, unless it is the only one.
+   */
+  Mono<Void> removeReplica(long group, MemberId from);
 
-  /** Moves a group's replica, like {@link RaftHost#moveReplica}. */
-  public Mono<Void> moveReplica(long group, MemberId from, MemberId to) {
-    return run(
-        request(AdminRequest.Kind.MOVE_REPLICA)
-            .setSubject(group)
-            .setMember(from.value())
-            .setTo(to.value()));
-  }
+  /**
+   * Moves a group's replica to a host that has none. The new replica votes before the former one is
+   * removed. Once the catalog has the change, the hosts complete it, even if the caller cancels or
+   * its host stops. The call pins the group, and may be repeated. If the new host is dead or being
+   * removed, a later change takes the replica elsewhere, or leaves it where it was.
+   *
+   * @return completes when the group has taken this change and all later ones. That needs a quorum
+   *     of the group and the new host, and has no timeout. Fails with a {@link RequestException} if
+   *     the group then still has a replica on {@code from}, or has none on {@code to}.
+   */
+  Mono<Void> moveReplica(long group, MemberId from, MemberId to);
 
   /** Creates a group unless it exists, like {@link RaftHost#createGroup(long)}. */
-  public Mono<Void> createGroup(long group) {
+  default Mono<Void> createGroup(long group) {
     return createGroups(group, 1);
   }
 
@@ -498,68 +251,70 @@ public final class RaftAdmin {
    *
    * @param count 1 to 100,000
    */
-  public Mono<Void> createGroups(long first, int count) {
-    Arguments.check(count >= 1 && count <= 100_000, "number of groups", count, "1 to 100000");
-    return run(
-        request(AdminRequest.Kind.CREATE_GROUP).setSubject(first).setFurtherGroups(count - 1));
-  }
+  Mono<Void> createGroups(long first, int count);
 
-  /** Lets the hosts balance a pinned group again, like {@link RaftHost#unpinGroup}. */
-  public Mono<Void> unpinGroup(long group) {
-    return run(request(AdminRequest.Kind.UNPIN_GROUP).setSubject(group));
-  }
-
-  /** Deletes a group on all hosts, like {@link RaftHost#deleteGroup}. */
-  public Mono<Void> deleteGroup(long group) {
-    return run(request(AdminRequest.Kind.DELETE_GROUP).setSubject(group));
-  }
+  /** Lets the hosts balance a pinned group again. */
+  Mono<Void> unpinGroup(long group);
 
   /**
-   * Founds a group like {@link RaftHost#restoreGroup}, from the file {@code groups.backup} in this
-   * host's directory. Copy a backup there first; the host neither changes nor deletes it.
+   * Deletes a group on all hosts. A host that is down deletes its replica when it returns. Only
+   * {@link #restoreGroup} can use the id again.
    */
-  public Mono<Void> restoreGroup(long group) {
-    return run(request(AdminRequest.Kind.RESTORE_GROUP).setSubject(group));
-  }
+  Mono<Void> deleteGroup(long group);
 
   /**
-   * Founds all groups that the cluster lacks, like {@link RaftHost#restoreGroups}, from the same
-   * file as {@link #restoreGroup}. Returns them in order.
+   * Founds a group on this host, with its state and request ids in a backup. It then gets as many
+   * replicas as it had. {@link BackupInfo#verify} checks a whole file and lists its groups.
+   *
+   * @param group one that was never created, or was deleted
+   * @param backup a file on the host, relative to its directory unless it is absolute. A remote
+   *     caller may only name {@link #GROUPS_BACKUP}. The host neither changes nor deletes the file.
+   * @return completes when the replica runs. If the backup lacks the group, or the group's part is
+   *     damaged, it fails with a {@link RaftwireException} and stores nothing. If the group does
+   *     not fit on this host, it fails with a {@link RequestException} whose reason is {@code
+   *     REJECTED}.
    */
-  public Mono<List<Long>> restoreGroups() {
-    return calls
-        .run(url, request(AdminRequest.Kind.RESTORE_GROUPS).build())
-        .filter(AdminEvent::hasRestored)
-        .map(AdminEvent::getGroup)
-        .collectList();
-  }
+  Mono<Void> restoreGroup(long group, Path backup);
 
-  /** Returns the first 10,000 of the {@link RaftHost#omittedGroups}; none for a single node. */
-  public Mono<List<Long>> omittedGroups() {
-    return calls
-        .ask(url, AdminRequest.newBuilder().setLocal(true).build())
-        .map(AdminResponse::getOmittedList);
-  }
+  /**
+   * Founds all groups of a backup that this cluster lacks, of any type, like {@link #restoreGroup}.
+   * Those are the {@linkplain #omittedGroups omitted} ones, and those that were never created.
+   * Existing and deleted groups stay as they are, so repeat the call after a failure. A group that
+   * does not fit on this host waits, without a timeout, until replicas have moved away; {@link
+   * #moves} lists it meanwhile.
+   *
+   * @return the groups that this call has founded, in order
+   */
+  Mono<List<Long>> restoreGroups(Path backup);
 
-  /** Makes this host's replica the only member of a group, like {@link RaftHost#forceGroup}. */
-  public Mono<Void> forceGroup(long group, ClusterId ended) {
-    return run(request(AdminRequest.Kind.FORCE_GROUP).setSubject(group).setEnded(ended.value()));
-  }
+  /** Returns the first 10,000 of the {@link CatalogView#omittedGroups}; none for a single node. */
+  Mono<List<Long>> omittedGroups();
+
+  /**
+   * Makes this host's replica the only member of a group that has lost its majority for good. The
+   * group gets a new cluster id and then further replicas. The commands that did not reach this
+   * replica are lost to the group. The other hosts set their replicas aside, in {@code
+   * ended/GROUP-CLUSTER} within their directories.
+   *
+   * @param ended the group's current {@link Placement#cluster}, so that the call works only once
+   * @return completes when the replica runs. Fails with an {@link IllegalArgumentException} if the
+   *     group has another cluster id or no replica here, and with a {@link RaftwireException} if a
+   *     majority of the group is running, if one of its hosts neither responds nor is known to be
+   *     down, or if this replica has yet to receive its own admission, or was removed. Nothing
+   *     changes then. After an indeterminate {@link RequestException}, the force may still take
+   *     effect later.
+   */
+  Mono<Void> forceGroup(long group, ClusterId ended);
 
   /**
    * Forces each group that has lost its majority for good, from its most advanced replica on any
-   * running host, like {@link RaftHost#forceGroup}. A stopped replica on a running host is not
-   * lost. The catalog needs a quorum; see {@link #forceHosts}.
+   * running host, like {@link #forceGroup}. A stopped replica on a running host is not lost. The
+   * catalog needs a quorum; see {@link #forceHosts}.
    *
    * @return for each such group in order, an empty text if it was forced, or else the reason and
    *     the remedy. A group without a surviving replica stays stopped.
    */
-  public Mono<Map<Long, String>> forceGroups() {
-    return calls
-        .run(url, request(AdminRequest.Kind.FORCE_GROUPS).build())
-        .filter(AdminEvent::hasForced)
-        .collectMap(AdminEvent::getGroup, AdminEvent::getForced, TreeMap::new);
-  }
+  Mono<Map<Long, String>> forceGroups();
 
   /**
    * Makes the running hosts a new cluster, after the catalog has lost its majority for good. They
@@ -575,104 +330,5 @@ public final class RaftAdmin {
    *
    * @param ended the hosts' {@link #cluster} before the first attempt
    */
-  public Mono<Void> forceHosts(ClusterId ended) {
-    return run(request(AdminRequest.Kind.FORCE_HOSTS).setEnded(ended.value()));
-  }
-
-  private Mono<Void> change(AdminRequest.Kind kind, MemberId member, String urls) {
-    return run(request(kind).setMember(member.value()).setUrls(urls));
-  }
-
-  private AdminRequest.Builder request(AdminRequest.Kind kind) {
-    return target.toBuilder().setKind(kind);
-  }
-
-  private Mono<Void> run(AdminRequest.Builder request) {
-    return calls.run(url, request.build()).then();
-  }
-
-  private static Placement toPlacement(Places places) {
-    return new Placement(
-        ClusterId.of(places.getClusterId()),
-        ids(places.getVotersList()),
-        ids(places.getJoiningList()),
-        ids(places.getLeavingList()),
-        places.getReplicas(),
-        places.getPinned(),
-        switch (places.getHealth()) {
-          case HEALTHY -> GroupHealth.HEALTHY;
-          case LACKS_REPLICA -> GroupHealth.LACKS_REPLICA;
-          case AT_RISK, UNRECOGNIZED -> GroupHealth.AT_RISK;
-          case STOPPED -> GroupHealth.STOPPED;
-        },
-        Optional.of(places.getFatalFailure()).filter(text -> !text.isEmpty()));
-  }
-
-  private static Move toMove(AdminEvent event) {
-    MoveReport move = event.getMove();
-    return new Move(
-        event.getGroup(),
-        Optional.of(move.getFrom()).filter(id -> id != 0).map(MemberId::of),
-        Optional.of(move.getTo()).filter(id -> id != 0).map(MemberId::of),
-        switch (move.getCause()) {
-          case REPAIR -> Move.Cause.REPAIR;
-          case REMOVAL -> Move.Cause.REMOVAL;
-          case REQUEST -> Move.Cause.REQUEST;
-          case BALANCE, UNRECOGNIZED -> Move.Cause.BALANCE;
-        },
-        move.getRunning(),
-        Optional.of(move.getObstacle()).filter(text -> !text.isEmpty()));
-  }
-
-  private static Set<MemberId> ids(List<Long> values) {
-    return values.stream().map(MemberId::of).collect(Collectors.toSet());
-  }
-
-  private static Optional<GroupStatus.OwnState> own(GroupReport report) {
-    return Optional.of(
-        new GroupStatus.OwnState(
-            report.getReady(),
-            report.getReason(),
-            report.getCommitIndex(),
-            report.getAppliedIndex(),
-            report.getUnreadyGroupsList(),
-            report.getDraining(),
-            report.hasWrongClockMillis()
-                ? OptionalLong.of(report.getWrongClockMillis())
-                : OptionalLong.empty(),
-            report.hasTimeAheadMillis()
-                ? OptionalLong.of(report.getTimeAheadMillis())
-                : OptionalLong.empty(),
-            report.getEndedPeersList().stream().map(PeerUrls::parse).toList(),
-            report.getInitialMembersRemoved()));
-  }
-
-  private static GroupStatus toStatus(GroupReport report) {
-    ClusterStatus view = AdminCalls.toStatus(report);
-    List<GroupStatus.MemberDetail> members = new ArrayList<>();
-    for (ClusterView.Row row : report.getView().getMembersList()) {
-      MemberId id = MemberId.of(row.getId());
-      members.add(
-          new GroupStatus.MemberDetail(
-              id,
-              PeerUrls.parse(row.getUrls()),
-              report.getMembers().getMembersList().stream()
-                  .filter(member -> member.getId() == row.getId())
-                  .mapToInt(member -> member.getApplicationVersion())
-                  .findAny()
-                  .orElse(0),
-              Objects.requireNonNull(view.members().get(id)),
-              row.getId() == report.getMember() ? own(report) : Optional.empty()));
-    }
-    return new GroupStatus(
-        report.getGroup(),
-        ClusterId.of(report.getClusterId()),
-        MemberId.of(report.getMember()),
-        report.getRunning(),
-        view.leader(),
-        view.term(),
-        view.commitIndex(),
-        members,
-        report.hasPlaces() ? Optional.of(toPlacement(report.getPlaces())) : Optional.empty());
-  }
+  Mono<Void> forceHosts(ClusterId ended);
 }

@@ -59,15 +59,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 
 /**
  * Reads and prepares data directories and backups, without a running member. Methods block on the
  * disk, and fail with an {@link IOException} that names the damaged file and the offset.
- *
- * <p>A backup is either a running member's snapshots, or the {@linkplain #backup archive} of a
- * stopped member's directory. To read an archive, the methods extract it into {@code
- * java.io.tmpdir}.
  *
  * <p>{@link #inspect}, {@link #verify} and {@link #dump} change no file and take no lock, so they
  * also work beside a running member. The other methods refuse a directory that is in use. Call them
@@ -83,9 +78,6 @@ public final class RaftFiles {
 
   /** Describes a directory or a backup. Verifies the log, but not the snapshots. */
   public static Inspection inspect(Path path) throws IOException {
-    if (DirectoryArchive.isOne(path)) {
-      return DirectoryArchive.read(path, RaftFiles::inspect);
-    }
     return Files.isRegularFile(path)
         ? describe(BackupFile.open(path))
         : read(path, reader -> describe(path, reader));
@@ -96,9 +88,7 @@ public final class RaftFiles {
    * The store of a {@link DurableStateMachine} is the application's, and is not verified.
    */
   public static Inspection verify(Path path) throws IOException {
-    if (DirectoryArchive.isOne(path)) {
-      return DirectoryArchive.read(path, RaftFiles::verify);
-    } else if (Files.isRegularFile(path)) {
+    if (Files.isRegularFile(path)) {
       BackupInfo.verify(path);
       return inspect(path);
     }
@@ -139,15 +129,7 @@ public final class RaftFiles {
   public static void dump(
       Path path, Set<Long> groups, long from, long to, Consumer<Inspection.Item> items)
       throws IOException {
-    if (DirectoryArchive.isOne(path)) {
-      DirectoryArchive.read(
-          path,
-          copy -> {
-            dump(copy, groups, from, to, items);
-            return true;
-          });
-      return;
-    } else if (Files.isRegularFile(path)) {
+    if (Files.isRegularFile(path)) {
       BackupFile backup = BackupFile.open(path);
       List<Long> selected =
           select(groups, backup.sections().stream().map(BackupFile.Section::group).toList());
@@ -166,45 +148,6 @@ public final class RaftFiles {
       long commit = log.hardState().getCommit();
       forEach(
           log, from, to, entry -> toItems(group, entry, entry.getIndex() <= commit).forEach(items));
-    }
-  }
-
-  /**
-   * Backs up a stopped member without a quorum, as a ZIP archive of its verified directory. The
-   * archive has the whole log, so it may lack acknowledged commands, and have unacknowledged ones.
-   * The file gets its name once it is durable and was read back; after a failure nothing remains,
-   * and an earlier file is unchanged.
-   *
-   * @throws IOException also if the directory is damaged, belongs to no cluster, or has no group.
-   *     An existing file is not replaced if one of the replicas has yet to receive its group.
-   */
-  public static BackupInfo backup(Path directory, Path file) throws IOException {
-    requireDataDirectory(directory);
-    // The archive would include its own temporary file.
-    if (file.toAbsolutePath().resolveSibling("").toRealPath().startsWith(directory.toRealPath())) {
-      throw new IOException("file: " + file + " (expected: one outside of " + directory + ")");
-    }
-    LockFile lock = LockFile.acquire(directory);
-    try (lock) {
-      Inspection found = verify(directory);
-      requireMember(directory, found);
-      if (found.groups().isEmpty() || found.restorePending()) {
-        throw new IOException(
-            directory + " lacks its groups (expected: a member that has started with them)");
-      }
-      List<Long> empty =
-          found.groups().stream()
-              .filter(one -> !one.members().all().containsKey(one.member()))
-              .map(Inspection.StoredReplica::group)
-              .toList();
-      // The other groups may still be worth saving, but not in the place of a complete backup.
-      if (!empty.isEmpty() && Files.exists(file)) {
-        throw new IOException(
-            "%s has no usable replica of the groups %s (expected: another directory, or a file that does not exist yet)"
-                .formatted(directory, empty));
-      }
-      DirectoryArchive.write(directory, file);
-      return lastIndexes(found);
     }
   }
 
@@ -227,14 +170,6 @@ public final class RaftFiles {
     }
   }
 
-  private static BackupInfo lastIndexes(Inspection found) {
-    return new BackupInfo(
-        found.groups().stream()
-            .collect(
-                Collectors.toMap(
-                    Inspection.StoredReplica::group, Inspection.StoredReplica::lastIndex)));
-  }
-
   private static Inspection.StoredReplica requireMember(Path directory, Inspection found)
       throws IOException {
     return found
@@ -250,11 +185,11 @@ public final class RaftFiles {
    * next start, the node or host founds a new cluster from it. Do this for one member; the others
    * join with empty directories.
    *
-   * <p>Snapshots wait in the file {@code raft.backup} until then. <b>If the backup is larger than a
-   * quarter of the free space, that file is a symbolic link to it,</b> and the backup must stay at
-   * its path, readable for the member, until the member is ready. An {@linkplain #backup archive}
-   * is extracted, and its member keeps its id. Either waits while another initial member belongs to
-   * a cluster. Unlike a {@linkplain #forceNewCluster force}, a restore stops no former member.
+   * <p>The backup waits in the file {@code raft.backup} until then. <b>If the backup is larger than
+   * a quarter of the free space, that file is a symbolic link to it,</b> and the backup must stay
+   * at its path, readable for the member, until the member is ready. The member waits while another
+   * initial member belongs to a cluster. Unlike a {@linkplain #forceNewCluster force}, a restore
+   * stops no former member.
    *
    * @throws IOException also if the directory belongs to a cluster already. After a failure, no
    *     part of the backup remains.
@@ -273,7 +208,7 @@ public final class RaftFiles {
       throw new IOException(
           "backup: " + backup + " (expected: another file; this one is in place)");
     }
-    BackupInfo snapshots = DirectoryArchive.isOne(backup) ? null : BackupInfo.verify(backup);
+    BackupInfo snapshots = BackupInfo.verify(backup);
     DurableFiles.createDirectories(directory);
     LockFile lock = LockFile.acquire(directory);
     try (lock) {
@@ -285,17 +220,6 @@ public final class RaftFiles {
               "%s belongs to cluster %s (expected: an empty directory)"
                   .formatted(directory, identity.cluster()));
         }
-      }
-      if (snapshots == null) {
-        // An older copy of a member must never return to its cluster, since it has forgotten votes.
-        return DirectoryArchive.install(
-            backup,
-            directory,
-            copy -> {
-              Inspection found = inspect(copy);
-              force(copy, requireMember(backup, found).cluster(), new SecureRandom(), true);
-              return lastIndexes(found);
-            });
       }
       Path temporary = directory.resolve(DataDirectory.BACKUP + ".tmp");
       Files.deleteIfExists(temporary);
@@ -331,9 +255,9 @@ public final class RaftFiles {
    *
    * <p>The new cluster keeps contacting the former members. Each one that learns of the force
    * terminates, keeps its data, and does not start again. <b>That also holds if the directory is a
-   * copy, and its cluster is running.</b> To run a copy beside its cluster, {@link #restore} a
-   * {@link #backup} of it. Former members that are partitioned from the new cluster may go on
-   * acknowledging writes, which the new cluster never receives.
+   * copy, and its cluster is running.</b> To run a copy beside its cluster, use {@link #forceCopy}.
+   * Former members that are partitioned from the new cluster may go on acknowledging writes, which
+   * the new cluster never receives.
    *
    * @param ended the cluster to which the directory belongs, see {@link Inspection#membership}. A
    *     repeated call therefore fails.
@@ -353,9 +277,20 @@ public final class RaftFiles {
     return force(directory, ended, random, false);
   }
 
+  /**
+   * Like {@link #forceNewCluster(Path, ClusterId)}, for a copy of a stopped member's directory. It
+   * ends no cluster, so the copy can run at a spare URL beside the original one. Like a restored
+   * member, it waits while another initial member belongs to a cluster.
+   *
+   * <p><b>Never start a copy without this call.</b> It has forgotten its votes and its later
+   * writes, and could make its cluster lose acknowledged commands.
+   */
+  public static ClusterId forceCopy(Path directory, ClusterId former) throws IOException {
+    return force(directory, former, new SecureRandom(), true);
+  }
+
   private static ClusterId force(
-      Path directory, ClusterId ended, RandomGenerator random, boolean fromArchive)
-      throws IOException {
+      Path directory, ClusterId ended, RandomGenerator random, boolean isCopy) throws IOException {
     Objects.requireNonNull(ended, "ended");
     requireDataDirectory(directory);
     LockFile lock = LockFile.acquire(directory);
@@ -370,8 +305,8 @@ public final class RaftFiles {
       DataDirectory data = DataDirectory.open(directory, () -> {}, SEGMENT_BYTES, 0);
       try {
         GroupLog log = data.log().group(replica.group());
-        if (fromArchive) {
-          Recovery.markRestored(log, next);
+        if (isCopy) {
+          Recovery.markCopy(log, next);
         } else {
           Recovery.markForced(log, next, Fence.of(ended, replica.members(), List.of()));
         }

@@ -28,14 +28,18 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
@@ -68,6 +72,7 @@ final class GroupRegistry {
   // The last type is the builder's, which includes all groups.
   private final List<GroupType<?, ?, ?>> types;
   private final Map<Long, DefaultRaftNode<?, ?, ?>> nodes = new ConcurrentSkipListMap<>();
+  private final Set<Consumer<DefaultRaftNode<?, ?, ?>>> observers = new CopyOnWriteArraySet<>();
   // The completion of each group's last operation, while that is pending.
   private final Map<Long, Sinks.Empty<Void>> operations = new ConcurrentHashMap<>();
 
@@ -84,10 +89,6 @@ final class GroupRegistry {
     this.starts = new Permits(MAX_STARTS_PER_THREAD * host.config.threads());
     this.recorder = host.config.recorder();
     this.types = types;
-  }
-
-  boolean has(GroupType<?, ?, ?> type) {
-    return types.contains(type);
   }
 
   GroupType<?, ?, ?> typeOf(long group) {
@@ -117,6 +118,20 @@ final class GroupRegistry {
           }
         });
     return running;
+  }
+
+  /** Emits each present node, and each later one before its start. It never completes. */
+  Flux<DefaultRaftNode<?, ?, ?>> nodes() {
+    return Flux.create(
+        sink -> {
+          Consumer<DefaultRaftNode<?, ?, ?>> observer = sink::next;
+          // A node that is created meanwhile must be emitted exactly once.
+          synchronized (observers) {
+            observers.add(observer);
+            nodes.values().forEach(observer);
+          }
+          sink.onDispose(() -> observers.remove(observer));
+        });
   }
 
   boolean isReady(long group) {
@@ -244,7 +259,10 @@ final class GroupRegistry {
     }
     DefaultRaftNode<C, R, S> node =
         new DefaultRaftNode<>(spec, replica, replica, () -> access.handle(group, type.codecs()));
-    nodes.put(group, node);
+    synchronized (observers) {
+      nodes.put(group, node);
+      observers.forEach(observer -> observer.accept(node));
+    }
     return node;
   }
 

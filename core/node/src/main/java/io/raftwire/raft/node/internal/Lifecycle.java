@@ -259,7 +259,7 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
     Mono<Void> run() {
       return unlessTerminating(
               () ->
-                  own.isAdmitted() && (discovery == null || !own.stored().getFromArchive())
+                  own.isAdmitted() && (discovery == null || !own.stored().getCopy())
                       ? storeUrls().thenReturn(spec.origin().known())
                       : enterCluster())
           .flatMap(

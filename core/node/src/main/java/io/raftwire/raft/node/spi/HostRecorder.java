@@ -72,14 +72,14 @@ public interface HostRecorder {
   default void groupsStopped(Supplier<List<Long>> ids) {}
 
   /**
-   * Provides the result of {@code RaftHost.zones}. Called once; the supplier may be called on any
-   * thread.
+   * Provides the result of {@code CatalogView.zones}. Called once; the supplier may be called on
+   * any thread.
    */
   default void zones(Supplier<Map<MemberId, String>> zones) {}
 
   /**
-   * Provides the result of {@code RaftHost.moves}. Called once; the supplier may be called on any
-   * thread, and takes time in proportion to the number of groups.
+   * Provides the result of {@code CatalogView.moves}. Called once; the supplier may be called on
+   * any thread, and takes time in proportion to the number of groups.
    */
   default void moves(Supplier<List<Move>> moves) {}
 

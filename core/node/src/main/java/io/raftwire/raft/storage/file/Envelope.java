@@ -22,11 +22,11 @@ import java.util.zip.CRC32C;
  * </pre>
  */
 public enum Envelope {
-  IDENTITY(0x52574944, 3, 16 << 20), // RWID
+  IDENTITY(0x52574944, 4, 16 << 20), // RWID
   MANIFEST(0x5257534e, 1, 1 << 30), // RWSN
   CHECKPOINT(0x52574350, 1, 1 << 30), // RWCP
   SKIPS(0x5257534b, 1, 16 << 20), // RWSK
-  BACKUP(0x5257424b, 2, 64 << 20); // RWBK
+  BACKUP(0x5257424b, 3, 64 << 20); // RWBK
 
   public static final int PREFIX_BYTES = 12;
 

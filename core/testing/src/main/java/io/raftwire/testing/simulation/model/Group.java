@@ -107,7 +107,7 @@ public final class Group {
             host ->
                 host.current instanceof HostIncarnation program
                     && program.running
-                    && !program.raft.storedGroups().contains(id));
+                    && !program.raft.catalog().storedGroups().contains(id));
     return next;
   }
 

@@ -11,6 +11,7 @@ import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.Placement;
 import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftHostBuilder;
+import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.testing.simulation.kernel.HostStatistic;
@@ -41,6 +42,8 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
 
   private final Map<Long, NodeInstance> open = new HashMap<>();
   private final Set<Long> stopped = new TreeSet<>();
+  // The groups whose job of whileLeader is running.
+  private final Set<Long> jobs = new HashSet<>();
   private Supplier<String> condition = () -> "starting";
   // The reasons for which this host may cease to be ready although it serves; none until it is.
   private final Set<String> excuses = new HashSet<>();
@@ -89,7 +92,7 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
   boolean isSettled() {
     Map<MemberId, PeerUrls> hosts = new TreeMap<>();
     cluster.up().forEach(each -> hosts.put(((HostIncarnation) each).raft.id(), each.host.urls));
-    Map<Long, Placement> placements = raft.placements();
+    Map<Long, Placement> placements = raft.catalog().placements();
     for (Group group : cluster.live()) {
       Placement placement = placements.get(group.id);
       Set<MemberId> actual =
@@ -99,8 +102,9 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
       }
     }
     return placements.size() == cluster.live().size()
-        && raft.hosts().equals(hosts)
-        && raft.storedGroups().equals(nodes.keySet())
+        && runsItsJobs()
+        && raft.catalog().hosts().equals(hosts)
+        && raft.catalog().storedGroups().equals(nodes.keySet())
         && raft.replicas().values().stream().allMatch(node -> node.status().ready())
         && nodes.values().stream().allMatch(node -> cluster.groups.containsValue(node.group));
   }
@@ -109,7 +113,8 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
   String describe() {
     return super.describe()
         + (running
-            ? ", %s, %s, %s".formatted(condition.get(), raft.hosts(), raft.placements())
+            ? ", %s, %s, %s"
+                .formatted(condition.get(), raft.catalog().hosts(), raft.catalog().placements())
             : "");
   }
 
@@ -152,10 +157,26 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
   void onStarted() {
     // A host may have failed after it has stored a tombstone, and before it has reported that.
     cluster.groups.values().stream()
-        .filter(group -> group.ended != null && !raft.storedGroups().contains(group.id))
+        .filter(group -> group.ended != null && !raft.catalog().storedGroups().contains(group.id))
         .forEach(group -> Objects.requireNonNull(group.ended).bury(host));
+    raft.whileLeader(this::job)
+        .subscribe(null, error -> process.violation("whileLeader failed", error));
     loop.repeat(cluster.timeouts(1), () -> running && process.alive(), this::restartGroups);
     loop.repeat(cluster.timeouts(1) / 4, () -> running && process.alive(), this::checkStaysReady);
+  }
+
+  private Mono<Void> job(long group) {
+    if (!jobs.add(group)) {
+      process.violation("runs two jobs for group " + group);
+    }
+    return Mono.<Void>never().doOnCancel(() -> jobs.remove(group));
+  }
+
+  private boolean runsItsJobs() {
+    Map<Long, ? extends RaftNode<?, ?, ?>> replicas = raft.replicas();
+    return replicas.keySet().containsAll(jobs)
+        && replicas.entrySet().stream()
+            .allMatch(one -> one.getValue().status().readyToLead() == jobs.contains(one.getKey()));
   }
 
   /** Checks, under all faults, that a host that was ready stays so while it can serve. */
@@ -169,7 +190,8 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
               "the write-ahead log hangs",
               NodeStatus.Condition.NO_DISK_SPACE.label()));
       // A replica that could not join a stopped group is awaited once that runs again.
-      raft.placements()
+      raft.catalog()
+          .placements()
           .forEach(
               (group, placement) -> {
                 if (placement.health() == GroupHealth.STOPPED

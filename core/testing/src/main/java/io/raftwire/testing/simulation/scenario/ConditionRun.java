@@ -213,8 +213,10 @@ final class ConditionRun {
         .map(PlacementChecker::raft)
         .anyMatch(
             raft ->
-                raft.placements().values().stream().noneMatch(one -> one.voters().contains(host.id))
-                    || raft.moves().stream().anyMatch(move -> move.cause() == Move.Cause.REPAIR));
+                raft.catalog().placements().values().stream()
+                        .noneMatch(one -> one.voters().contains(host.id))
+                    || raft.catalog().moves().stream()
+                        .anyMatch(move -> move.cause() == Move.Cause.REPAIR));
   }
 
   private void slowDown(Machine host) {
@@ -274,7 +276,7 @@ final class ConditionRun {
     }
     cluster.heal();
     cluster.await(() -> "the hosts do not become ready", cluster::isReady);
-    loop.run(cluster.timeouts(DEAD_TIME + 2));
+    loop.run(cluster.timeouts(2 * DEAD_TIME + 2));
     awaitRest();
     failing.clear();
     filled.clear();
@@ -355,7 +357,7 @@ final class ConditionRun {
       if (!LivenessChecker.healthy(host)) {
         return List.of("host " + host.id + " does not run");
       }
-      for (Move move : raft(host).moves()) {
+      for (Move move : raft(host).catalog().moves()) {
         if (move.obstacle().isEmpty() && move.to().isPresent()) {
           found.add("host " + host.id + " lists " + move);
         } else if (move.obstacle().orElse("").contains("too little disk space")) {

@@ -560,7 +560,8 @@ final class DeploymentRun {
     Cluster cluster = group.cluster;
     NodeInstance survivor = loop.pick(group.up());
     HostIncarnation via = (HostIncarnation) survivor.incarnation;
-    ClusterId ended = Objects.requireNonNull(via.raft.placements().get(group.id)).cluster();
+    ClusterId ended =
+        Objects.requireNonNull(via.raft.catalog().placements().get(group.id)).cluster();
     Path file = via.fileSystem.getPath("/", BACKUP + "-" + ended);
     long certain = group.history.horizon(survivor.replica.position());
     for (Machine away : loop.shuffled(cluster.hosts).subList(0, (cluster.hosts.size() - 1) / 2)) {
@@ -572,7 +573,7 @@ final class DeploymentRun {
     if (!force) {
       complete(via, "backup()", via.backup(file));
       group.deleted = true;
-      complete(via, "deleteGroup()", via.raft.deleteGroup(group.id));
+      complete(via, "deleteGroup()", via.raft.admin().deleteGroup(group.id));
     } else {
       // A force is refused beside a running majority.
       cluster.restarting = false;
@@ -585,7 +586,9 @@ final class DeploymentRun {
     complete(
         via,
         "the founding of " + group,
-        force ? via.raft.forceGroup(group.id, ended) : via.raft.restoreGroup(group.id, file));
+        force
+            ? via.raft.admin().forceGroup(group.id, ended)
+            : via.raft.admin().restoreGroup(group.id, file));
     cluster.restarting = true;
     injectFaults(cluster);
     settle();
@@ -595,8 +598,9 @@ final class DeploymentRun {
             any -> {
               RaftHost<?, ?, ?> raft = ((HostIncarnation) any).raft;
               return (force
-                      ? raft.forceGroup(group.id, ended)
-                      : raft.restoreGroup(group.id, any.fileSystem.getPath(file.toString())))
+                      ? raft.admin().forceGroup(group.id, ended)
+                      : raft.admin()
+                          .restoreGroup(group.id, any.fileSystem.getPath(file.toString())))
                   .doOnSuccess(node -> any.process.violation(group + " was founded a second time"));
             })
         .expecting(IllegalArgumentException.class::isInstance)

@@ -70,7 +70,7 @@ final class HostOperator {
   void delete(Group group) {
     loop.count(HostStatistic.GROUP_DELETED);
     group.deleted = true;
-    complete("deleteGroup(" + group.id + ")", raft -> raft.deleteGroup(group.id));
+    complete("deleteGroup(" + group.id + ")", raft -> raft.admin().deleteGroup(group.id));
   }
 
   /** Repeats the creation of a group that exists or was deleted, which must change nothing. */
@@ -87,7 +87,7 @@ final class HostOperator {
     command(
             "a change of " + group,
             raft -> {
-              Placement placement = raft.placements().get(group.id);
+              Placement placement = raft.catalog().placements().get(group.id);
               if (placement == null || placement.voters().isEmpty()) {
                 return Mono.empty();
               }
@@ -95,7 +95,7 @@ final class HostOperator {
                   loop.pick(
                       Stream.concat(placement.voters().stream(), placement.joining().stream())
                           .toList());
-              List<MemberId> others = new ArrayList<>(raft.hosts().keySet());
+              List<MemberId> others = new ArrayList<>(raft.catalog().hosts().keySet());
               others.removeAll(placement.voters());
               MemberId to = others.isEmpty() ? from : loop.pick(others);
               loop.note(group + ": from " + from + " to " + to);
@@ -104,12 +104,12 @@ final class HostOperator {
                 if (loop.chance(0.7)) {
                   moveBack(group, from, to, loop.now() + cluster.timeouts(8));
                 }
-                return raft.moveReplica(group.id, from, to);
+                return raft.admin().moveReplica(group.id, from, to);
               }
               resized.add(group.id);
               return loop.chance(0.5)
-                  ? raft.addReplica(group.id, to)
-                  : raft.removeReplica(group.id, from);
+                  ? raft.admin().addReplica(group.id, to)
+                  : raft.admin().removeReplica(group.id, from);
             })
         .issue();
   }
@@ -122,13 +122,14 @@ final class HostOperator {
     if (group.voters().stream().map(RaftHost::hostOf).anyMatch(from::equals)) {
       loop.after(cluster.settings.heartbeat / 4, () -> moveBack(group, from, to, deadline));
     } else {
-      command("the reverse move of " + group, raft -> raft.moveReplica(group.id, to, from)).issue();
+      command("the reverse move of " + group, raft -> raft.admin().moveReplica(group.id, to, from))
+          .issue();
     }
   }
 
   /** Lets the hosts balance a group. */
   void unpin(Group group) {
-    command("unpinGroup(" + group.id + ")", raft -> raft.unpinGroup(group.id)).issue();
+    command("unpinGroup(" + group.id + ")", raft -> raft.admin().unpinGroup(group.id)).issue();
   }
 
   /** Removes or replaces a host. Its supervisor restarts it, and the operator admits it again. */
@@ -140,13 +141,13 @@ final class HostOperator {
     return complete(
         "the removal of host " + id,
         raft -> {
-          List<MemberId> known = List.copyOf(raft.hosts().keySet());
+          List<MemberId> known = List.copyOf(raft.catalog().hosts().keySet());
           if (raft.isReady() && !known.contains(id)) {
             return Mono.empty();
           }
           return known.isEmpty() || loop.chance(0.5)
-              ? raft.removeHost(id, loop.chance(0.7))
-              : raft.replaceHost(id, loop.pick(known));
+              ? raft.admin().removeHost(id, loop.chance(0.7))
+              : raft.admin().replaceHost(id, loop.pick(known));
         });
   }
 
@@ -158,7 +159,7 @@ final class HostOperator {
   Command admission(MemberId id) {
     return command(
         "the admission of host " + id,
-        raft -> raft.admitHost(id).onErrorComplete(IllegalArgumentException.class));
+        raft -> raft.admin().admitHost(id).onErrorComplete(IllegalArgumentException.class));
   }
 
   /** Returns whether the cluster has settled, and no move has changed a number of replicas. */
@@ -197,7 +198,9 @@ final class HostOperator {
   }
 
   private List<Map<Long, Placement>> placements() {
-    return cluster.up().stream().map(each -> ((HostIncarnation) each).raft.placements()).toList();
+    return cluster.up().stream()
+        .map(each -> ((HostIncarnation) each).raft.catalog().placements())
+        .toList();
   }
 
   private boolean hasItsReplicas(Group group) {

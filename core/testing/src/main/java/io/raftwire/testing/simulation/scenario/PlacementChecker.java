@@ -94,7 +94,7 @@ final class PlacementChecker {
     if (!found.isEmpty()) {
       return found;
     }
-    Map<Long, Placement> placements = raft(live.get(0)).placements();
+    Map<Long, Placement> placements = raft(live.get(0)).catalog().placements();
     List<Group> movable = new ArrayList<>();
     for (Group group : cluster.live()) {
       List<Machine> hosts = hostsOf(group);
@@ -116,7 +116,7 @@ final class PlacementChecker {
 
   /** Compares a host's copy of the catalog, and its moves, with the replicas that run. */
   private void checkView(Machine host, List<String> found) {
-    Map<Long, Placement> placements = raft(host).placements();
+    Map<Long, Placement> placements = raft(host).catalog().placements();
     for (Group group : cluster.live()) {
       Placement placement = placements.get(group.id);
       Set<MemberId> actual =
@@ -125,7 +125,7 @@ final class PlacementChecker {
         found.add(group + " runs on " + actual + ", but host " + host.id + " has " + placement);
       }
     }
-    for (Move move : raft(host).moves()) {
+    for (Move move : raft(host).catalog().moves()) {
       // A group that has more replicas than there are hosts waits for a further one.
       Group group = cluster.groups.get(move.group());
       if (group == null
@@ -179,7 +179,7 @@ final class PlacementChecker {
   }
 
   private void count(RaftHost<?, ?, ?> raft) {
-    for (Move move : raft.moves()) {
+    for (Move move : raft.catalog().moves()) {
       if (move.running() && counted.add(move)) {
         loop.count(
             move.obstacle().isPresent()

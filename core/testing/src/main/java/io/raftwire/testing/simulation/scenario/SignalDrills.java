@@ -168,7 +168,7 @@ final class SignalDrills {
   private List<String> falseSignals() {
     List<String> found = new ArrayList<>();
     for (Machine host : cluster.hosts.stream().filter(each -> each.current != null).toList()) {
-      Map<Long, Placement> placements = raft(host).placements();
+      Map<Long, Placement> placements = raft(host).catalog().placements();
       boolean serves = hasQuorum(cluster.up().size(), catalogVoters);
       for (Map.Entry<Group, Integer> each : voters.entrySet()) {
         Group group = each.getKey();

@@ -155,7 +155,7 @@ final class ZoneRun {
     }
     if (calm && LivenessChecker.healthy(host)) {
       long joining =
-          raft(host).placements().values().stream()
+          raft(host).catalog().placements().values().stream()
               .filter(each -> each.joining().contains(host.id))
               .count();
       if (joining > MAX_JOINING) {
@@ -209,7 +209,7 @@ final class ZoneRun {
         Group group = loop.pick(List.copyOf(pinned.keySet()));
         pinned.remove(group);
         injectFaultsSometimes();
-        await(command("unpinGroup(" + group.id + ")", raft -> raft.unpinGroup(group.id)));
+        await(command("unpinGroup(" + group.id + ")", raft -> raft.admin().unpinGroup(group.id)));
       }
     }
   }
@@ -226,7 +226,7 @@ final class ZoneRun {
   /** Restarts some hosts in turn, which moves nothing unless one is down for too long. */
   private void restart() {
     // Earlier down times count until a host has run steadily.
-    loop.run(cluster.timeouts(cluster.settings.deadHostTimeout < cluster.timeouts(20) ? 11 : 0));
+    loop.run(cluster.timeouts(cluster.settings.deadHostTimeout < cluster.timeouts(20) ? 21 : 0));
     Map<Long, List<MemberId>> before = placement.members();
     for (Machine host : loop.shuffled(placement.liveHosts()).subList(0, (int) loop.between(1, 3))) {
       long since = loop.now();
@@ -345,7 +345,7 @@ final class ZoneRun {
   private Command removal(Machine host) {
     host.replaced = true;
     mayBeLeft.add(host);
-    return command("removeHost(" + host.id + ")", raft -> raft.removeHost(host.id));
+    return command("removeHost(" + host.id + ")", raft -> raft.admin().removeHost(host.id));
   }
 
   private void interruptRemoval(Machine host) {
@@ -355,7 +355,7 @@ final class ZoneRun {
     Disposable call =
         via.call(
             "removeHost(" + host.id + ")",
-            raft(via.host).removeHost(host.id),
+            raft(via.host).admin().removeHost(host.id),
             IllegalArgumentException.class::isInstance,
             () -> {});
     injectFaultsSometimes();
@@ -378,7 +378,7 @@ final class ZoneRun {
 
   private void cancelRemoval(Machine host) {
     interruptRemoval(host);
-    Function<RaftHost<?, ?, ?>, Mono<?>> cancel = raft -> raft.cancelRemoval(host.id);
+    Function<RaftHost<?, ?, ?>, Mono<?>> cancel = raft -> raft.admin().cancelRemoval(host.id);
     AtomicBoolean late = new AtomicBoolean();
     // The interrupted call may still take effect, so only a later cancellation is certain.
     await(
@@ -406,11 +406,12 @@ final class ZoneRun {
   private void force(Group group) {
     Machine via = loop.pick(hostsOf(group));
     Map<Long, List<MemberId>> before = placement.members();
-    ClusterId ended = Objects.requireNonNull(raft(via).placements().get(group.id)).cluster();
+    ClusterId ended =
+        Objects.requireNonNull(raft(via).catalog().placements().get(group.id)).cluster();
     Objects.requireNonNull(via.current)
         .call(
             "forceGroup(" + group.id + ")",
-            raft(via).forceGroup(group.id, ended),
+            raft(via).admin().forceGroup(group.id, ended),
             RaftwireException.class::isInstance,
             () -> loop.violation("healthy " + group + " was forced"));
     cluster.await(() -> "the force does not terminate", () -> cluster.busy().isEmpty());
@@ -524,7 +525,7 @@ final class ZoneRun {
     if (loop.failed()) {
       return;
     }
-    Map<Long, Placement> placements = raft(placement.liveHosts().get(0)).placements();
+    Map<Long, Placement> placements = raft(placement.liveHosts().get(0)).catalog().placements();
     for (Group group : cluster.live()) {
       List<Machine> staying = new ArrayList<>(pinned.getOrDefault(group, List.of()));
       // A repair unpins the group.

@@ -127,7 +127,10 @@ class HostScriptTest {
             hosts.cluster,
             "moveReplica",
             via ->
-                ((HostIncarnation) via).raft.moveReplica(group, MemberId.of(from), MemberId.of(to)))
+                ((HostIncarnation) via)
+                    .raft
+                    .admin()
+                    .moveReplica(group, MemberId.of(from), MemberId.of(to)))
         .start();
   }
 

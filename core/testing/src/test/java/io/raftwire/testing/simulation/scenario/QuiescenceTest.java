@@ -364,7 +364,7 @@ class QuiescenceTest {
           NodeInstance away = s.follower(1);
           s.killForGood(away);
           Machine added = s.hosts.host(4);
-          s.raft(added).addReplica(1, added.id).subscribe();
+          s.raft(added).admin().addReplica(1, added.id).subscribe();
           s.within(5000, "the join", () -> hosted.group().voters().size() == 4);
           s.leader(1).raft().membership().transferLeadership(MemberId.of(1L << 48 | 4)).subscribe();
           s.within(
@@ -499,7 +499,7 @@ class QuiescenceTest {
           NodeInstance leader = s.leader(0);
           HostDriver.Hosted hosted = s.hosts.group(0);
           MemberId removed = leader.id;
-          s.raft(leader.host).removeReplica(0, leader.host.id).subscribe();
+          s.raft(leader.host).admin().removeReplica(0, leader.host.id).subscribe();
           s.within(3000, "the removal", () -> !hosted.group().voters().contains(removed));
           s.within(3000, "sleep", () -> hosted.group().up().size() == 2 && s.allAsleep());
         });
@@ -516,8 +516,11 @@ class QuiescenceTest {
           NodeInstance other = s.others(leader).get(1);
           s.lose =
               message -> message.getTo() == lagging.id.value() && message.getEntriesCount() > 0;
-          s.raft(leader.host).moveReplica(0, leader.host.id, s.hosts.host(4).id).subscribe();
-          s.raft(leader.host).moveReplica(0, other.host.id, s.hosts.host(5).id).subscribe();
+          s.raft(leader.host)
+              .admin()
+              .moveReplica(0, leader.host.id, s.hosts.host(4).id)
+              .subscribe();
+          s.raft(leader.host).admin().moveReplica(0, other.host.id, s.hosts.host(5).id).subscribe();
           s.run(6000);
           s.write(s.leader(0), 1000);
           assertThat(s.hosts.group(0).group().voters()).doesNotContain(leader.id, other.id);

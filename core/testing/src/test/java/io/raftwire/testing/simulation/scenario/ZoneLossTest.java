@@ -103,7 +103,8 @@ class ZoneLossTest {
       RaftHost<?, ?, ?> raft = ((HostIncarnation) leader.incarnation).raft;
       leader.process.run(
           () ->
-              raft.moveReplica(0, machines.get(2).id, machines.get(3).id)
+              raft.admin()
+                  .moveReplica(0, machines.get(2).id, machines.get(3).id)
                   .onErrorComplete()
                   .subscribe());
       await("the loss or the move", () -> sent > messages || isMoved());

@@ -57,7 +57,7 @@ final class RaftwireHost extends GroupHost {
                 })
             .build();
     host.start().block();
-    if (port == ports.get(0) && host.storedGroups().isEmpty()) {
+    if (port == ports.get(0) && host.catalog().storedGroups().isEmpty()) {
       // The other hosts' processes may still be starting.
       host.found()
           .retry(10)

@@ -164,6 +164,8 @@ public record AdminCalls(
             new RequestException(reason, response.getIndeterminate(), response.getError(), null));
       }
     }
-    return Mono.error(new RaftwireException(response.getError()));
+    String error = response.getError();
+    return Mono.error(
+        response.getInvalid() ? new IllegalArgumentException(error) : new RaftwireException(error));
   }
 }

@@ -18,7 +18,7 @@ import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.Membership;
 import io.raftwire.raft.node.Move;
 import io.raftwire.raft.node.Placement;
-import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.node.admin.RaftAdmin;
 import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
 import io.raftwire.raft.node.internal.control.MembershipService;
 import io.raftwire.raft.node.internal.host.ClockWatch;
@@ -43,7 +43,6 @@ import io.raftwire.raft.storage.wal.GroupLog;
 import io.raftwire.raft.storage.wal.WriteAheadLog;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
@@ -166,14 +165,10 @@ public final class AdminService {
       case LIST ->
           Mono.defer(() -> list(request)).subscribeOn(config.scheduler(Environment.Pool.IO, 0));
       case REPLICA -> replica(request);
-      case MOVES -> Flux.defer(this::moves).subscribeOn(config.scheduler(Environment.Pool.IO, 0));
+      case MOVES -> moves();
       case UNRECOGNIZED -> throw unknown(request);
       default -> start(request);
     };
-  }
-
-  private RaftHost<?, ?, ?> requireHost() {
-    return managedHost().api();
   }
 
   private ManagedHost managedHost() {
@@ -229,10 +224,10 @@ public final class AdminService {
               clocks.timeAheadMillis().ifPresent(response.getGroupsBuilder(0)::setTimeAheadMillis);
               if (host != null && !request.hasGroup()) {
                 host.describe().accept(response.getGroupsBuilder(0));
-                host.api().omittedGroups().stream()
+                host.catalog().omittedGroups().stream()
                     .limit(MAX_OMITTED_GROUPS)
                     .forEach(response::addOmitted);
-                host.api()
+                host.catalog()
                     .hosts()
                     .forEach(
                         (id, urls) ->
@@ -265,7 +260,7 @@ public final class AdminService {
 
   private Mono<AdminResponse> list(AdminRequest request) {
     AtomicLong bytes = new AtomicLong();
-    return Flux.fromIterable(requireHost().placements().entrySet())
+    return Flux.fromIterable(managedHost().catalog().placements().entrySet())
         .filter(group -> group.getKey() >= request.getGroup())
         .take(PAGE_GROUPS)
         .flatMapSequential(
@@ -278,9 +273,14 @@ public final class AdminService {
         .map(reports -> AdminResponse.newBuilder().addAllGroups(reports).build());
   }
 
+  private Flux<AdminEvent> moveEvents() {
+    return Flux.defer(() -> Flux.fromIterable(managedHost().catalog().moves()))
+        .subscribeOn(config.scheduler(Environment.Pool.IO, 0))
+        .map(AdminService::toEvent);
+  }
+
   private Flux<AdminResponse> moves() {
-    return Flux.fromIterable(requireHost().moves())
-        .map(AdminService::toEvent)
+    return moveEvents()
         .buffer(PAGE_MOVES)
         .map(page -> AdminResponse.newBuilder().setMore(true).addAllEvents(page).build())
         .concatWithValues(AdminResponse.getDefaultInstance());
@@ -322,31 +322,45 @@ public final class AdminService {
     if (kind != AdminRequest.Kind.FOUND) {
       checkCluster(request);
     }
+    // A remote caller must not make the host read other files.
+    Arguments.check(
+        request.getFile().isEmpty() || request.getFile().equals(RaftAdmin.GROUPS_BACKUP),
+        "backup",
+        request.getFile(),
+        RaftAdmin.GROUPS_BACKUP + ", in the host's directory");
+    // Archives take no permit of a backup, or hosts that back up at once would refuse each other.
     boolean backup = kind == AdminRequest.Kind.BACKUP;
+    // The cause states the problem of a file without the server's path.
     Flux<AdminEvent> work =
-        switch (kind) {
-          case BACKUP -> backupOf.apply(new TreeSet<>(request.getSelectedList()));
-          // These take no permit of a backup, or hosts that back up at once would refuse each
-          // other.
-          case ARCHIVES -> managedHost().archives().apply(request.getClustersMap());
-          case RESTORE_GROUPS ->
-              fromFile(requireHost()::restoreGroups)
-                  .flatMapIterable(groups -> groups)
-                  .map(group -> AdminEvent.newBuilder().setGroup(group).setRestored(true).build());
-          case RESET_TIME -> resetTime(request);
-          case FORCE_GROUPS, FORCE_HOSTS, FORCE_CATALOG -> managedHost().force().apply(request);
-          default -> change(request).ofType(AdminEvent.class).flux();
-        };
+        task(request)
+            .onErrorMap(
+                e ->
+                    !request.getFile().isEmpty() && e.getCause() instanceof IOException cause
+                        ? cause
+                        : e);
     remoteLines.info(log, "{}: received the admin request {}", id(), kind);
     Semaphore permits = backup ? backups : tasks;
     return Flux.using(() -> acquire(permits, backup), held -> stream(work), Semaphore::release);
   }
 
-  // The cause states the problem without the server's path.
-  private <T> Mono<T> fromFile(Function<Path, Mono<T>> restore) {
-    return restore
-        .apply(config.directory().resolve("groups.backup"))
-        .onErrorMap(e -> e.getCause() instanceof IOException cause ? cause : e);
+  /** Returns the events of a task, for a remote caller or one in this process. */
+  public Flux<AdminEvent> task(AdminRequest request) {
+    return switch (request.getKind()) {
+      case MOVES -> moveEvents();
+      case BACKUP -> backupOf.apply(new TreeSet<>(request.getSelectedList()));
+      case RESET_TIME -> resetTime(request);
+      case FOUND -> running(ownGroup()).found().get().thenMany(Flux.empty());
+      case ADD, ADD_LEARNER, PROMOTE, REMOVE, UPDATE_URLS, TRANSFER_LEADERSHIP, SNAPSHOT -> {
+        // A host that left the cluster of hosts in this way would take its replicas along.
+        Arguments.check(
+            host == null || request.hasGroup(),
+            "group",
+            "none",
+            "one, since " + config + " runs many");
+        yield change(request, running(groupOf(request))).ofType(AdminEvent.class).flux();
+      }
+      default -> managedHost().tasks().apply(request);
+    };
   }
 
   /** Resets the time of one group, or of all that run on this host, with an event for each. */
@@ -354,7 +368,7 @@ public final class AdminService {
     if (host == null || request.hasGroup()) {
       return running(groupOf(request)).control().resetTime().thenMany(Flux.empty());
     }
-    return Flux.fromIterable(host.api().storedGroups())
+    return Flux.fromIterable(host.catalog().storedGroups())
         .startWith(Catalog.GROUP)
         .flatMap(
             group ->
@@ -400,7 +414,10 @@ public final class AdminService {
   }
 
   private AdminResponse failure(Throwable cause) {
-    AdminResponse.Builder response = AdminResponse.newBuilder().setError(describe(cause));
+    AdminResponse.Builder response =
+        AdminResponse.newBuilder()
+            .setError(describe(cause))
+            .setInvalid(cause instanceof IllegalArgumentException);
     if (cause instanceof RequestException e) {
       response.setReason(e.reason().name()).setIndeterminate(e.isIndeterminate());
     }
@@ -456,42 +473,6 @@ public final class AdminService {
     return replica;
   }
 
-  private Mono<?> change(AdminRequest request) {
-    long group = request.getSubject();
-    MemberId from = MemberId.of(request.getMember());
-    MemberId to = MemberId.of(request.getTo());
-    return switch (request.getKind()) {
-      case FOUND -> running(ownGroup()).found().get();
-      case REMOVE_HOST -> requireHost().removeHost(from, request.getAllowsFewer());
-      case CANCEL_REMOVAL -> requireHost().cancelRemoval(from);
-      case REPLACE_HOST -> requireHost().replaceHost(from, to);
-      case ADMIT_HOST ->
-          request.getUrls().isEmpty()
-              ? requireHost().admitHost(from)
-              : requireHost().admitHost(PeerUrls.parse(request.getUrls()));
-      case ADD_REPLICA -> requireHost().addReplica(group, to);
-      case REMOVE_REPLICA -> requireHost().removeReplica(group, from);
-      case MOVE_REPLICA -> requireHost().moveReplica(group, from, to);
-      case CREATE_GROUP ->
-          Flux.range(0, request.getFurtherGroups() + 1)
-              .flatMap(i -> requireHost().createGroup(group + i))
-              .then();
-      case UNPIN_GROUP -> requireHost().unpinGroup(group);
-      case DELETE_GROUP -> requireHost().deleteGroup(group);
-      case RESTORE_GROUP -> fromFile(file -> requireHost().restoreGroup(group, file));
-      case FORCE_GROUP -> requireHost().forceGroup(group, ClusterId.of(request.getEnded()));
-      default -> {
-        // A host that left the cluster of hosts in this way would take its replicas along.
-        Arguments.check(
-            host == null || request.hasGroup(),
-            "group",
-            "none",
-            "one, since " + config + " runs many");
-        yield change(request, running(groupOf(request)));
-      }
-    };
-  }
-
   private static Mono<?> change(AdminRequest request, ManagedReplica replica) {
     Membership members = replica.control();
     MemberId member = MemberId.of(request.getMember());
@@ -508,7 +489,7 @@ public final class AdminService {
     };
   }
 
-  private static IllegalArgumentException unknown(AdminRequest request) {
+  public static IllegalArgumentException unknown(AdminRequest request) {
     return new IllegalArgumentException(
         "an unknown admin request: %d (expected: one that this version of Raftwire knows)"
             .formatted(request.getKindValue()));

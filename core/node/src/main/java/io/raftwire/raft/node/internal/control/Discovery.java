@@ -23,17 +23,18 @@ import io.raftwire.raft.node.internal.startup.Fence;
 import io.raftwire.raft.node.internal.startup.HelloCall;
 import io.raftwire.raft.node.internal.startup.LocalIdentity;
 import io.raftwire.raft.node.internal.startup.WaitLog;
+import io.raftwire.raft.node.internal.state.Peers;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raft.node.internal.transport.HostTransport;
 import io.raftwire.raft.node.spi.Environment;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -102,7 +103,7 @@ public final class Discovery {
   Mono<ControlResponse> hello(ClusterId caller, MemberRecord sender) {
     ControlResponse.Builder response = identity.describe();
     HelloResponse.Builder hello = response.getHelloBuilder();
-    if (response.getClusterId() == 0 || identity.stored().getFromArchive()) {
+    if (response.getClusterId() == 0 || identity.stored().getCopy()) {
       bootstrap.greet(caller, sender, hello);
     }
     if (caller.equals(LocalIdentity.NO_CLUSTER) || !raft.isRunning()) {
@@ -127,15 +128,21 @@ public final class Discovery {
               if (hello.getRemoved()) {
                 response.setMembers(NativeMemberFormat.toRecord(raft.status().members()));
               }
-              raft.peerUrls().forEach(urls -> hello.addPeerUrls(urls.toString()));
+              peerUrls().forEach(urls -> hello.addPeerUrls(urls.toString()));
               return response.build();
             });
+  }
+
+  private List<PeerUrls> peerUrls() {
+    return raft.peers().map(peers -> peers.urls()).orElse(List.of());
   }
 
   // Any client can send a hello in a member's name, so its URLs count only once the member has
   // responded there. The sender repeats a hello that arrives meanwhile.
   private void verify(MemberId id, PeerUrls claimed) {
-    if (!Objects.equals(claimed, raft.peerUrls(id)) && !raft.isConnected(id)) {
+    Predicate<Peers> knows =
+        peers -> claimed.equals(peers.urls(id)) || (peers.isActive(id) && peers.isConnected(id));
+    if (raft.peers().filter(knows).isEmpty()) {
       callBack(
           id,
           claimed,
@@ -332,7 +339,7 @@ public final class Discovery {
 
   private Set<PeerUrls> candidates() {
     Set<PeerUrls> all = new LinkedHashSet<>(origin.urls());
-    all.addAll(raft.peerUrls());
+    all.addAll(peerUrls());
     all.addAll(hints);
     hints.clear();
     return all;

@@ -8,7 +8,9 @@ import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.GroupRecordOrBuilder;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What the catalog's record of a group says about its members and their hosts. */
@@ -56,6 +58,11 @@ public final class GroupRecords {
   /** Returns the host on which a member runs. */
   public static MemberId hostOf(long member) {
     return RaftHost.hostOf(MemberId.of(member));
+  }
+
+  /** Returns the hosts on which some members run. */
+  public static Set<MemberId> hostsOf(List<Long> members) {
+    return members.stream().map(GroupRecords::hostOf).collect(Collectors.toSet());
   }
 
   /** Returns whether a group has or should have a member on a host. */

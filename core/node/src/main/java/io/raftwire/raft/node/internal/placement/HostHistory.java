@@ -27,13 +27,13 @@ public record HostHistory(Duration downTime, int failures, Duration upTime) {
 
   /**
    * Returns the history after it has run for a further time. A host has run steadily once it has
-   * been up for as long as it was down, but at least for the given time. The timeout always
+   * been up for as long as it was down, but at least for the given time. Twice the timeout always
    * suffices.
    */
   public HostHistory up(Duration time, Duration minSteady, Duration timeout) {
     Duration total = upTime.plus(time);
     boolean steady =
-        total.compareTo(timeout) >= 0
+        total.compareTo(timeout.multipliedBy(2)) >= 0
             || (total.compareTo(minSteady) >= 0 && total.compareTo(downTime) >= 0);
     if (failures == 0 || steady) {
       return STEADY;

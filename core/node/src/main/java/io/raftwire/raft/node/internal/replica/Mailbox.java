@@ -26,6 +26,7 @@ import io.raftwire.raft.node.internal.proto.ClusterView;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
 import io.raftwire.raft.node.internal.proto.Operation;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
+import io.raftwire.raft.node.internal.state.Peers;
 import io.raftwire.raft.node.internal.support.MemoryBudget;
 import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raft.node.internal.support.Request;
@@ -43,6 +44,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -314,7 +316,9 @@ public final class Mailbox
   }
 
   public Mono<Long> readIndex() {
-    return query(ReadyLoop::readIndex);
+    return query(
+        (running, request) ->
+            running.reads.add(request, ReadConsistency.LINEARIZABLE, request::complete));
   }
 
   public Mono<Void> awaitApplied(long index) {
@@ -349,7 +353,9 @@ public final class Mailbox
   }
 
   public Mono<OutcomeRecord> findResult(OutcomeRecord wanted) {
-    return query((running, request) -> running.findResult(request, wanted));
+    return query(
+        (running, request) ->
+            running.applier.findResult(request, wanted.getRequestId(), wanted.getCommandDigest()));
   }
 
   public Mono<Void> transferLeadership(MemberId to) {
@@ -359,14 +365,14 @@ public final class Mailbox
   @Override
   public Mono<List<Entry>> read(long from, long maxBytes) {
     return this.<List<Entry>>untimedRequest(
-            (running, request) -> running.readLog(request, from, maxBytes))
+            (running, request) -> running.logReads.add(request, from, maxBytes))
         .onErrorComplete(RequestException.class);
   }
 
   /** Like {@link #read(long, long)}, but waits until the entries are applied, or else fails. */
   public Mono<List<Entry>> readApplied(long from, long maxBytes) {
     return this.<List<Entry>>untimedRequest(
-            (running, request) -> running.readLog(request, from, maxBytes))
+            (running, request) -> running.logReads.add(request, from, maxBytes))
         .delayUntil(
             entries ->
                 this.<Void>untimedRequest(
@@ -378,7 +384,7 @@ public final class Mailbox
   public Mono<SnapshotInfo> snapshotCovering(long index) {
     // Writing may take any time, but the wait for the admission must time out.
     return Mono.defer(() -> held != null ? awaitApplied(0) : Mono.<Void>empty())
-        .then(untimedRequest((running, request) -> running.snapshot(request, index)));
+        .then(untimedRequest((running, request) -> running.snapshots.request(request, index)));
   }
 
   @Override
@@ -388,17 +394,17 @@ public final class Mailbox
 
   @Override
   public void offerLeadership(MemberId to) {
-    execute(running -> running.offerLeadership(to));
+    execute(running -> running.leadership.offer(to));
   }
 
   @Override
   public void shrinkLog() {
-    execute(ReadyLoop::shrinkLog);
+    execute(running -> running.snapshots.shrink());
   }
 
   /** Calls back once another member leads, or none can. */
   public void resign(Runnable onDone) {
-    execute(running -> running.resign(onDone));
+    execute(running -> running.leadership.resign(onDone));
   }
 
   /** Prepares a clean shutdown, and calls back at least once. */
@@ -411,20 +417,18 @@ public final class Mailbox
    * space.
    */
   public boolean refusesSnapshots() {
-    ReadyLoop running = loop;
-    return running != null && running.refusesSnapshots();
+    return get(ReadyLoop::refusesSnapshots, false);
   }
 
   @Override
   public long timeMillis() {
-    ReadyLoop running = loop;
-    return running == null ? 0 : running.timeMillis();
+    return get(running -> running.applier.time().extrapolatedMillis(), 0L);
   }
 
   /** Returns the last index of the log, or null unless the loop is running. */
   public @Nullable Long lastIndex() {
     ReadyLoop running = loop;
-    return running == null ? null : running.lastIndex();
+    return running == null ? null : running.storage.lastIndex();
   }
 
   /** Returns the leader's URLs, or null if they are unknown. Only on the Raft thread. */
@@ -435,26 +439,17 @@ public final class Mailbox
 
   /** Returns the members that should send messages but do not. Only on the Raft thread. */
   public List<Member> silentMembers() {
-    ReadyLoop running = loop;
-    return running == null ? List.of() : running.silentMembers();
+    return get(ReadyLoop::silentMembers, List.of());
   }
 
-  /** Returns the URLs at which the peers are dialled. Only on the Raft thread. */
-  public List<PeerUrls> peerUrls() {
-    ReadyLoop running = loop;
-    return running == null ? List.of() : running.peerUrls();
+  /** Returns the peers, unless the loop is not running. Use them only on the Raft thread. */
+  public Optional<Peers> peers() {
+    return Optional.ofNullable(loop).map(running -> running.peers);
   }
 
-  /** Returns the URLs at which a peer is dialled, if it is known. Only on the Raft thread. */
-  public @Nullable PeerUrls peerUrls(MemberId id) {
+  private <T> T get(Function<ReadyLoop, T> value, T otherwise) {
     ReadyLoop running = loop;
-    return running == null ? null : running.peerUrls(id);
-  }
-
-  /** Returns whether a peer is connected and sends messages. Only on the Raft thread. */
-  public boolean isConnected(MemberId id) {
-    ReadyLoop running = loop;
-    return running != null && running.isConnected(id);
+    return running == null ? otherwise : value.apply(running);
   }
 
   /** Reports where a member of this cluster is; see {@code Peers.found}. */
@@ -601,7 +596,7 @@ public final class Mailbox
   @Override
   public boolean isIdRemoved(MemberId id) {
     ReadyLoop running = loop;
-    return running != null && running.isBanned(id);
+    return running != null && running.peers.isBanned(id);
   }
 
   @Override
@@ -617,7 +612,7 @@ public final class Mailbox
 
   @Override
   public void reportSnapshot(MemberId id, SnapshotStatus result) {
-    execute(running -> running.snapshotSent(id, result == SnapshotStatus.FINISH));
+    execute(running -> running.snapshots.sent(id.value(), result == SnapshotStatus.FINISH));
   }
 
   @Override

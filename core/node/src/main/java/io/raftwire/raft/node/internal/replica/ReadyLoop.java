@@ -23,7 +23,6 @@ import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.Positions;
-import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.apply.SessionCommand;
 import io.raftwire.raft.node.internal.apply.Timestamps;
@@ -50,7 +49,6 @@ import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
 import io.raftwire.raft.node.internal.proto.MemberReport;
 import io.raftwire.raft.node.internal.proto.Notice;
 import io.raftwire.raft.node.internal.proto.Operation;
-import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.ProposalCheck;
 import io.raftwire.raft.node.internal.read.LeaderContact;
 import io.raftwire.raft.node.internal.read.Lease;
@@ -115,19 +113,19 @@ final class ReadyLoop {
 
   private final List<Periodic> periodic;
   private final RaftState state;
-  private final Peers peers;
+  final Peers peers;
   private final Proposals proposals;
   private final ForwardedProposals forwarded;
   private final Divergence divergence;
-  private final Reads reads;
-  private final LogReads logReads;
-  private final SnapshotManager snapshots;
+  final Reads reads;
+  final LogReads logReads;
+  final SnapshotManager snapshots;
   private final Health health;
   private final SpaceGuard space;
   private final Timekeeper timekeeper;
-  private final Leadership leadership;
+  final Leadership leadership;
   private final Reconfiguration reconfiguration;
-  private final Quiescence quiescence;
+  final Quiescence quiescence;
   private final LeaderContact contact;
 
   private final NodeContext node;
@@ -138,9 +136,9 @@ final class ReadyLoop {
   private final LogLimiter remoteLines;
   private final RaftWorker worker;
   private final ClusterMode clusterMode;
-  private final Applier<?, ?> applier;
+  final Applier<?, ?> applier;
 
-  private final GroupLog storage;
+  final GroupLog storage;
   private final Consumer<Throwable> onFailure;
   private final Executor raftThread;
   private final CommitNotices notices;
@@ -857,35 +855,11 @@ final class ReadyLoop {
     reads.add(request, consistency, index -> applier.read(request));
   }
 
-  void readIndex(Request<Long> request) {
-    reads.add(request, ReadConsistency.LINEARIZABLE, request::complete);
-  }
-
   void awaitApplied(Request<Void> request, long index) {
     if (index > state.commitIndex && !state.isLeader() && node.settings().piggyback()) {
       reads.requestCommitIndex();
     }
     reads.awaitApplied(request, index, applied -> request.complete(null));
-  }
-
-  void readLog(Request<List<Entry>> request, long from, long maxBytes) {
-    logReads.add(request, from, maxBytes);
-  }
-
-  void findResult(Request<OutcomeRecord> request, OutcomeRecord wanted) {
-    applier.findResult(request, wanted.getRequestId(), wanted.getCommandDigest());
-  }
-
-  void snapshot(Request<SnapshotInfo> request, long index) {
-    snapshots.request(request, index);
-  }
-
-  void snapshotSent(MemberId to, boolean received) {
-    snapshots.sent(to.value(), received);
-  }
-
-  void shrinkLog() {
-    snapshots.shrink();
   }
 
   private void serveSnapshots() {
@@ -923,14 +897,6 @@ final class ReadyLoop {
         index -> leadership.transfer(request, to));
   }
 
-  void offerLeadership(MemberId to) {
-    leadership.offer(to);
-  }
-
-  void resign(Runnable onDone) {
-    leadership.resign(onDone);
-  }
-
   void wake() {
     quiescence.wake();
   }
@@ -955,28 +921,11 @@ final class ReadyLoop {
     }
   }
 
-  /** From any thread. */
-  boolean isBanned(MemberId id) {
-    return peers.isBanned(id);
-  }
-
   @Nullable PeerUrls leaderUrls() {
     if (state.leader == 0) {
       return null;
     }
     return state.isLeader() ? node.urls() : peers.urls(MemberId.of(state.leader));
-  }
-
-  List<PeerUrls> peerUrls() {
-    return peers.urls();
-  }
-
-  @Nullable PeerUrls peerUrls(MemberId id) {
-    return peers.urls(id);
-  }
-
-  boolean isConnected(MemberId id) {
-    return peers.isActive(id) && peers.isConnected(id);
   }
 
   void peerFound(MemberId id, PeerUrls urls, boolean mayAdd) {
@@ -996,16 +945,6 @@ final class ReadyLoop {
 
   private boolean isSilent(MemberId id) {
     return !peers.isActive(id) && !quiescence.reliesOn(id.value());
-  }
-
-  /** Returns the replicated time, extrapolated to the present; from any thread. */
-  long timeMillis() {
-    return applier.time().extrapolatedMillis();
-  }
-
-  /** Returns the last index that was written to the log; from any thread. */
-  long lastIndex() {
-    return storage.lastIndex();
   }
 
   /** Returns what this member knows about all members. Only a quorum's leader knows their lag. */

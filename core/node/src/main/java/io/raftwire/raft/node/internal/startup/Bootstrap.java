@@ -48,7 +48,7 @@ import reactor.core.scheduler.Scheduler;
  *   <li>{@link #found} makes all initial members the founders, if all are empty in two consecutive
  *       rounds, and so were empty at one time. The others adopt the cluster when they find their
  *       directory among its founders.
- *   <li>A backup in the directory, or a restored archive, makes this replica the only founder.
+ *   <li>A backup in the directory, or a forced copy, makes this replica the only founder.
  * </ul>
  *
  * <p>Each directory has a random id, and the cluster's id is a hash of those of its founders. So
@@ -190,7 +190,7 @@ public final class Bootstrap {
         contact = new Contact(PeerUrls.parse(sender.getUrls()).toString(), node.now());
         contacted.tryEmitEmpty();
       }
-      // The caller may have founded the cluster that this replica waits for. An archive waits for
+      // The caller may have founded the cluster that this replica waits for. A copy waits for
       // none, and two of them would wake each other without a pause.
       if (!identity.isAdmitted()) {
         worker.schedule(() -> wakeUp.tryEmitEmpty());
@@ -211,7 +211,7 @@ public final class Bootstrap {
 
   /** Takes one round, given the founders of the previous one; empty unless it has succeeded. */
   private Mono<Origin.Known> round(List<Member> previous) {
-    // An archive has a cluster id. Its URLs would displace those of a living cluster's contact.
+    // A copy has a cluster id. Its URLs would displace those of a living cluster's contact.
     return hellos
         .sendAll(origin.urls(), !identity.isAdmitted())
         .filter(this::hasSameName)
@@ -277,7 +277,7 @@ public final class Bootstrap {
             Mono.fromSupplier(this::recentContact),
             Flux.fromIterable(replies).map(reply -> reply.hello().getContact()))
         .mapNotNull(urls -> OperationCall.redirect(node.urls(), node.urls(), urls))
-        // An archive would wait for itself, if the contact was this member in its former cluster.
+        // A copy would wait for itself, if the contact was this member in its former cluster.
         .filter(urls -> Collections.disjoint(urls.urls(), node.urls().urls()))
         .distinct()
         .flatMap(urls -> hellos.send(urls, false).onErrorComplete())
@@ -285,11 +285,11 @@ public final class Bootstrap {
   }
 
   private boolean isRestoring() {
-    return restore.backupId() != 0 || identity.stored().getFromArchive();
+    return restore.backupId() != 0 || identity.stored().getCopy();
   }
 
   // A member that is not an initial one rehearses beside their cluster, and must never join it.
-  // An archive keeps its member id. So only its URL shows whether it is a rehearsal.
+  // A copy keeps its member id. So only its URL shows whether it is a rehearsal.
   private boolean isRehearsal() {
     return (identity.isAdmitted() || !isInitialMember())
         && origin.initialMembers().urls().stream()
@@ -308,7 +308,7 @@ public final class Bootstrap {
 
   private Mono<Origin.Known> foundAlone() {
     List<Member> self = List.of(NativeMemberFormat.toMember(identity.self()));
-    // An archive has its new cluster id already.
+    // A copy has its new cluster id already.
     return identity.isAdmitted()
         ? Mono.just(origin.known())
         : admit(clusterId(self), self, restore.describe());

@@ -140,9 +140,9 @@ public final class Recovery {
     mark(log, cluster, StoredGroup.newBuilder().setEnded(ended));
   }
 
-  /** Marks a member from an archive, which ends no cluster, and waits if one runs in its place. */
-  public static void markRestored(GroupLog log, ClusterId cluster) throws IOException {
-    mark(log, cluster, StoredGroup.newBuilder().setFromArchive(true));
+  /** Marks a copy of a member, which ends no cluster, and waits if one runs in its place. */
+  public static void markCopy(GroupLog log, ClusterId cluster) throws IOException {
+    mark(log, cluster, StoredGroup.newBuilder().setCopy(true));
   }
 
   private static void mark(GroupLog log, ClusterId cluster, StoredGroup.Builder marks)
@@ -158,10 +158,10 @@ public final class Recovery {
    * former peers never receive these entries. From any thread.
    */
   public Mono<Void> forceNewCluster(LogWriter writer, Recovered recovered) {
-    // An archive may be a rehearsal, which must not lead the live members to itself.
+    // A copy may be a rehearsal, which must not lead the live members to itself.
     StoredGroup.Builder forced =
         StoredGroup.newBuilder()
-            .setForced(!identity.stored().getFromArchive())
+            .setForced(!identity.stored().getCopy())
             .setEnded(identity.stored().getEnded());
     return writer
         .call(() -> membersToForce(recovered.log(), clusterMode.memberFormat(), node.id()))

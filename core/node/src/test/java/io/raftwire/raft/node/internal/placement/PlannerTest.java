@@ -339,7 +339,8 @@ class PlannerTest {
   }
 
   /**
-   * Each letter is a second, down or up. A host is dead after six, and steady after three to six.
+   * Each letter is a second, down or up. A host is dead after six, and steady after three to
+   * twelve.
    */
   @ParameterizedTest
   @CsvSource({
@@ -354,7 +355,8 @@ class PlannerTest {
     "dddddduuud, false, true",
     "dddddddduuu, false, false",
     "duddddduuuu, true, true",
-    "dddddddddduuuuuu, false, false"
+    "dudddddddddddddduuuuuuuuuuu, true, true",
+    "dudddddddddddddduuuuuuuuuuuu, false, false"
   })
   void aShortLifeDoesNotResetAHostsHistory(String seconds, boolean dead, boolean suspect) {
     Duration second = Duration.ofSeconds(1);
