@@ -58,18 +58,18 @@
                 <param>io.raftwire.raft.node.internal.apply.Effects*</param>
                 <param>io.raftwire.raft.node.internal.apply.Outcome</param>
                 <param>io.raftwire.raft.node.internal.apply.QueryQueue</param>
-                <param>io.raftwire.raft.node.internal.apply.ReplicatedTime*</param>
+                <param>io.raftwire.raft.node.internal.time.ReplicatedTime*</param>
                 <param>io.raftwire.raft.node.internal.apply.ResultCache*</param>
                 <param>io.raftwire.raft.node.internal.apply.SessionCommand*</param>
                 <param>io.raftwire.raft.node.internal.apply.Sessions*</param>
                 <param>io.raftwire.raft.node.internal.apply.Watches*</param>
-                <param>io.raftwire.raft.node.internal.host.QuorumClock</param>
+                <param>io.raftwire.raft.node.internal.time.QuorumClock</param>
                 <param>io.raftwire.raft.node.internal.leadership.Decision*</param>
-                <param>io.raftwire.raft.node.internal.leadership.Timekeeper</param>
-                <param>io.raftwire.raft.node.internal.placement.Catalog*</param>
-                <param>io.raftwire.raft.node.internal.placement.GroupRecords</param>
-                <param>io.raftwire.raft.node.internal.placement.HostReadiness*</param>
-                <param>io.raftwire.raft.node.internal.placement.Planner*</param>
+                <param>io.raftwire.raft.node.internal.time.Timekeeper</param>
+                <param>io.raftwire.raft.host.internal.placement.Catalog*</param>
+                <param>io.raftwire.raft.host.internal.placement.GroupRecords</param>
+                <param>io.raftwire.raft.host.internal.placement.HostReadiness*</param>
+                <param>io.raftwire.raft.host.internal.placement.Planner*</param>
                 <param>io.raftwire.raft.node.internal.proposal.ForwardedProposals</param>
                 <param>io.raftwire.raft.node.internal.proposal.LinkWindows*</param>
                 <param>io.raftwire.raft.node.internal.proposal.Proposal</param>
@@ -81,7 +81,8 @@
               <targetTests>
                 <param>io.raftwire.raft.node.internal.apply.*</param>
                 <param>io.raftwire.raft.node.internal.leadership.*</param>
-                <param>io.raftwire.raft.node.internal.placement.*</param>
+                <param>io.raftwire.raft.node.internal.time.*</param>
+                <param>io.raftwire.raft.host.internal.placement.*</param>
                 <param>io.raftwire.raft.node.internal.proposal.*</param>
                 <param>io.raftwire.raft.node.internal.read.*</param>
               </targetTests>

@@ -2,7 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import org.jspecify.annotations.NullMarked;
 
-/** A Raft node, and a host for many of them; see {@link io.raftwire.raft.node}. */
+/**
+ * A Raft node, and a host for many of them; see {@link io.raftwire.raft.node} and {@link
+ * io.raftwire.raft.host}.
+ */
 @NullMarked
 module io.raftwire.node {
   requires transitive io.raftwire.client;
@@ -13,7 +16,8 @@ module io.raftwire.node {
   requires jdk.unsupported;
   requires org.slf4j;
 
+  exports io.raftwire.raft.admin;
+  exports io.raftwire.raft.host;
   exports io.raftwire.raft.node;
-  exports io.raftwire.raft.node.admin;
   exports io.raftwire.raft.node.spi;
 }

@@ -16,9 +16,16 @@ module io.raftwire.transport {
 
   exports io.raftwire;
   exports io.raftwire.faults;
+  exports io.raftwire.group;
+  exports io.raftwire.multiplex;
   exports io.raftwire.raftpb;
   exports io.raftwire.internal to
       io.raftwire.client,
+      io.raftwire.http,
+      io.raftwire.metrics,
+      io.raftwire.node,
+      io.raftwire.testing;
+  exports io.raftwire.internal.file to
       io.raftwire.http,
       io.raftwire.metrics,
       io.raftwire.node,

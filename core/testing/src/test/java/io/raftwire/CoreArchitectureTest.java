@@ -24,13 +24,14 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.raftwire.raft.RawNode;
+import io.raftwire.raft.admin.RaftAdmin;
 import io.raftwire.raft.client.RaftClient;
+import io.raftwire.raft.host.RaftHostBuilder;
 import io.raftwire.raft.node.AbstractRaftBuilder;
-import io.raftwire.raft.node.RaftHostBuilder;
 import io.raftwire.raft.node.RaftNodeBuilder;
-import io.raftwire.raft.node.internal.host.SystemEnvironment;
-import io.raftwire.raft.node.internal.support.ElasticPool;
-import io.raftwire.raft.node.internal.support.Isolation;
+import io.raftwire.raft.node.internal.concurrent.ElasticPool;
+import io.raftwire.raft.node.internal.concurrent.Isolation;
+import io.raftwire.raft.node.internal.runtime.SystemEnvironment;
 import io.raftwire.testing.MemoryNetwork;
 import io.raftwire.testing.Simulation;
 import io.raftwire.testing.TestCluster;
@@ -61,9 +62,9 @@ class CoreArchitectureTest {
 
   private static final String STORAGE = "io.raftwire.raft.storage..";
   private static final String CLIENT = "io.raftwire.raft.client..";
-  private static final String NODE = "io.raftwire.raft.node..";
-  private static final String INTERNAL = "io.raftwire.raft.node.internal..";
-  private static final String ADMIN = "io.raftwire.raft.node.admin";
+  private static final String NODE = "io.raftwire.raft.(node|host|admin)..";
+  private static final String INTERNAL = "io.raftwire.raft.(node|host|admin).internal..";
+  private static final String ADMIN = "io.raftwire.raft.admin";
   private static final String TESTING = "io.raftwire.testing..";
 
   private static final JavaClasses CLASSES =
@@ -145,6 +146,11 @@ class CoreArchitectureTest {
         .ignoreDependency(
             assignableTo(AbstractRaftBuilder.class).or(belongToAnyOf(AbstractRaftBuilder.class)),
             resideInAPackage(INTERNAL))
+        .ignoreDependency(belongToAnyOf(RaftAdmin.class), resideInAPackage(INTERNAL))
+        // The recorders receive values of all packages.
+        .ignoreDependency(
+            nameMatching(".*[.](Transport|Safe|Host|Isolated)Recorder([$].*)?"),
+            resideInAnyPackage("io.raftwire.group", ADMIN))
         .ignoreDependency(belongToAnyOf(RaftClient.class), resideInAPackage(CLIENT))
         .ignoreDependency(
             belongToAnyOf(Simulation.class, MemoryNetwork.class),
@@ -245,7 +251,7 @@ class CoreArchitectureTest {
                             SystemEnvironment.class, Isolation.class, ElasticPool.class))))
         // It is a client, which runs outside of any node.
         .and()
-        .haveNameNotMatching(ADMIN + ".RaftAdmin")
+        .haveNameNotMatching(ADMIN + ".internal.DefaultRaftAdmin")
         // It only interrupts a running writer, which no other task of a simulation can meet.
         .and()
         .doNotHaveSimpleName("InterruptibleWriter")
@@ -339,10 +345,16 @@ class CoreArchitectureTest {
   @Test
   void theModulesExportOnlyTheirApi() {
     assertThat(exportsOf(RaftTransport.class))
-        .containsExactlyInAnyOrder("io.raftwire", "io.raftwire.faults", "io.raftwire.raftpb");
+        .containsExactlyInAnyOrder(
+            "io.raftwire",
+            "io.raftwire.faults",
+            "io.raftwire.group",
+            "io.raftwire.multiplex",
+            "io.raftwire.raftpb");
     assertThat(exportsOf(RawNode.class)).containsExactly("io.raftwire.raft");
     assertThat(exportsOf(RaftNodeBuilder.class))
-        .containsExactlyInAnyOrder("io.raftwire.raft.node", ADMIN, "io.raftwire.raft.node.spi");
+        .containsExactlyInAnyOrder(
+            "io.raftwire.raft.node", "io.raftwire.raft.host", ADMIN, "io.raftwire.raft.node.spi");
     assertThat(exportsOf(RaftClient.class)).containsExactly("io.raftwire.raft.client");
     assertThat(exportsOf(TestCluster.class)).containsExactly("io.raftwire.testing");
   }

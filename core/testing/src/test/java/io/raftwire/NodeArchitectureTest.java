@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -10,56 +11,82 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import io.raftwire.raft.node.internal.state.RaftState;
+import io.raftwire.raft.node.internal.raft.RaftState;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class NodeArchitectureTest {
   private static final String INTERNAL = "io.raftwire.raft.node.internal";
+  private static final String HOST = "io.raftwire.raft.host..";
+  private static final String ADMIN = "io.raftwire.raft.admin..";
+
+  // As in core/README.md. Two spaces enclose the empty name, which is the package INTERNAL itself.
   private static final List<String> LAYERS =
       List.of(
-          ".support",
-          ".host",
-          ".transport",
-          ".apply",
-          ".cluster",
-          ".state",
-          ".replication",
-          ".proposal",
-          ".read",
-          ".membership",
-          ".leadership",
-          ".placement",
-          ".startup",
-          ".snapshot",
-          ".replica",
-          ".control",
-          ".admin",
-          "");
+          ".concurrent .config",
+          ".runtime .transport",
+          ".raft .time .apply .membership .interop .log .proposal .read .leadership .snapshot .startup",
+          ".loop",
+          ".rpc .backup  .client .single");
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
+          .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .withImportOption(location -> !location.contains("/internal/proto/"))
-          .importPackages(INTERNAL);
+          .importPackages(
+              "io.raftwire.raft.node", "io.raftwire.raft.host", "io.raftwire.raft.admin");
+
+  private static String[] packagesOf(List<String> layers) {
+    return Stream.of(String.join(" ", layers).split(" ", -1))
+        .map(INTERNAL::concat)
+        .toArray(String[]::new);
+  }
 
   @Test
   void aLayerUsesOnlyTheLayersBeforeIt() {
+    classes()
+        .that()
+        .resideInAPackage(INTERNAL + "..")
+        .should()
+        .resideInAnyPackage(packagesOf(LAYERS))
+        .check(CLASSES);
     for (int i = 1; i < LAYERS.size(); i++) {
-      String[] lower = LAYERS.subList(0, i).stream().map(INTERNAL::concat).toArray(String[]::new);
       noClasses()
           .that()
-          .resideInAnyPackage(lower)
+          .resideInAnyPackage(packagesOf(LAYERS.subList(0, i)))
           .should()
           .dependOnClassesThat()
-          .resideInAPackage(INTERNAL + LAYERS.get(i))
+          .resideInAnyPackage(packagesOf(LAYERS.subList(i, i + 1)))
           .check(CLASSES);
     }
   }
 
   @Test
-  void packagesFormNoCycle() {
-    slices().matching("io.raftwire.raft.node.(**)").should().beFreeOfCycles().check(CLASSES);
+  void neitherTheNodeNorTheAdministrationKnowsTheHost() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage(HOST)
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(HOST)
+        .check(CLASSES);
+  }
+
+  /** The recorders only pass a list of moves on. */
+  @Test
+  void onlyTheAssemblyOfASingleNodeKnowsTheAdministration() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(HOST, ADMIN, INTERNAL + ".single")
+        .and()
+        .haveNameNotMatching(".*[.](HostRecorder|IsolatedRecorder)([$].*)?")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(ADMIN)
+        .check(CLASSES);
   }
 
   @Test
@@ -68,7 +95,7 @@ class NodeArchitectureTest {
         new SliceAssignment() {
           @Override
           public SliceIdentifier getIdentifierOf(JavaClass type) {
-            return type.getName().startsWith(INTERNAL) && !type.getName().contains(".proto.")
+            return type.getName().contains(".internal.") && !type.getName().contains(".proto.")
                 ? SliceIdentifier.of(type.getName().replaceFirst("[$].*", ""))
                 : SliceIdentifier.ignore();
           }
@@ -110,7 +137,7 @@ class NodeArchitectureTest {
   void theLoopExposesItsFieldsOnlyToTheMailbox() {
     fields()
         .that()
-        .areDeclaredIn(INTERNAL + ".replica.ReadyLoop")
+        .areDeclaredIn(INTERNAL + ".loop.ReadyLoop")
         .should()
         .notBePublic()
         .check(CLASSES);
@@ -119,6 +146,8 @@ class NodeArchitectureTest {
   @Test
   void noOperationIsUnsupported() {
     noClasses()
+        .that()
+        .resideInAPackage("..internal..")
         .should()
         .dependOnClassesThat()
         .areAssignableTo(UnsupportedOperationException.class)

@@ -7,9 +7,9 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.netty.buffer.ByteBuf;
 import io.raftwire.internal.BodyWriter;
-import io.raftwire.internal.DurableFiles;
-import io.raftwire.internal.FreeSpace;
 import io.raftwire.internal.TransportThreads;
+import io.raftwire.internal.file.DurableFiles;
+import io.raftwire.internal.file.FreeSpace;
 import io.raftwire.raftpb.Message;
 import java.io.IOException;
 import java.nio.ByteBuffer;

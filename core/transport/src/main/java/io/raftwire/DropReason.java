@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire;
 
+import io.raftwire.multiplex.MultiplexTransport;
+
 /** The reason why the transport dropped a message that it had accepted or received. */
 public enum DropReason {
   /** A lane or queue was full. */

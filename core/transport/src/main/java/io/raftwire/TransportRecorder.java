@@ -2,6 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire;
 
+import io.raftwire.group.ClientPort;
+import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupResponse;
+import io.raftwire.group.GroupSpan;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.BiPredicate;

@@ -3,9 +3,9 @@
 package io.raftwire.metrics;
 
 import io.micrometer.core.instrument.Counter;
-import io.raftwire.ClientPort.Resource;
-import io.raftwire.GroupRequest.Kind;
-import io.raftwire.GroupResponse.Status;
+import io.raftwire.group.ClientPort.Resource;
+import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.group.GroupResponse.Status;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicReferenceArray;

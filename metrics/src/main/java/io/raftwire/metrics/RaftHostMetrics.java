@@ -11,7 +11,7 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.TransportRecorder;
 import io.raftwire.metrics.report.Reports;
-import io.raftwire.raft.node.Move;
+import io.raftwire.raft.admin.Move;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.time.Duration;

@@ -20,11 +20,15 @@ public enum RaftwireTag implements KeyName {
   MEMORY("memory"),
   /** {@code peer} for a transport, or the name passed to {@link CertificateExpiryMetrics}. */
   CERTIFICATE("certificate"),
-  /** What a request to a group asks for. See {@link io.raftwire.GroupRequest.Kind}. */
+  /** What a request to a group asks for. See {@link io.raftwire.group.GroupRequest.Kind}. */
   KIND("kind"),
-  /** The status of a response, in lower case. See {@link io.raftwire.GroupResponse.Status}. */
+  /**
+   * The status of a response, in lower case. See {@link io.raftwire.group.GroupResponse.Status}.
+   */
   STATUS("status"),
-  /** What a client port limits, in lower case. See {@link io.raftwire.ClientPort.Resource}. */
+  /**
+   * What a client port limits, in lower case. See {@link io.raftwire.group.ClientPort.Resource}.
+   */
   RESOURCE("resource"),
   /** The consistency of a read: {@code linearizable}, {@code lease} or {@code stale}. */
   CONSISTENCY("consistency"),

@@ -4,16 +4,16 @@ package io.raftwire.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftwire.ClientPort;
-import io.raftwire.ClientPort.Resource;
-import io.raftwire.GroupRequest.Kind;
-import io.raftwire.GroupResponse.Status;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.TransportRecorder;
+import io.raftwire.group.ClientPort;
+import io.raftwire.group.ClientPort.Resource;
+import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.client.Codec;
-import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder;

@@ -4,20 +4,20 @@ package io.raftwire.metrics;
 
 import static io.raftwire.metrics.Retries.AFTER_PAUSE;
 
-import io.raftwire.GroupConnector;
-import io.raftwire.GroupRequest;
-import io.raftwire.GroupResponse;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
+import io.raftwire.group.GroupConnector;
+import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupResponse;
 import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.RaftClient;
+import io.raftwire.raft.host.RaftHost;
+import io.raftwire.raft.host.RaftHostBuilder;
 import io.raftwire.raft.node.Queryable;
-import io.raftwire.raft.node.RaftHost;
-import io.raftwire.raft.node.RaftHostBuilder;
 import io.raftwire.raft.node.StateMachine;
 import java.nio.file.Files;
 import java.nio.file.Path;

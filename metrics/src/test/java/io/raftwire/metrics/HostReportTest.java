@@ -15,7 +15,7 @@ import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.metrics.MeteredHost.Discard;
 import io.raftwire.metrics.report.Reports;
 import io.raftwire.raft.client.Codec;
-import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.spi.HostRecorder;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -9,7 +9,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.raftwire.MemberId;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.client.Codec;
-import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.StateMachine;
 import java.io.IOException;
 import java.nio.file.Files;

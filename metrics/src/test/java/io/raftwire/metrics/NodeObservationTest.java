@@ -17,7 +17,7 @@ import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.client.RequestException;
-import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.spi.RequestTracer;

@@ -8,11 +8,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.Counter;
-import io.raftwire.GroupConnector;
-import io.raftwire.GroupRequest;
-import io.raftwire.GroupRequest.Kind;
-import io.raftwire.GroupResponse;
 import io.raftwire.PeerUrl;
+import io.raftwire.group.GroupConnector;
+import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.group.GroupResponse;
 import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpConnector;
 import io.raftwire.raft.client.CommandRejectedException;

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http;
 
-import io.raftwire.ClientPort;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
@@ -10,6 +9,7 @@ import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportRecorder;
+import io.raftwire.group.ClientPort;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.exchange.Quota;
 import io.raftwire.http.exchange.ReceiveBudget;

@@ -3,16 +3,16 @@
 package io.raftwire.http;
 
 import io.raftwire.ClusterId;
-import io.raftwire.GroupConnector;
-import io.raftwire.GroupRequest;
-import io.raftwire.GroupResponse;
-import io.raftwire.GroupSpan;
 import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.PeerUrl;
 import io.raftwire.TransportRecorder;
+import io.raftwire.group.GroupConnector;
+import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupResponse;
+import io.raftwire.group.GroupSpan;
 import io.raftwire.http.client.Connector;
 import io.raftwire.http.client.OwnLoops;
 import io.raftwire.http.config.RaftHttpConfig;

@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
-import io.raftwire.GroupRequest;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
+import io.raftwire.group.GroupRequest;
 import io.raftwire.http.config.RaftHttpConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

@@ -3,8 +3,8 @@
 package io.raftwire.testing;
 
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.DurableStateMachine;
-import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.testing.simulation.model.Application;
 import io.raftwire.testing.simulation.scenario.Runner;

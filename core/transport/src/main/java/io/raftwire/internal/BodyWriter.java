@@ -3,6 +3,7 @@
 package io.raftwire.internal;
 
 import io.netty.buffer.ByteBuf;
+import io.raftwire.internal.file.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Queue;

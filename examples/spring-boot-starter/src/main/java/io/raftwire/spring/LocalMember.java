@@ -4,9 +4,9 @@ package io.raftwire.spring;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.NodeStatus;
-import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ package io.raftwire.spring;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.RequestException.Reason;
-import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;

@@ -5,7 +5,7 @@ package io.raftwire.spring;
 import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpConnector;
 import io.raftwire.http.config.RaftHttpConfig;
-import io.raftwire.raft.node.RaftHostBuilder;
+import io.raftwire.raft.host.RaftHostBuilder;
 import io.raftwire.raft.node.RaftNodeBuilder;
 
 /**

@@ -4,14 +4,14 @@ package io.raftwire.spring;
 
 import static io.raftwire.spring.InvalidSetupException.property;
 
-import io.raftwire.ClientPort;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
+import io.raftwire.group.ClientPort;
 import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.tls.PeerTls;
+import io.raftwire.raft.host.RaftHostBuilder;
 import io.raftwire.raft.node.AbstractRaftBuilder;
-import io.raftwire.raft.node.RaftHostBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -5,7 +5,7 @@ package io.raftwire.spring;
 import io.raftwire.raft.node.StateMachine;
 
 /**
- * Creates the state machines of a {@link io.raftwire.raft.node.RaftHost}. A bean of this type gives
+ * Creates the state machines of a {@link io.raftwire.raft.host.RaftHost}. A bean of this type gives
  * the application a host.
  *
  * @param <S> the state machines' type

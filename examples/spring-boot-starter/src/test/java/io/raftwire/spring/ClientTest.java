@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
-import io.raftwire.ClientPort;
-import io.raftwire.GroupResponse;
 import io.raftwire.MemberId;
 import io.raftwire.TransportRecorder;
+import io.raftwire.group.ClientPort;
+import io.raftwire.group.GroupResponse;
 import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.raft.client.RaftClient;
 import java.util.List;

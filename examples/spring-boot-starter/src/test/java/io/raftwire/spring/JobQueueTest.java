@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.client.RaftGroup;
-import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.spring.JobQueue.Add;
 import io.raftwire.spring.JobQueue.Command;
 import io.raftwire.spring.JobQueue.Size;

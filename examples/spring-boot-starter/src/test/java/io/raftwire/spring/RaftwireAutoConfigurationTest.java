@@ -14,7 +14,7 @@ import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.RequestException;
-import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.StateMachine;

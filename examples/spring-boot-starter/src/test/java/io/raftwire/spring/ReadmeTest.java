@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.raft.admin.RaftAdmin;
 import io.raftwire.raft.node.BackupInfo;
-import io.raftwire.raft.node.admin.RaftAdmin;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;

@@ -4,8 +4,8 @@ package io.raftwire.http.codec;
 
 import com.google.protobuf.CodedInputStream;
 import io.netty.buffer.ByteBuf;
-import io.raftwire.GroupMessage;
 import io.raftwire.internal.Varints;
+import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.raftpb.Message;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import static com.google.protobuf.CodedOutputStream.computeUInt64SizeNoTag;
 import com.google.protobuf.CodedOutputStream;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.raftwire.GroupMessage;
+import io.raftwire.multiplex.GroupMessage;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;

@@ -4,12 +4,12 @@ package io.raftwire.http.group;
 
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.raftwire.GroupRequest;
-import io.raftwire.GroupRequest.Kind;
-import io.raftwire.GroupResponse;
-import io.raftwire.GroupResponse.Status;
-import io.raftwire.GroupService;
 import io.raftwire.TransportRecorder;
+import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.group.GroupResponse;
+import io.raftwire.group.GroupResponse.Status;
+import io.raftwire.group.GroupService;
 import io.raftwire.http.exchange.Failures;
 import io.raftwire.http.exchange.Quota;
 import io.raftwire.http.server.AcceptedConnection;

@@ -3,13 +3,13 @@
 package io.raftwire.http.group;
 
 import io.netty.handler.codec.http.HttpHeaders;
-import io.raftwire.GroupConnector;
-import io.raftwire.GroupRequest;
-import io.raftwire.GroupRequest.Kind;
-import io.raftwire.GroupResponse;
-import io.raftwire.GroupResponse.Status;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrl;
+import io.raftwire.group.GroupConnector;
+import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.group.GroupResponse;
+import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.http.client.Connector;
 import io.raftwire.http.client.HttpClients;
 import io.raftwire.http.exchange.SocketMeter;

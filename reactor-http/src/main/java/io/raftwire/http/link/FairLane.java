@@ -4,12 +4,12 @@ package io.raftwire.http.link;
 
 import io.netty.util.collection.LongObjectHashMap;
 import io.raftwire.DropReason;
-import io.raftwire.GroupMessage;
 import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.http.codec.GroupFrames;
 import io.raftwire.http.lane.AbstractLane;
+import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.util.ArrayDeque;

@@ -4,9 +4,9 @@ package io.raftwire.http.link;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.raftwire.GroupMessage;
 import io.raftwire.http.codec.GroupFrames;
 import io.raftwire.http.stream.OutgoingStream;
+import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.raftpb.Message;
 import java.time.Duration;
 import java.util.List;

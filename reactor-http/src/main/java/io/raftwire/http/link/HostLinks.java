@@ -3,10 +3,7 @@
 package io.raftwire.http.link;
 
 import io.netty.buffer.ByteBuf;
-import io.raftwire.GroupMessage;
-import io.raftwire.HostPeer;
 import io.raftwire.MemberId;
-import io.raftwire.MultiplexTransport;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
@@ -22,6 +19,9 @@ import io.raftwire.http.server.Refusal;
 import io.raftwire.http.snapshot.BandwidthLimiter;
 import io.raftwire.http.snapshot.SnapshotSender;
 import io.raftwire.http.stream.StreamLoops;
+import io.raftwire.multiplex.GroupMessage;
+import io.raftwire.multiplex.HostPeer;
+import io.raftwire.multiplex.MultiplexTransport;
 import io.raftwire.raftpb.MessageType;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.link;
 
-import io.raftwire.MultiplexTransport.Frame;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.inbound.InboundQueue;
+import io.raftwire.multiplex.MultiplexTransport.Frame;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import reactor.core.publisher.Flux;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.link;
 
-import io.raftwire.GroupMessage;
+import io.raftwire.multiplex.GroupMessage;
 
 /** The paths at which a host serves its links. */
 final class LinkPaths {

@@ -2,14 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.link;
 
-import io.raftwire.GroupMessage;
-import io.raftwire.HostPeer;
 import io.raftwire.MemberId;
 import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import io.raftwire.SendOutcome;
 import io.raftwire.http.member.RemoteMember;
 import io.raftwire.http.peer.PeerSink;
+import io.raftwire.multiplex.GroupMessage;
+import io.raftwire.multiplex.HostPeer;
 import io.raftwire.raftpb.Message;
 import java.util.Objects;
 import java.util.concurrent.Executor;

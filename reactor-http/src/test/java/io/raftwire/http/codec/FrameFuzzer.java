@@ -4,8 +4,8 @@ package io.raftwire.http.codec;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.raftwire.GroupMessage;
 import io.raftwire.MemberId;
+import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.raftpb.Message;
 import java.util.ArrayList;
 import java.util.List;

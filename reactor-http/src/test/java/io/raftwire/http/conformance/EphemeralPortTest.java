@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.client.Codec;
-import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
 import java.io.IOException;

@@ -3,16 +3,16 @@
 package io.raftwire.http.conformance;
 
 import io.raftwire.ClusterId;
-import io.raftwire.GroupMessage;
-import io.raftwire.HostPeer;
 import io.raftwire.MemberId;
-import io.raftwire.MultiplexTransport;
-import io.raftwire.MultiplexTransport.SnapshotReceiver;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportEvent;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.multiplex.GroupMessage;
+import io.raftwire.multiplex.HostPeer;
+import io.raftwire.multiplex.MultiplexTransport;
+import io.raftwire.multiplex.MultiplexTransport.SnapshotReceiver;
 import io.raftwire.raftpb.Message;
 import java.time.Duration;
 import java.util.Collection;

@@ -5,10 +5,10 @@ package io.raftwire.http.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.GroupMessage;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.http.codec.GroupFrames;
+import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.util.ArrayDeque;

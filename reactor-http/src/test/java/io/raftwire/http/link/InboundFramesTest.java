@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.raftwire.ClusterId;
-import io.raftwire.GroupMessage;
 import io.raftwire.MemberId;
-import io.raftwire.MultiplexTransport.Frame;
 import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.multiplex.GroupMessage;
+import io.raftwire.multiplex.MultiplexTransport.Frame;
 import io.raftwire.raftpb.Message;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,12 +3,12 @@
 package io.raftwire.raft.client;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.GroupConnector;
-import io.raftwire.GroupRequest;
-import io.raftwire.GroupResponse;
-import io.raftwire.GroupResponse.Status;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
+import io.raftwire.group.GroupConnector;
+import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupResponse;
+import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.internal.TransportThreads;
 import io.raftwire.raft.client.internal.ClientSession;
 import io.raftwire.raft.client.internal.DefaultRaftGroup;

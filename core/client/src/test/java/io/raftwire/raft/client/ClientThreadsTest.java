@@ -4,8 +4,8 @@ package io.raftwire.raft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftwire.GroupRequest;
-import io.raftwire.GroupResponse;
+import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -4,11 +4,11 @@ package io.raftwire.raft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftwire.GroupRequest.Kind;
-import io.raftwire.GroupResponse;
-import io.raftwire.GroupResponse.Status;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
+import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.group.GroupResponse;
+import io.raftwire.group.GroupResponse.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

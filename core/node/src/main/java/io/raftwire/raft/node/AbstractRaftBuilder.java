@@ -2,22 +2,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
-import static io.raftwire.raft.node.internal.support.Arguments.atLeast;
-import static io.raftwire.raft.node.internal.support.Arguments.checkDuration;
-import static io.raftwire.raft.node.internal.support.Arguments.required;
+import static io.raftwire.raft.node.internal.config.Arguments.atLeast;
+import static io.raftwire.raft.node.internal.config.Arguments.checkDuration;
+import static io.raftwire.raft.node.internal.config.Arguments.required;
 
-import io.raftwire.ClientPort;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
+import io.raftwire.group.ClientPort;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.client.Codec;
-import io.raftwire.raft.node.internal.cluster.InitialMembers;
-import io.raftwire.raft.node.internal.host.SystemEnvironment;
-import io.raftwire.raft.node.internal.support.Addressing;
-import io.raftwire.raft.node.internal.support.Arguments;
-import io.raftwire.raft.node.internal.support.HostConfig;
-import io.raftwire.raft.node.internal.support.OwnId;
-import io.raftwire.raft.node.internal.support.SupervisedEnvironment;
+import io.raftwire.raft.host.RaftHostBuilder;
+import io.raftwire.raft.node.internal.concurrent.SupervisedEnvironment;
+import io.raftwire.raft.node.internal.config.Addressing;
+import io.raftwire.raft.node.internal.config.Arguments;
+import io.raftwire.raft.node.internal.config.HostConfig;
+import io.raftwire.raft.node.internal.config.OwnId;
+import io.raftwire.raft.node.internal.membership.InitialMembers;
+import io.raftwire.raft.node.internal.runtime.SystemEnvironment;
 import io.raftwire.raft.node.spi.DirectoryLock;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.HostRecorder;
@@ -35,16 +36,16 @@ import org.slf4j.event.Level;
  *
  * @param <B> the type of the builder
  */
-public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>>
-    permits RaftNodeBuilder, RaftHostBuilder {
+@SuppressWarnings("exports") // The protected members are only for the two builders of this module.
+public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
   @Nullable Path directory;
-  @Nullable PeerUrls urls;
-  InitialMembers initialMembers = InitialMembers.NONE;
+  protected @Nullable PeerUrls urls;
+  protected InitialMembers initialMembers = InitialMembers.NONE;
 
   private String clusterName = "";
   private int applicationVersion;
-  @Nullable Duration heartbeatInterval;
-  Duration electionTimeout = Duration.ofSeconds(1);
+  protected @Nullable Duration heartbeatInterval;
+  protected Duration electionTimeout = Duration.ofSeconds(1);
   private Duration requestTimeout = Duration.ofSeconds(7);
   private int maxCommandBytes = 4 << 20;
   private long memoryBytes;
@@ -56,7 +57,7 @@ public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B
   @Nullable ClientPort clientPort;
   private @Nullable InstantSource clock;
 
-  AbstractRaftBuilder(long memoryBytes, long maxLogBytes) {
+  protected AbstractRaftBuilder(long memoryBytes, long maxLogBytes) {
     this.memoryBytes = memoryBytes;
     this.maxLogBytes = maxLogBytes;
   }
@@ -116,7 +117,7 @@ public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B
     return self();
   }
 
-  abstract void checkId(MemberId id);
+  protected abstract void checkId(MemberId id);
 
   /**
    * Sets a name that keeps deployments apart, such as {@code ledger-production}, of up to 128
@@ -182,7 +183,7 @@ public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B
   }
 
   /** Checks the size of a command against the maximum for the kind of cluster that is built. */
-  final void checkCommandBytes(int max) {
+  protected final void checkCommandBytes(int max) {
     Arguments.check(maxCommandBytes <= max, "maxCommandBytes", maxCommandBytes, "1 to " + max);
   }
 
@@ -280,15 +281,17 @@ public abstract sealed class AbstractRaftBuilder<B extends AbstractRaftBuilder<B
   }
 
   /** Returns the name of a member or host in its threads' names, where the id comes too late. */
-  static String label(@Nullable MemberId id, PeerUrls urls) {
+  protected static String label(@Nullable MemberId id, PeerUrls urls) {
     return id != null ? id.toString() : "port" + urls.urls().get(0).port();
   }
 
   /** The defaults and constants in which a single node differs from a host of many groups. */
-  record Profile(
-      String noun, Level routine, Addressing addressing, int memoryParts, boolean piggyback) {}
+  protected record Profile(
+      String noun, Level routine, Addressing addressing, int memoryParts, boolean piggyback) {
+    public Profile {}
+  }
 
-  HostConfig hostConfig(
+  protected HostConfig hostConfig(
       @Nullable MemberId id,
       Profile profile,
       @Nullable DirectoryLock lock,

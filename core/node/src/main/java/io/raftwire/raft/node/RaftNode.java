@@ -7,6 +7,7 @@ import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.InvalidRequestIdException;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.host.RaftHost;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

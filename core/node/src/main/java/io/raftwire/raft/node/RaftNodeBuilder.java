@@ -2,24 +2,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
-import static io.raftwire.raft.node.internal.support.Arguments.atLeast;
-import static io.raftwire.raft.node.internal.support.Arguments.check;
-import static io.raftwire.raft.node.internal.support.Arguments.parse;
-import static io.raftwire.raft.node.internal.support.Arguments.required;
+import static io.raftwire.raft.node.internal.config.Arguments.atLeast;
+import static io.raftwire.raft.node.internal.config.Arguments.check;
+import static io.raftwire.raft.node.internal.config.Arguments.parse;
+import static io.raftwire.raft.node.internal.config.Arguments.required;
 
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportFactory;
 import io.raftwire.raft.client.Codecs;
-import io.raftwire.raft.node.internal.DefaultForeignNode;
 import io.raftwire.raft.node.internal.NodeSpec;
-import io.raftwire.raft.node.internal.SingleGroupHost;
-import io.raftwire.raft.node.internal.cluster.ClusterMode;
-import io.raftwire.raft.node.internal.cluster.Origin;
-import io.raftwire.raft.node.internal.support.Addressing;
-import io.raftwire.raft.node.internal.support.HostConfig;
-import io.raftwire.raft.node.internal.support.IsolatedRecorder;
-import io.raftwire.raft.node.internal.support.NodeContext;
+import io.raftwire.raft.node.internal.concurrent.IsolatedRecorder;
+import io.raftwire.raft.node.internal.config.Addressing;
+import io.raftwire.raft.node.internal.config.HostConfig;
+import io.raftwire.raft.node.internal.config.NodeContext;
+import io.raftwire.raft.node.internal.interop.ClusterMode;
+import io.raftwire.raft.node.internal.membership.Origin;
+import io.raftwire.raft.node.internal.raft.KnownUrls;
+import io.raftwire.raft.node.internal.single.DefaultForeignNode;
+import io.raftwire.raft.node.internal.single.SingleGroupHost;
 import io.raftwire.raft.node.spi.DirectoryLock;
 import io.raftwire.raft.node.spi.ForeignCluster;
 import io.raftwire.raft.node.spi.ForeignNode;
@@ -131,7 +132,7 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
         true,
         "false; a cluster of Raftwire nodes is forced with RaftFiles.forceNewCluster");
     checkCommandBytes(HostConfig.ALWAYS_ACCEPTED_BYTES);
-    return host(ClusterMode.NATIVE, Origin.Known.NONE, null).node();
+    return host(ClusterMode.NATIVE, KnownUrls.NONE, null).node();
   }
 
   /** Builds a member of a cluster of another implementation, which cannot {@link #join}. */
@@ -147,12 +148,12 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
         String.valueOf(id),
         "one of the initial members " + initialMembers);
 
-    Origin.Known known = new Origin.Known(cluster.knownMembers(), cluster.knownIndex());
+    KnownUrls known = new KnownUrls(cluster.knownMembers(), cluster.knownIndex());
     return new DefaultForeignNode<>(host(new ClusterMode.Foreign(cluster), known, cluster.lock()));
   }
 
   private SingleGroupHost<C, R, S> host(
-      ClusterMode mode, Origin.Known known, @Nullable DirectoryLock lock) {
+      ClusterMode mode, KnownUrls known, @Nullable DirectoryLock lock) {
     check(
         seeds.isEmpty() || initialMembers.isEmpty(),
         "join",
@@ -209,7 +210,7 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
   }
 
   @Override
-  void checkId(MemberId id) {
+  protected void checkId(MemberId id) {
     check(id.value() > 0 || id.value() < -2, "member id", id, "1 to fffffffffffffffd");
   }
 }

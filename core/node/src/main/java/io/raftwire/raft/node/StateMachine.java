@@ -3,6 +3,7 @@
 package io.raftwire.raft.node;
 
 import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.host.RaftHost;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;

@@ -9,9 +9,9 @@ import static java.util.Objects.requireNonNull;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.RaftwireException;
-import io.raftwire.internal.CorruptedDataException;
-import io.raftwire.internal.DurableFiles;
-import io.raftwire.internal.FreeSpace;
+import io.raftwire.internal.file.CorruptedDataException;
+import io.raftwire.internal.file.DurableFiles;
+import io.raftwire.internal.file.FreeSpace;
 import io.raftwire.raft.storage.identity.Identity;
 import io.raftwire.raft.storage.identity.IdentityFile;
 import io.raftwire.raft.storage.identity.LockFile;
@@ -44,6 +44,9 @@ public final class DataDirectory {
 
   /** The group of a host that runs a single one. */
   public static final long DEFAULT_GROUP = 0;
+
+  /** The group in which hosts of many groups replicate their catalog. */
+  public static final long CATALOG_GROUP = -2;
 
   /** The file with which a new cluster is founded, unless the application names another one. */
   public static final String BACKUP = "raft.backup";

@@ -8,7 +8,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
-import io.raftwire.internal.DurableFiles;
+import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.LogStorage;
 import io.raftwire.raft.storage.identity.Identity;
 import io.raftwire.raft.storage.identity.Owner;

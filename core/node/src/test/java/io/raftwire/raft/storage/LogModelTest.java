@@ -10,7 +10,7 @@ import static io.raftwire.raft.storage.Fixtures.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.internal.DurableFiles;
+import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.MemoryStorage;
 import io.raftwire.raft.storage.wal.GroupLog;
 import io.raftwire.raftpb.Entry;

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.raftwire.internal.DurableFiles;
+import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.storage.snapshot.Inventory;
 import io.raftwire.raft.storage.snapshot.Manifest;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;

@@ -7,10 +7,10 @@ import static io.raftwire.raft.node.ClusterFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.MultiplexTransport;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.TransportFactory;
+import io.raftwire.multiplex.MultiplexTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.node.internal.proto.AdminRequest;

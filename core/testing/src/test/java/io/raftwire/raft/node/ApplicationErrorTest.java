@@ -8,6 +8,7 @@ import static io.raftwire.raft.node.ClusterFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raft.node.spi.RaftEntryListener;

@@ -18,6 +18,8 @@ import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.ReadConsistency;
+import io.raftwire.raft.host.RaftHost;
+import io.raftwire.raft.host.RaftHostBuilder;
 import io.raftwire.raft.node.spi.ForeignCluster;
 import io.raftwire.raft.node.spi.ForeignNode;
 import io.raftwire.raft.node.spi.LogAccess;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
-import io.raftwire.internal.DurableFiles;
+import io.raftwire.internal.file.DurableFiles;
+import io.raftwire.raft.admin.RaftFiles;
 import io.raftwire.raft.client.Codec;
-import io.raftwire.raft.node.admin.RaftFiles;
 import io.raftwire.raft.storage.file.Envelope;
 import io.raftwire.raft.storage.identity.LockFile;
 import io.raftwire.testing.MemoryNetwork;
@@ -261,7 +261,7 @@ class BackupTest extends ClusterFixture {
     }
     assertRefused(Arrays.copyOf(intact, intact.length + 1), "trailing bytes");
     assertRefused(new byte[100], "is not a backup");
-    ByteBuffer newer = ByteBuffer.wrap(intact).putInt(4, 3);
+    ByteBuffer newer = ByteBuffer.wrap(intact).putInt(4, 4);
     newer.putInt(60, Envelope.checksum(newer, 0, 60));
     assertRefused(intact, "format version 4 (expected: 3)");
   }

@@ -4,7 +4,7 @@ package io.raftwire.raft.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftwire.internal.DurableFiles;
+import io.raftwire.internal.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,9 +6,9 @@ import static io.raftwire.raft.node.ClusterFixture.await;
 import static io.raftwire.raft.node.ClusterFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftwire.GroupMessage;
-import io.raftwire.MultiplexTransport.Frame;
-import io.raftwire.raft.node.internal.support.PeerMessages;
+import io.raftwire.multiplex.GroupMessage;
+import io.raftwire.multiplex.MultiplexTransport.Frame;
+import io.raftwire.raft.node.internal.runtime.PeerMessages;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.time.Duration;
 import java.util.List;

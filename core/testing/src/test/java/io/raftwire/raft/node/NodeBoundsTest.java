@@ -4,7 +4,7 @@ package io.raftwire.raft.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftwire.raft.node.internal.host.SystemEnvironment;
+import io.raftwire.raft.node.internal.runtime.SystemEnvironment;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import java.nio.file.Files;

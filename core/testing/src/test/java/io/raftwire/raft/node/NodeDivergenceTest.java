@@ -5,7 +5,7 @@ package io.raftwire.raft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.RaftwireException;
-import io.raftwire.internal.DurableFiles;
+import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;

@@ -11,6 +11,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.testing.MemoryNetwork;

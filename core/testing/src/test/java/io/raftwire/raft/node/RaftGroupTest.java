@@ -8,9 +8,9 @@ import static io.raftwire.raft.node.ClusterFixture.get;
 import static io.raftwire.raft.node.ClusterFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftwire.GroupRequest.Kind;
-import io.raftwire.GroupResponse;
 import io.raftwire.RaftwireException;
+import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.group.GroupResponse;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.CommandRejectedException;

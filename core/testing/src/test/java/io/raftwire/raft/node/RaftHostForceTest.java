@@ -9,11 +9,13 @@ import static io.raftwire.raft.node.ClusterFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.ClusterId;
-import io.raftwire.GroupMessage;
-import io.raftwire.MultiplexTransport;
 import io.raftwire.PeerUrls;
-import io.raftwire.raft.node.admin.RaftAdmin;
-import io.raftwire.raft.node.admin.RaftFiles;
+import io.raftwire.multiplex.GroupMessage;
+import io.raftwire.multiplex.MultiplexTransport;
+import io.raftwire.raft.admin.GroupHealth;
+import io.raftwire.raft.admin.RaftAdmin;
+import io.raftwire.raft.admin.RaftFiles;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raftpb.MessageType;
 import java.io.IOException;
 import java.nio.file.Path;

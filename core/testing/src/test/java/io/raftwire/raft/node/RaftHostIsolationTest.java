@@ -10,9 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.internal.DurableFiles;
+import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.client.ReadConsistency;
-import io.raftwire.raft.node.internal.host.Ticker;
+import io.raftwire.raft.host.RaftHost;
+import io.raftwire.raft.host.RaftHostBuilder;
+import io.raftwire.raft.node.internal.runtime.Ticker;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.HostRecorder;
 import java.time.Duration;

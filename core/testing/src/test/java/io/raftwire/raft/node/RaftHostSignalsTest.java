@@ -7,6 +7,7 @@ import static io.raftwire.raft.node.ClusterFixture.get;
 import static io.raftwire.raft.node.ClusterFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.raft.admin.GroupHealth;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -12,9 +12,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.RaftRole;
+import io.raftwire.raft.admin.RaftAdmin;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.RequestException.Reason;
-import io.raftwire.raft.node.admin.RaftAdmin;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import java.io.IOException;

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
+import io.raftwire.raft.host.GroupType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

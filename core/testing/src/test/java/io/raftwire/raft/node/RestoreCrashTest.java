@@ -5,8 +5,8 @@ package io.raftwire.raft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.MemberId;
+import io.raftwire.raft.admin.RaftFiles;
 import io.raftwire.raft.client.Codec;
-import io.raftwire.raft.node.admin.RaftFiles;
 import io.raftwire.testing.simulation.disk.Disk;
 import io.raftwire.testing.simulation.disk.SimulatedFileSystem;
 import io.raftwire.testing.simulation.kernel.RunSettings;

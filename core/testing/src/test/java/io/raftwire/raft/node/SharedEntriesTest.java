@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.raftwire.raft.CompactedException;
-import io.raftwire.raft.node.admin.Inspection;
-import io.raftwire.raft.node.admin.RaftFiles;
+import io.raftwire.raft.admin.Inspection;
+import io.raftwire.raft.admin.RaftFiles;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import java.io.IOException;
 import java.time.Duration;

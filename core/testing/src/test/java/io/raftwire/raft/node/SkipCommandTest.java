@@ -6,9 +6,9 @@ import static io.raftwire.raft.node.Retries.AFTER_PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftwire.raft.admin.RaftFiles;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.RequestException.Reason;
-import io.raftwire.raft.node.admin.RaftFiles;
 import java.io.IOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -10,8 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftwire.raft.client.Codec;
-import io.raftwire.raft.node.internal.host.SystemEnvironment;
-import io.raftwire.raft.node.internal.support.SupervisedEnvironment;
+import io.raftwire.raft.host.RaftHost;
+import io.raftwire.raft.node.internal.concurrent.SupervisedEnvironment;
+import io.raftwire.raft.node.internal.runtime.SystemEnvironment;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import io.raftwire.testing.MemoryNetwork;

@@ -3,7 +3,7 @@
 package io.raftwire.raft.node;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.node.internal.host.SystemEnvironment;
+import io.raftwire.raft.node.internal.runtime.SystemEnvironment;
 import io.raftwire.raft.node.spi.Environment;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.LongSupplier;

@@ -4,7 +4,7 @@ package io.raftwire.examples.admin;
 
 import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
-import io.raftwire.raft.node.admin.RaftAdmin;
+import io.raftwire.raft.admin.RaftAdmin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ package io.raftwire.examples.admin;
 
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
-import io.raftwire.raft.node.admin.GroupStatus;
-import io.raftwire.raft.node.admin.RaftAdmin;
+import io.raftwire.raft.admin.GroupStatus;
+import io.raftwire.raft.admin.RaftAdmin;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -3,14 +3,14 @@
 package io.raftwire.examples.admin;
 
 import io.raftwire.MemberId;
+import io.raftwire.raft.admin.GroupHealth;
+import io.raftwire.raft.admin.GroupStatus;
+import io.raftwire.raft.admin.GroupStatus.MemberDetail;
+import io.raftwire.raft.admin.GroupStatus.OwnState;
+import io.raftwire.raft.admin.Move;
+import io.raftwire.raft.admin.Placement;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.ClusterStatus;
-import io.raftwire.raft.node.GroupHealth;
-import io.raftwire.raft.node.Move;
-import io.raftwire.raft.node.Placement;
-import io.raftwire.raft.node.RaftHost;
-import io.raftwire.raft.node.admin.GroupStatus;
-import io.raftwire.raft.node.admin.GroupStatus.MemberDetail;
-import io.raftwire.raft.node.admin.GroupStatus.OwnState;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

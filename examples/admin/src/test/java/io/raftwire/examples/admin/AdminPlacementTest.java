@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftwire.MemberId;
-import io.raftwire.raft.node.GroupHealth;
-import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.admin.GroupHealth;
+import io.raftwire.raft.host.RaftHost;
 import java.io.PrintWriter;
 import java.io.StringReader;
 import java.io.StringWriter;

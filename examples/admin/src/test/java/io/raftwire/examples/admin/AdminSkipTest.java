@@ -5,7 +5,7 @@ package io.raftwire.examples.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import java.nio.file.Path;
 import java.util.Set;

@@ -5,8 +5,8 @@ package io.raftwire.examples.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.node.RaftHost;
-import io.raftwire.raft.node.admin.GroupStatus;
+import io.raftwire.raft.admin.GroupStatus;
+import io.raftwire.raft.host.RaftHost;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

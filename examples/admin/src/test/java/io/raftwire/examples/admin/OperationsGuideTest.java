@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.raftwire.examples.counter.Counter;
 import io.raftwire.raft.client.RequestException;
-import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.host.RaftHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.metrics.RaftwireMetrics;
 import io.raftwire.metrics.dashboard.RaftwireDashboard;
-import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.host.RaftHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static io.raftwire.examples.shards.LedgerHost.GROUPS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.raftwire.GroupRequest.Kind;
+import io.raftwire.group.GroupRequest.Kind;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.shards;
 
-import io.raftwire.GroupConnector;
+import io.raftwire.group.GroupConnector;
 import io.raftwire.http.RaftHttpConnector;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftwire.MemberId;
 import io.raftwire.RaftwireException;
 import io.raftwire.raft.client.Codec;
-import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.testing.MemoryNetwork;
 import io.raftwire.testing.TestCluster;

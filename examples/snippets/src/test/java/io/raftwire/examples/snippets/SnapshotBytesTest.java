@@ -9,7 +9,7 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.client.Codec;
-import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.StateMachine;

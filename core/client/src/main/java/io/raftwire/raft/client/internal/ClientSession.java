@@ -3,12 +3,12 @@
 package io.raftwire.raft.client.internal;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.GroupRequest;
-import io.raftwire.GroupRequest.Kind;
-import io.raftwire.GroupRequest.Session;
-import io.raftwire.GroupResponse;
-import io.raftwire.GroupResponse.Status;
-import io.raftwire.GroupService;
+import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.group.GroupRequest.Session;
+import io.raftwire.group.GroupResponse;
+import io.raftwire.group.GroupResponse.Status;
+import io.raftwire.group.GroupService;
 import java.time.Duration;
 import java.util.Map;
 import java.util.NavigableMap;

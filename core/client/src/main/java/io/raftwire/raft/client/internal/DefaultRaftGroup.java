@@ -3,11 +3,11 @@
 package io.raftwire.raft.client.internal;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.GroupRequest;
-import io.raftwire.GroupRequest.Kind;
-import io.raftwire.GroupResponse;
-import io.raftwire.GroupService;
 import io.raftwire.RaftwireException;
+import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.group.GroupResponse;
+import io.raftwire.group.GroupService;
 import io.raftwire.raft.client.AccessDeniedException;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;

@@ -3,11 +3,11 @@
 package io.raftwire.raft.client.internal;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.GroupRequest;
-import io.raftwire.GroupResponse;
-import io.raftwire.GroupResponse.Status;
-import io.raftwire.GroupService;
 import io.raftwire.PeerUrl;
+import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupResponse;
+import io.raftwire.group.GroupResponse.Status;
+import io.raftwire.group.GroupService;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;

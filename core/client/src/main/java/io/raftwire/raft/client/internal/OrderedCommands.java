@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.client.internal;
 
-import io.raftwire.GroupRequest;
-import io.raftwire.GroupResponse;
-import io.raftwire.GroupResponse.Status;
+import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupResponse;
+import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.internal.TakeUntil;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.client.internal;
 
-import io.raftwire.GroupRequest;
-import io.raftwire.GroupRequest.Kind;
-import io.raftwire.GroupResponse;
-import io.raftwire.GroupResponse.Status;
-import io.raftwire.GroupService;
 import io.raftwire.PeerUrl;
+import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.group.GroupResponse;
+import io.raftwire.group.GroupResponse.Status;
+import io.raftwire.group.GroupService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -46,7 +46,7 @@ public final class Router implements GroupService {
     /** Returns at least one URL, the best one first, given the last known leader's id or 0. */
     List<PeerUrl> urls(GroupRequest request, long leader);
 
-    /** Sends one attempt, like {@link io.raftwire.GroupConnector#exchange}. */
+    /** Sends one attempt, like {@link io.raftwire.group.GroupConnector#exchange}. */
     Flux<GroupResponse> send(PeerUrl url, GroupRequest request);
 
     /**

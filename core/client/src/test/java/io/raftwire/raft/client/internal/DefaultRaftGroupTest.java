@@ -5,9 +5,9 @@ package io.raftwire.raft.client.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.GroupResponse;
-import io.raftwire.GroupResponse.Status;
 import io.raftwire.RaftwireException;
+import io.raftwire.group.GroupResponse;
+import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.raft.client.AccessDeniedException;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;

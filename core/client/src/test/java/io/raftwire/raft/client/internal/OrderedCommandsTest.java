@@ -5,11 +5,11 @@ package io.raftwire.raft.client.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.GroupRequest;
-import io.raftwire.GroupRequest.Kind;
-import io.raftwire.GroupRequest.Session;
-import io.raftwire.GroupResponse;
-import io.raftwire.GroupResponse.Status;
+import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.group.GroupRequest.Session;
+import io.raftwire.group.GroupResponse;
+import io.raftwire.group.GroupResponse.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -13,15 +13,15 @@ import io.raftwire.raft.node.RaftReplica;
 import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.apply.SessionCommand.Caller;
-import io.raftwire.raft.node.internal.cluster.ClusterMode;
+import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
+import io.raftwire.raft.node.internal.concurrent.SubscriptionSpan;
+import io.raftwire.raft.node.internal.config.Arguments;
+import io.raftwire.raft.node.internal.config.NodeContext;
+import io.raftwire.raft.node.internal.interop.ClusterMode;
+import io.raftwire.raft.node.internal.loop.Mailbox;
 import io.raftwire.raft.node.internal.proposal.EncodedCommand;
 import io.raftwire.raft.node.internal.proposal.Proposal;
 import io.raftwire.raft.node.internal.proposal.ProposalMono;
-import io.raftwire.raft.node.internal.replica.Mailbox;
-import io.raftwire.raft.node.internal.support.Arguments;
-import io.raftwire.raft.node.internal.support.IsolatedSubscriber;
-import io.raftwire.raft.node.internal.support.NodeContext;
-import io.raftwire.raft.node.internal.support.SubscriptionSpan;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.LogAccess;
 import io.raftwire.raft.node.spi.RequestTracer;
@@ -36,12 +36,12 @@ import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
 
 /** The public API: validates requests on the caller's thread and passes them to the Raft thread. */
-abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
+public abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMachine<C, R>>
     implements RaftReplica<C, R, S> {
 
-  final Lifecycle<C, R> lifecycle;
+  public final Lifecycle<C, R> lifecycle;
 
-  final NodeContext node;
+  public final NodeContext node;
   // Null unless the recorder traces.
   private final @Nullable RequestTracer tracer;
   private final Service service;
@@ -51,7 +51,7 @@ abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMac
 
   private final Mailbox raft;
 
-  AbstractReplica(NodeSpec<C, R, S> spec, Lifecycle<C, R> lifecycle, Service service) {
+  public AbstractReplica(NodeSpec<C, R, S> spec, Lifecycle<C, R> lifecycle, Service service) {
     this.node = spec.node();
     RequestTracer given = node.recorder().tracer();
     this.tracer = RequestTracer.NONE.equals(given) ? null : given;
@@ -112,7 +112,8 @@ abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMac
   }
 
   /** Encodes a command, and returns its publisher. The request id may be empty. */
-  final Mono<R> propose(ByteString requestId, C command, ProposalMono.@Nullable Lookup lookup) {
+  public final Mono<R> propose(
+      ByteString requestId, C command, ProposalMono.@Nullable Lookup lookup) {
     try {
       return propose(requestId, null, encode(command), lookup);
     } catch (IllegalArgumentException e) {
@@ -121,7 +122,7 @@ abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMac
   }
 
   @SuppressWarnings("unchecked") // The applier completes it with the state machine's result.
-  final Mono<R> propose(
+  public final Mono<R> propose(
       ByteString requestId,
       @Nullable Caller caller,
       EncodedCommand command,
@@ -179,7 +180,7 @@ abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMac
   }
 
   /** Runs a query, given whether its result is signalled on the apply thread. */
-  final <T> Mono<T> read(
+  public final <T> Mono<T> read(
       ReadConsistency consistency,
       boolean direct,
       Function<? super S, ? extends @Nullable T> query) {
@@ -211,7 +212,7 @@ abstract class AbstractReplica<C, R extends @Nullable Object, S extends StateMac
   }
 
   /** Runs a query after each change while there is demand, and signals on the apply thread. */
-  final <T> Flux<T> watchDirectly(Function<? super S, ? extends T> query) {
+  public final <T> Flux<T> watchDirectly(Function<? super S, ? extends T> query) {
     return Flux.create(
         sink -> {
           Supplier<@Nullable Void> start =

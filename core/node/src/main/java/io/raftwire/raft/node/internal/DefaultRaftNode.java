@@ -10,10 +10,10 @@ import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.Membership;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
-import io.raftwire.raft.node.internal.admin.BackupTask;
 import io.raftwire.raft.node.internal.apply.SessionCommand;
+import io.raftwire.raft.node.internal.backup.BackupTask;
+import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.proposal.ProposalMono;
-import io.raftwire.raft.node.internal.support.IsolatedSubscriber;
 import io.raftwire.raft.node.spi.Environment;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -28,10 +28,10 @@ import reactor.util.retry.Retry;
 /** A member of a cluster of Raftwire nodes. */
 public final class DefaultRaftNode<C, R extends @Nullable Object, S extends StateMachine<C, R>>
     extends AbstractReplica<C, R, S> implements RaftNode<C, R, S> {
-  final NodeSpec<C, R, S> spec;
+  public final NodeSpec<C, R, S> spec;
   private final Supplier<RaftGroup<C, R, ?, ?>> handle;
 
-  DefaultRaftNode(
+  public DefaultRaftNode(
       NodeSpec<C, R, S> spec,
       Lifecycle<C, R> lifecycle,
       Service service,
@@ -56,7 +56,7 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
   }
 
   /** Returns how to ask the other members for the result of a request id. */
-  ProposalMono.Lookup lookup(ByteString id) {
+  public ProposalMono.Lookup lookup(ByteString id) {
     return (encoded, deadline, unavailable) ->
         lifecycle
             .control
@@ -83,7 +83,7 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
   }
 
   /** Repeats a proposal until this node has the capacity for it, or has terminated. */
-  Retry whileOverloaded() {
+  public Retry whileOverloaded() {
     return Retry.from(
         failures ->
             failures.concatMap(

@@ -3,48 +3,42 @@
 package io.raftwire.raft.node.internal;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.ClientPort;
-import io.raftwire.GroupSpan;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportRecorder;
+import io.raftwire.group.ClientPort;
+import io.raftwire.group.GroupSpan;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.linkage.Linkage;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.client.RequestException;
-import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
-import io.raftwire.raft.node.internal.admin.AdminService;
-import io.raftwire.raft.node.internal.admin.ManagedHost;
-import io.raftwire.raft.node.internal.admin.ManagedReplica;
-import io.raftwire.raft.node.internal.control.MembershipService;
-import io.raftwire.raft.node.internal.host.ClockWatch;
-import io.raftwire.raft.node.internal.host.HostMemory;
-import io.raftwire.raft.node.internal.host.HostMonitor;
-import io.raftwire.raft.node.internal.host.LeaderBalancer;
-import io.raftwire.raft.node.internal.host.LogReader;
-import io.raftwire.raft.node.internal.host.LogWriter;
-import io.raftwire.raft.node.internal.host.RaftWorker;
-import io.raftwire.raft.node.internal.host.RunningClock;
-import io.raftwire.raft.node.internal.host.RunningGroups;
-import io.raftwire.raft.node.internal.host.Ticker;
+import io.raftwire.raft.node.internal.backup.ManagedReplica;
+import io.raftwire.raft.node.internal.concurrent.Blocking;
+import io.raftwire.raft.node.internal.concurrent.ElasticPool;
+import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
+import io.raftwire.raft.node.internal.concurrent.Permits;
+import io.raftwire.raft.node.internal.concurrent.Termination;
+import io.raftwire.raft.node.internal.config.Addressing;
+import io.raftwire.raft.node.internal.config.Arguments;
+import io.raftwire.raft.node.internal.config.HostConfig;
+import io.raftwire.raft.node.internal.loop.SharedParts;
 import io.raftwire.raft.node.internal.proposal.LinkWindows;
-import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
-import io.raftwire.raft.node.internal.replica.SharedParts;
+import io.raftwire.raft.node.internal.rpc.MembershipService;
+import io.raftwire.raft.node.internal.runtime.HostMemory;
+import io.raftwire.raft.node.internal.runtime.HostMonitor;
+import io.raftwire.raft.node.internal.runtime.LogReader;
+import io.raftwire.raft.node.internal.runtime.LogWriter;
+import io.raftwire.raft.node.internal.runtime.RaftWorker;
+import io.raftwire.raft.node.internal.runtime.RunningClock;
+import io.raftwire.raft.node.internal.runtime.RunningGroups;
+import io.raftwire.raft.node.internal.runtime.Ticker;
 import io.raftwire.raft.node.internal.startup.DirectoryCheck;
-import io.raftwire.raft.node.internal.support.Addressing;
-import io.raftwire.raft.node.internal.support.Arguments;
-import io.raftwire.raft.node.internal.support.Blocking;
-import io.raftwire.raft.node.internal.support.ElasticPool;
-import io.raftwire.raft.node.internal.support.HostConfig;
-import io.raftwire.raft.node.internal.support.IsolatedSubscriber;
-import io.raftwire.raft.node.internal.support.Permits;
-import io.raftwire.raft.node.internal.support.Termination;
-import io.raftwire.raft.node.internal.transport.HostRouter;
+import io.raftwire.raft.node.internal.time.ClockWatch;
 import io.raftwire.raft.node.internal.transport.HostTransport;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.storage.identity.Identity;
@@ -53,7 +47,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -73,23 +66,23 @@ import reactor.core.scheduler.Scheduler;
 
 /**
  * Creates what the groups of a process share, gives each replica its parts of that, and closes it
- * all after the last replica. A {@link RaftHost} has one with any number of groups, and a single
+ * all after the last replica. A {@code RaftHost} has one with any number of groups, and a single
  * {@link RaftNode} has one with one group. Methods may be called from any thread.
  */
-final class Host implements Service {
+public final class Host implements Service {
 
-  private static final Logger logger = LoggerFactory.getLogger(RaftHost.class);
+  private static final Logger logger = LoggerFactory.getLogger(Host.class);
 
   /**
    * How many groups start or stop at a time, so that the others keep their turns on the threads.
    */
-  static final int PACE = 128;
+  public static final int PACE = 128;
 
   // The cap on the apply threads, and on the snapshot threads.
   private static final int MAX_THREADS = 1024;
 
   /** The steps that depend on the groups and the transport. */
-  interface Groups {
+  public interface Groups {
 
     /** Opens the directory and the transport. The shutdown waits for this step. */
     Mono<Void> open();
@@ -101,10 +94,10 @@ final class Host implements Service {
     Mono<Void> close();
   }
 
-  final HostConfig config;
-  final LogWriter log;
-  final ElasticPool applyPool;
-  final RunningGroups running = new RunningGroups();
+  public final HostConfig config;
+  public final LogWriter log;
+  public final ElasticPool applyPool;
+  public final RunningGroups running = new RunningGroups();
 
   private final Groups groups;
   private final String remedy;
@@ -128,7 +121,7 @@ final class Host implements Service {
   private final Sinks.Empty<Void> terminated = Sinks.empty();
 
   /** Creates a host that has opened nothing, given the remedy for a damaged directory. */
-  Host(HostConfig config, Groups groups, int maxGroups, String remedy) {
+  public Host(HostConfig config, Groups groups, int maxGroups, String remedy) {
     this.config = config;
     this.groups = groups;
     this.remedy = remedy;
@@ -177,38 +170,29 @@ final class Host implements Service {
 
   // ---- parts
 
-  HostRouter newRouter() {
-    return new HostRouter(
-        config, workers, shared.monitor(), memory.transportBytes(), shared.remoteLines());
+  public List<RaftWorker> workers() {
+    return workers;
   }
 
-  LogLimiter remoteLines() {
+  public SharedParts shared() {
+    return shared;
+  }
+
+  public LogLimiter remoteLines() {
     return shared.remoteLines();
   }
 
-  HostMonitor monitor() {
+  public HostMonitor monitor() {
     return shared.monitor();
   }
 
-  LeaderBalancer newBalancer() {
-    return new LeaderBalancer(config, running, shared.monitor());
+  /** Signals as soon as the host begins to terminate. */
+  public Mono<?> terminating() {
+    return terminating.asMono();
   }
 
-  /** Returns the service for admin requests, given the API of a host of many groups. */
-  AdminService newAdminService(
-      @Nullable ManagedHost api, Function<Set<Long>, Flux<AdminEvent>> backupOf) {
-    return new AdminService(
-        config,
-        log,
-        shared.clocks(),
-        shared.remoteLines(),
-        this::managed,
-        api,
-        backupOf,
-        terminating.asMono());
-  }
-
-  private @Nullable ManagedReplica managed(long group) {
+  /** Returns the parts of a group's replica that backups and admin requests use, if it runs. */
+  public @Nullable ManagedReplica managed(long group) {
     Lifecycle<?, ?> replica = replicas.get(group);
     return replica != null && replica.isRunning() ? replica.managed() : null;
   }
@@ -218,7 +202,7 @@ final class Host implements Service {
    *
    * @param onReleased the last step of the replica's shutdown, when it no longer uses the host
    */
-  synchronized <C, R extends @Nullable Object> Lifecycle<C, R> newReplica(
+  public synchronized <C, R extends @Nullable Object> Lifecycle<C, R> newReplica(
       NodeSpec<C, R, ?> spec,
       HostTransport transport,
       Function<Termination, Mono<Void>> onReleased) {
@@ -242,7 +226,7 @@ final class Host implements Service {
   }
 
   /** Passes a control request to the replica that it names. */
-  Mono<ByteString> control(ByteString bytes) {
+  public Mono<ByteString> control(ByteString bytes) {
     return Mono.fromCallable(() -> MembershipService.parse(bytes))
         .flatMap(
             request -> {
@@ -264,7 +248,7 @@ final class Host implements Service {
   }
 
   /** Opens the client port, if there is one. It is closed after the last replica. */
-  Mono<Void> openClientPort(ClientPort.Services services, TransportRecorder recorder) {
+  public Mono<Void> openClientPort(ClientPort.Services services, TransportRecorder recorder) {
     ClientPort port = config.clientPort();
     if (port == null) {
       return Mono.empty();
@@ -296,7 +280,7 @@ final class Host implements Service {
   // ---- the directory
 
   /** Opens and locks the directory; blocks. */
-  void openDirectory() throws IOException {
+  public void openDirectory() throws IOException {
     log.open(memory.cacheBytes());
   }
 
@@ -308,7 +292,7 @@ final class Host implements Service {
    * @param peers where to ask about a removal; none if the member's id cannot change
    * @return whether the directory is empty now
    */
-  Mono<Boolean> checkDirectory(long group, HostTransport transport, List<PeerUrls> peers) {
+  public Mono<Boolean> checkDirectory(long group, HostTransport transport, List<PeerUrls> peers) {
     Identity identity = log.directory().log().identity(group);
     if (identity == null || !identity.isAdmitted()) {
       return Mono.just(false);
@@ -335,22 +319,22 @@ final class Host implements Service {
   }
 
   /** Ticks a target on the first Raft worker, until the result is disposed of. */
-  Disposable tick(Ticker.Target target) {
+  public Disposable tick(Ticker.Target target) {
     return workers.get(0).ticker.register(target);
   }
 
   /**
    * Returns whether a host is live, and has not reported that its replica of a group is stopped.
    */
-  boolean runs(MemberId other, long group) {
+  public boolean runs(MemberId other, long group) {
     return shared.monitor().runs(other, group);
   }
 
-  boolean isLogHung() {
+  public boolean isLogHung() {
     return shared.monitor().own().getHung();
   }
 
-  <T> Mono<T> onIoThread(Callable<T> work) {
+  public <T> Mono<T> onIoThread(Callable<T> work) {
     return Blocking.call(config.environment().scheduler(Environment.Pool.IO)::schedule, work);
   }
 
@@ -400,7 +384,7 @@ final class Host implements Service {
   }
 
   /** Returns the error of an operation on a host that is not running. */
-  RequestException notRunning() {
+  public RequestException notRunning() {
     Throwable cause = cause(null);
     if (cause instanceof MemberRemovedException) {
       return new Termination(cause, false).toException(false);
@@ -457,7 +441,7 @@ final class Host implements Service {
   }
 
   /** Starts the shutdown. An unclean reason also cuts a clean shutdown short. */
-  void terminate(Termination why) {
+  public void terminate(Termination why) {
     boolean aborts = !why.clean() && aborted.compareAndSet(null, why);
     List<Lifecycle<?, ?>> nodes = refuseReplicas();
     boolean first = termination.compareAndSet(null, why);

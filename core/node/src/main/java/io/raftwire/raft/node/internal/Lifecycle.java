@@ -8,29 +8,29 @@ import io.raftwire.SnapshotStore;
 import io.raftwire.TransportRecorder;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.RaftNode;
-import io.raftwire.raft.node.internal.admin.ManagedReplica;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.apply.SessionBudget;
-import io.raftwire.raft.node.internal.cluster.BarredMembers;
-import io.raftwire.raft.node.internal.cluster.Origin;
-import io.raftwire.raft.node.internal.control.Discovery;
-import io.raftwire.raft.node.internal.control.MembershipService;
-import io.raftwire.raft.node.internal.host.LogWriter;
-import io.raftwire.raft.node.internal.host.RaftWorker;
-import io.raftwire.raft.node.internal.host.RunningGroups;
-import io.raftwire.raft.node.internal.replica.Mailbox;
-import io.raftwire.raft.node.internal.replica.ReplicaParts;
-import io.raftwire.raft.node.internal.replica.SharedParts;
+import io.raftwire.raft.node.internal.backup.ManagedReplica;
+import io.raftwire.raft.node.internal.concurrent.Blocking;
+import io.raftwire.raft.node.internal.concurrent.ElasticPool;
+import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
+import io.raftwire.raft.node.internal.concurrent.SupervisedEnvironment;
+import io.raftwire.raft.node.internal.concurrent.Termination;
+import io.raftwire.raft.node.internal.config.NodeContext;
+import io.raftwire.raft.node.internal.loop.Mailbox;
+import io.raftwire.raft.node.internal.loop.ReplicaParts;
+import io.raftwire.raft.node.internal.loop.SharedParts;
+import io.raftwire.raft.node.internal.membership.BarredMembers;
+import io.raftwire.raft.node.internal.raft.KnownUrls;
+import io.raftwire.raft.node.internal.rpc.Discovery;
+import io.raftwire.raft.node.internal.rpc.MembershipService;
+import io.raftwire.raft.node.internal.runtime.LogWriter;
+import io.raftwire.raft.node.internal.runtime.RaftWorker;
+import io.raftwire.raft.node.internal.runtime.RunningGroups;
 import io.raftwire.raft.node.internal.startup.Bootstrap;
 import io.raftwire.raft.node.internal.startup.LocalIdentity;
 import io.raftwire.raft.node.internal.startup.Recovery;
 import io.raftwire.raft.node.internal.startup.Restore;
-import io.raftwire.raft.node.internal.support.Blocking;
-import io.raftwire.raft.node.internal.support.ElasticPool;
-import io.raftwire.raft.node.internal.support.IsolatedSubscriber;
-import io.raftwire.raft.node.internal.support.NodeContext;
-import io.raftwire.raft.node.internal.support.SupervisedEnvironment;
-import io.raftwire.raft.node.internal.support.Termination;
 import io.raftwire.raft.node.internal.transport.HostTransport;
 import io.raftwire.raft.node.internal.transport.ReplicaEndpoint;
 import io.raftwire.raft.node.spi.Environment;
@@ -55,13 +55,13 @@ import reactor.core.publisher.Sinks;
  * Opens a node's parts in order, and closes them in reverse: after a stop, a failed start or a
  * fatal error alike. Methods may be called from any thread.
  */
-final class Lifecycle<C, R extends @Nullable Object> implements Service {
+public final class Lifecycle<C, R extends @Nullable Object> implements Service {
 
   private static final Logger log = LoggerFactory.getLogger(RaftNode.class);
 
-  final Applier<C, R> applier;
-  final Mailbox raft;
-  final MembershipService control;
+  public final Applier<C, R> applier;
+  public final Mailbox raft;
+  public final MembershipService control;
 
   private final NodeContext node;
   private final Executor results;
@@ -149,7 +149,7 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
   }
 
   /** Starts the replica, given whether it was stored just now and so has never run. */
-  Mono<Void> start(boolean created) {
+  public Mono<Void> start(boolean created) {
     return Mono.defer(
         () -> {
           Termination why = termination.get();
@@ -201,7 +201,7 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
     return Objects.requireNonNull(snapshots);
   }
 
-  ManagedReplica managed() {
+  public ManagedReplica managed() {
     return new ManagedReplica(
         node,
         spec.origin().initialMembers(),
@@ -212,12 +212,12 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
   }
 
   /** Returns the id of the replica's cluster, or 0 before it belongs to one. */
-  long cluster() {
+  public long cluster() {
     LocalIdentity own = identity;
     return own == null ? 0 : own.cluster().value();
   }
 
-  boolean isRunning() {
+  public boolean isRunning() {
     return running && !stopping.get() && termination.get() == null;
   }
 
@@ -285,7 +285,7 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
       return Mono.defer(() -> termination.get() == null ? step.get() : Mono.empty());
     }
 
-    private Mono<Origin.Known> enterCluster() {
+    private Mono<KnownUrls> enterCluster() {
       raft.holdRequests();
       // A member that can only join completes its start when it has joined.
       Runnable onWaiting =
@@ -344,7 +344,7 @@ final class Lifecycle<C, R extends @Nullable Object> implements Service {
       return new ReplicaEndpoint(node.group(), node.id(), own.cluster(), store, recorder, raft);
     }
 
-    private Mono<Void> connect(Recovery.Recovered recovered, Origin.Known known) {
+    private Mono<Void> connect(Recovery.Recovered recovered, KnownUrls known) {
       SnapshotStore files =
           recovered
               .snapshots()

@@ -5,9 +5,9 @@ package io.raftwire.raft.node.internal;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.StateMachine;
-import io.raftwire.raft.node.internal.cluster.ClusterMode;
-import io.raftwire.raft.node.internal.cluster.Origin;
-import io.raftwire.raft.node.internal.support.NodeContext;
+import io.raftwire.raft.node.internal.config.NodeContext;
+import io.raftwire.raft.node.internal.interop.ClusterMode;
+import io.raftwire.raft.node.internal.membership.Origin;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -41,15 +41,7 @@
  * {@code Leadership} passes the reports and the replica's own observations to the pure function
  * {@code Decision.of}, and carries out the result. The path of a write only reads that result.
  *
- * <h2>Packages</h2>
- *
- * <p>Each package uses only those before it: {@code support}, {@code host}, {@code transport},
- * {@code apply}, {@code cluster}, {@code state}, {@code replication}, {@code proposal}, {@code
- * read}, {@code membership}, {@code leadership}, {@code startup}, {@code snapshot}, {@code
- * replica}, {@code control}, {@code admin}, and this one.
- *
- * <p>On a host, a member id has the host's id in its low 48 bits. The high 16 bits count that
- * host's earlier replicas of the group. The group id chooses a new group's first leader.
+ * <p>{@code core/README.md} shows the packages, and which may use which.
  */
 @NullMarked
 package io.raftwire.raft.node.internal;

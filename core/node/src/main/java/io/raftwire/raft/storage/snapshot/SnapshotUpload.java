@@ -7,9 +7,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.raftwire.internal.CorruptedDataException;
-import io.raftwire.internal.DurableFiles;
 import io.raftwire.internal.SerialTasks;
+import io.raftwire.internal.file.CorruptedDataException;
+import io.raftwire.internal.file.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

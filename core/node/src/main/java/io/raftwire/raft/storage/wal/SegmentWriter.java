@@ -7,7 +7,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.google.protobuf.CodedOutputStream;
-import io.raftwire.internal.DurableFiles;
+import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.storage.file.Envelope;
 import java.io.Closeable;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import io.raftwire.TransportFactory;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
-import io.raftwire.raft.node.internal.support.NodeContext;
+import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.spi.Environment;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;

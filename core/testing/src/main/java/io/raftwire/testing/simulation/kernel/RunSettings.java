@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.kernel;
 
+import io.raftwire.raft.host.RaftHostBuilder;
 import io.raftwire.raft.node.AbstractRaftBuilder;
-import io.raftwire.raft.node.RaftHostBuilder;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import java.time.Duration;
 import java.util.HashMap;

@@ -3,12 +3,12 @@
 package io.raftwire.testing.simulation.model;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.GroupMessage;
 import io.raftwire.MemberId;
+import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.Members;
-import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raftpb.EntryType;
 import io.raftwire.raftpb.Message;
 import io.raftwire.testing.simulation.check.ConsensusChecker;

@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.network;
 
-import io.raftwire.GroupRequest;
-import io.raftwire.GroupResponse;
-import io.raftwire.GroupService;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
+import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupResponse;
+import io.raftwire.group.GroupService;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import io.raftwire.testing.simulation.kernel.SimulatedProcess;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;

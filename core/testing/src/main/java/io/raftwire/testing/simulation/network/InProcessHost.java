@@ -2,19 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.network;
 
-import io.raftwire.GroupMessage;
-import io.raftwire.GroupService;
-import io.raftwire.HostPeer;
 import io.raftwire.LinkFailure;
 import io.raftwire.MemberId;
 import io.raftwire.MessageClass;
-import io.raftwire.MultiplexTransport;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.SendOutcome;
 import io.raftwire.TransportEvent;
 import io.raftwire.TransportStoppedException;
+import io.raftwire.group.GroupService;
+import io.raftwire.multiplex.GroupMessage;
+import io.raftwire.multiplex.HostPeer;
+import io.raftwire.multiplex.MultiplexTransport;
 import io.raftwire.raftpb.Message;
 import java.util.List;
 import java.util.Map;

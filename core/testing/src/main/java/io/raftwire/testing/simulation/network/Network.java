@@ -3,9 +3,6 @@
 package io.raftwire.testing.simulation.network;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.ClientPort;
-import io.raftwire.GroupConnector;
-import io.raftwire.GroupMessage;
 import io.raftwire.MemberId;
 import io.raftwire.MessageClass;
 import io.raftwire.Payloads;
@@ -14,6 +11,9 @@ import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.SendOutcome;
 import io.raftwire.TransportFactory;
+import io.raftwire.group.ClientPort;
+import io.raftwire.group.GroupConnector;
+import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.testing.simulation.kernel.RunSettings;

@@ -4,8 +4,8 @@ package io.raftwire.testing.simulation.network;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
-import io.raftwire.GroupMessage;
 import io.raftwire.MemberId;
+import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.testing.simulation.kernel.SimulatedProcess;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,6 @@ package io.raftwire.testing.simulation.network;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
-import io.raftwire.GroupMessage;
 import io.raftwire.LinkFailure;
 import io.raftwire.MemberId;
 import io.raftwire.MessageClass;
@@ -16,6 +15,7 @@ import io.raftwire.TransportEvent;
 import io.raftwire.TransportFactory;
 import io.raftwire.TransportStoppedException;
 import io.raftwire.UnknownPeerException;
+import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.raftpb.Message;
 import io.raftwire.testing.simulation.kernel.SimulatedProcess;
 import java.time.Instant;

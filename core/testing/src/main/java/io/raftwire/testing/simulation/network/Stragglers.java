@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.network;
 
-import io.raftwire.GroupMessage;
 import io.raftwire.MemberId;
+import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.testing.simulation.kernel.Statistic;

@@ -4,9 +4,9 @@ package io.raftwire.testing.simulation.scenario;
 
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
-import io.raftwire.raft.node.GroupHealth;
-import io.raftwire.raft.node.Placement;
-import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.admin.GroupHealth;
+import io.raftwire.raft.admin.Placement;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.testing.simulation.kernel.HostStatistic;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;
 import io.raftwire.testing.simulation.model.Cluster;

@@ -3,9 +3,9 @@
 package io.raftwire.testing.simulation.scenario;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.node.Move;
-import io.raftwire.raft.node.Placement;
-import io.raftwire.raft.node.RaftHost;
+import io.raftwire.raft.admin.Move;
+import io.raftwire.raft.admin.Placement;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.testing.simulation.kernel.HostStatistic;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;
 import io.raftwire.testing.simulation.model.Cluster;

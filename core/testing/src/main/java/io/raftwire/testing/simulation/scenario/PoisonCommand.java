@@ -4,7 +4,7 @@ package io.raftwire.testing.simulation.scenario;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
-import io.raftwire.raft.node.admin.RaftFiles;
+import io.raftwire.raft.admin.RaftFiles;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;
 import io.raftwire.testing.simulation.kernel.Statistic;
 import io.raftwire.testing.simulation.model.Cluster;

@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.scenario;
 
-import io.raftwire.raft.node.GroupHealth;
+import io.raftwire.raft.admin.GroupHealth;
+import io.raftwire.raft.admin.Placement;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.NodeStatus;
-import io.raftwire.raft.node.Placement;
-import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.testing.simulation.kernel.HostStatistic;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.ClusterStatus;
-import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import io.raftwire.raftpb.Message;

@@ -4,8 +4,8 @@ package io.raftwire.testing.simulation.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.Members;
-import io.raftwire.raft.node.RaftHost;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.testing.simulation.kernel.RunSettings;
 import io.raftwire.testing.simulation.model.Group;

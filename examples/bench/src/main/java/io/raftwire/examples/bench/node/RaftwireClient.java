@@ -4,10 +4,10 @@ package io.raftwire.examples.bench.node;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.raftwire.GroupConnector;
-import io.raftwire.GroupRequest;
-import io.raftwire.GroupResponse;
 import io.raftwire.PeerUrl;
+import io.raftwire.group.GroupConnector;
+import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupResponse;
 import io.raftwire.http.RaftHttpConnector;
 import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.client.RaftGroup;

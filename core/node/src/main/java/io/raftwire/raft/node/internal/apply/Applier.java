@@ -4,25 +4,28 @@ package io.raftwire.raft.node.internal.apply;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.RaftwireException;
-import io.raftwire.internal.CorruptedDataException;
-import io.raftwire.internal.DurableFiles;
 import io.raftwire.internal.Wakeups;
+import io.raftwire.internal.file.CorruptedDataException;
+import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.node.DurableStateMachine;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.StateMachine;
-import io.raftwire.raft.node.internal.host.ApplyPace;
+import io.raftwire.raft.node.internal.concurrent.Blocking;
+import io.raftwire.raft.node.internal.concurrent.ElasticPool;
+import io.raftwire.raft.node.internal.concurrent.Isolation;
+import io.raftwire.raft.node.internal.concurrent.Request;
+import io.raftwire.raft.node.internal.concurrent.SerialExecutor;
+import io.raftwire.raft.node.internal.concurrent.Termination;
+import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
-import io.raftwire.raft.node.internal.support.Blocking;
-import io.raftwire.raft.node.internal.support.ElasticPool;
-import io.raftwire.raft.node.internal.support.Isolation;
-import io.raftwire.raft.node.internal.support.NodeContext;
-import io.raftwire.raft.node.internal.support.Request;
-import io.raftwire.raft.node.internal.support.SerialExecutor;
-import io.raftwire.raft.node.internal.support.Termination;
+import io.raftwire.raft.node.internal.runtime.ApplyPace;
+import io.raftwire.raft.node.internal.time.ReplicatedTime;
+import io.raftwire.raft.node.internal.time.Timekeeper;
+import io.raftwire.raft.node.internal.time.Timestamps;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.RaftEntryListener;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
@@ -57,7 +60,7 @@ import reactor.core.publisher.Sinks;
  * committed entries, snapshots to take and snapshots to install, and runs reads in between. After
  * an error it calls nothing but {@code close}.
  */
-public final class Applier<C, R extends @Nullable Object> {
+public final class Applier<C, R extends @Nullable Object> implements Timekeeper.AppliedTime {
 
   private static final Logger log = LoggerFactory.getLogger(Applier.class);
 
@@ -284,16 +287,19 @@ public final class Applier<C, R extends @Nullable Object> {
   }
 
   /** Returns the time; it changes before the applied index does. */
+  @Override
   public ReplicatedTime time() {
     return time;
   }
 
   /** Returns when the next deadline is due or a session expires, or {@link Long#MAX_VALUE}. */
+  @Override
   public long deadlineMillis() {
     return deadlineMillis;
   }
 
   /** Returns the last entry whose commands are all applied. */
+  @Override
   public long appliedIndex() {
     return appliedPosition / Positions.PER_ENTRY;
   }

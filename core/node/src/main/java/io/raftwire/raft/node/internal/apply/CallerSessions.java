@@ -3,13 +3,12 @@
 package io.raftwire.raft.node.internal.apply;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.GroupRequest;
+import io.raftwire.group.GroupRequest;
 import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.internal.apply.SessionCommand.Caller;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SessionRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
-import io.raftwire.raft.node.internal.support.SequenceMap;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;

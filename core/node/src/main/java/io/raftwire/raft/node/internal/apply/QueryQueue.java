@@ -3,9 +3,9 @@
 package io.raftwire.raft.node.internal.apply;
 
 import io.raftwire.raft.client.RequestException;
-import io.raftwire.raft.node.internal.support.Isolation;
-import io.raftwire.raft.node.internal.support.NodeContext;
-import io.raftwire.raft.node.internal.support.Request;
+import io.raftwire.raft.node.internal.concurrent.Isolation;
+import io.raftwire.raft.node.internal.concurrent.Request;
+import io.raftwire.raft.node.internal.config.NodeContext;
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.BooleanSupplier;

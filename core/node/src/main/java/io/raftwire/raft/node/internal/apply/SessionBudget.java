@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.apply;
 
-import io.raftwire.GroupRequest;
+import io.raftwire.group.GroupRequest;
 import io.raftwire.internal.LogLimiter;
-import io.raftwire.raft.node.internal.support.MemoryBudget;
-import io.raftwire.raft.node.internal.support.NodeContext;
+import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
+import io.raftwire.raft.node.internal.config.NodeContext;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

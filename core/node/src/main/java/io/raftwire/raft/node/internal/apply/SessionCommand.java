@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
-import io.raftwire.GroupRequest.Session;
+import io.raftwire.group.GroupRequest.Session;
 import io.raftwire.internal.Varints;
 import io.raftwire.raft.node.Positions;
 import java.io.IOException;

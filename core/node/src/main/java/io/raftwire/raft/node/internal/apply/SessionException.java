@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.apply;
 
-import io.raftwire.GroupResponse.Status;
 import io.raftwire.RaftwireException;
+import io.raftwire.group.GroupResponse.Status;
 
 /** The outcome of a command that was not applied, because of the state of its caller's session. */
 public final class SessionException extends RaftwireException {

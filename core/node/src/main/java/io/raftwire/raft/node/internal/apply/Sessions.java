@@ -8,8 +8,6 @@ import io.raftwire.raft.node.internal.apply.ResultCache.Stored;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SessionRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
-import io.raftwire.raft.node.internal.support.Digests;
-import io.raftwire.raft.node.internal.support.SequenceMap;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.util.ArrayList;
 import java.util.Iterator;

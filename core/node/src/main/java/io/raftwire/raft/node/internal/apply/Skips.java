@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.apply;
 
+import io.raftwire.raft.node.internal.concurrent.Isolation;
+import io.raftwire.raft.node.internal.config.Addressing;
+import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.internal.proto.SkipsRecord;
-import io.raftwire.raft.node.internal.support.Addressing;
-import io.raftwire.raft.node.internal.support.Isolation;
-import io.raftwire.raft.node.internal.support.NodeContext;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.util.Collections;

@@ -1,8 +1,10 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Changes of the members: {@code OperationCall} repeats a request, and the leader's {@code
- * Reconfiguration} takes one step for each. Both run on the group's Raft worker.
+ * The members of a cluster: their formats, the initial and the barred ones, and their changes.
+ *
+ * <p>{@code OperationCall} repeats a request, and the {@code Reconfiguration} of the leader takes
+ * one step for each. Both run on the Raft worker of the group.
  */
 @NullMarked
 package io.raftwire.raft.node.internal.membership;

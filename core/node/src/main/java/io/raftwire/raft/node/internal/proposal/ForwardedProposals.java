@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.proposal;
 
-import io.raftwire.raft.node.internal.support.MemoryBudget;
+import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
 import io.raftwire.raftpb.Message;
 import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;

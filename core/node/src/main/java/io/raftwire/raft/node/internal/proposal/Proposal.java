@@ -9,7 +9,7 @@ import io.raftwire.raft.node.internal.apply.LocalCommand;
 import io.raftwire.raft.node.internal.apply.Outcome;
 import io.raftwire.raft.node.internal.apply.SessionCommand.Caller;
 import io.raftwire.raft.node.internal.apply.Sessions;
-import io.raftwire.raft.node.internal.support.Request;
+import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raftpb.ConfChange;
 import org.jspecify.annotations.Nullable;
 

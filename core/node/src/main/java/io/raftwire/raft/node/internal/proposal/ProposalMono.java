@@ -4,9 +4,9 @@ package io.raftwire.raft.node.internal.proposal;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.RequestException;
-import io.raftwire.raft.node.internal.support.NodeContext;
-import io.raftwire.raft.node.internal.support.Request;
-import io.raftwire.raft.node.internal.support.SubscriptionSpan;
+import io.raftwire.raft.node.internal.concurrent.Request;
+import io.raftwire.raft.node.internal.concurrent.SubscriptionSpan;
+import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.spi.Environment;
 import java.time.Duration;
 import java.util.ArrayList;

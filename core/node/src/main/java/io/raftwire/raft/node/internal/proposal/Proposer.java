@@ -3,7 +3,7 @@
 package io.raftwire.raft.node.internal.proposal;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.raft.node.internal.support.Request;
+import io.raftwire.raft.node.internal.concurrent.Request;
 
 /** The replica to which a caller's publishers pass their proposals. From any thread. */
 public interface Proposer {

@@ -1,9 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-/**
- * Linearizable and lease reads, and the contact with the leader that they need. The group's Raft
- * worker owns these classes.
- */
+/** Linearizable and lease reads. The Raft worker of the group owns these classes. */
 @NullMarked
 package io.raftwire.raft.node.internal.read;
 

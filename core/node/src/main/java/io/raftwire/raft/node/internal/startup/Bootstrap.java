@@ -8,17 +8,18 @@ import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.Member;
-import io.raftwire.raft.node.internal.cluster.InitialMembers;
-import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
-import io.raftwire.raft.node.internal.cluster.Origin;
+import io.raftwire.raft.node.internal.config.NodeContext;
+import io.raftwire.raft.node.internal.membership.InitialMembers;
+import io.raftwire.raft.node.internal.membership.NativeMemberFormat;
 import io.raftwire.raft.node.internal.membership.OperationCall;
+import io.raftwire.raft.node.internal.membership.Origin;
 import io.raftwire.raft.node.internal.proto.ControlRequest;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
 import io.raftwire.raft.node.internal.proto.HelloResponse;
 import io.raftwire.raft.node.internal.proto.MemberRecord;
 import io.raftwire.raft.node.internal.proto.Operation;
 import io.raftwire.raft.node.internal.proto.StoredGroup;
-import io.raftwire.raft.node.internal.support.NodeContext;
+import io.raftwire.raft.node.internal.raft.KnownUrls;
 import io.raftwire.raft.node.internal.transport.HostTransport;
 import io.raftwire.raft.node.spi.Environment;
 import java.nio.charset.StandardCharsets;
@@ -116,7 +117,7 @@ public final class Bootstrap {
    *
    * @param onWaiting called before each pause
    */
-  public Mono<Origin.Known> run(Runnable onWaiting) {
+  public Mono<KnownUrls> run(Runnable onWaiting) {
     return Mono.defer(
             () -> {
               wakeUp = Sinks.empty();
@@ -129,7 +130,7 @@ public final class Bootstrap {
         .subscribeOn(worker);
   }
 
-  private Mono<Origin.Known> pause(Runnable onWaiting) {
+  private Mono<KnownUrls> pause(Runnable onWaiting) {
     waiting.report(awaited);
     onWaiting.run();
     for (Founding overdue :
@@ -210,7 +211,7 @@ public final class Bootstrap {
   }
 
   /** Takes one round, given the founders of the previous one; empty unless it has succeeded. */
-  private Mono<Origin.Known> round(List<Member> previous) {
+  private Mono<KnownUrls> round(List<Member> previous) {
     // A copy has a cluster id. Its URLs would displace those of a living cluster's contact.
     return hellos
         .sendAll(origin.urls(), !identity.isAdmitted())
@@ -245,7 +246,7 @@ public final class Bootstrap {
             .formatted(caller);
   }
 
-  private Mono<Origin.Known> foundIfAllAgree(List<HelloCall.Reply> replies, List<Member> previous) {
+  private Mono<KnownUrls> foundIfAllAgree(List<HelloCall.Reply> replies, List<Member> previous) {
     if (!isInitialMember()) {
       finishFoundings(
           "%s is at %s (expected: one of the initial members, %s)"
@@ -306,7 +307,7 @@ public final class Bootstrap {
         : Mono.empty();
   }
 
-  private Mono<Origin.Known> foundAlone() {
+  private Mono<KnownUrls> foundAlone() {
     List<Member> self = List.of(NativeMemberFormat.toMember(identity.self()));
     // A copy has its new cluster id already.
     return identity.isAdmitted()
@@ -314,7 +315,7 @@ public final class Bootstrap {
         : admit(clusterId(self), self, restore.describe());
   }
 
-  private Mono<Origin.Known> restoreOrWait(
+  private Mono<KnownUrls> restoreOrWait(
       List<HelloCall.Reply> replies, List<HelloCall.Reply> members, List<HelloCall.Reply> living) {
     List<HelloCall.Reply> obstacles =
         Stream.concat(replies.stream(), living.stream())
@@ -409,11 +410,11 @@ public final class Bootstrap {
     return hash == 0 ? 1 : hash;
   }
 
-  private Mono<Origin.Known> found(ClusterId cluster, List<Member> founders) {
+  private Mono<KnownUrls> found(ClusterId cluster, List<Member> founders) {
     return admit(cluster, founders, StoredGroup.newBuilder());
   }
 
-  private Mono<Origin.Known> admit(
+  private Mono<KnownUrls> admit(
       ClusterId cluster, List<Member> founders, StoredGroup.Builder stored) {
     Map<MemberId, PeerUrls> urls = new TreeMap<>();
     for (Member founder : founders) {
@@ -426,11 +427,11 @@ public final class Bootstrap {
             done ->
                 log.atLevel(node.routine())
                     .log("{}: founded cluster {} with {}", node, cluster, urls))
-        .thenReturn(new Origin.Known(urls, 0));
+        .thenReturn(new KnownUrls(urls, 0));
   }
 
   /** Enters the cluster of the members that have responded. */
-  private Mono<Origin.Known> enter(List<HelloCall.Reply> admitted) {
+  private Mono<KnownUrls> enter(List<HelloCall.Reply> admitted) {
     MemberRecord self = identity.self();
     for (HelloCall.Reply reply : admitted) {
       List<MemberRecord> founders = reply.hello().getFoundersList();
@@ -456,7 +457,7 @@ public final class Bootstrap {
     return join(admitted, MAX_ID_CHANGES);
   }
 
-  private Mono<Origin.Known> join(List<HelloCall.Reply> members, int idChanges) {
+  private Mono<KnownUrls> join(List<HelloCall.Reply> members, int idChanges) {
     ClusterId cluster = members.get(0).cluster();
     Operation operation =
         Operation.newBuilder()
@@ -504,7 +505,7 @@ public final class Bootstrap {
         .doOnTerminate(() -> waiting.report(awaited));
   }
 
-  private Mono<Origin.Known> joined(HelloCall.Reply contact, ControlResponse response) {
+  private Mono<KnownUrls> joined(HelloCall.Reply contact, ControlResponse response) {
     ClusterId cluster = contact.cluster();
     Map<MemberId, PeerUrls> urls = new TreeMap<>();
     NativeMemberFormat.toMembers(response.getMembers())
@@ -515,6 +516,6 @@ public final class Bootstrap {
         .admit(cluster, StoredGroup.newBuilder().setEnded(contact.hello().getEnded()))
         .doOnSuccess(
             done -> log.atLevel(node.routine()).log("{}: joined cluster {}", node, cluster))
-        .thenReturn(new Origin.Known(urls, response.getTicket().getConfigIndex()));
+        .thenReturn(new KnownUrls(urls, response.getTicket().getConfigIndex()));
   }
 }

@@ -6,10 +6,10 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.RaftwireException;
 import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.internal.config.Addressing;
+import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.internal.proto.EndedClusters;
 import io.raftwire.raft.node.internal.proto.HelloResponse;
-import io.raftwire.raft.node.internal.support.Addressing;
-import io.raftwire.raft.node.internal.support.HostConfig;
 import io.raftwire.raft.storage.identity.Identity;
 import java.util.List;
 import java.util.stream.Stream;
@@ -36,7 +36,7 @@ public final class Fence {
   }
 
   /** Adds a force to the earlier ones of a member, whose lost members may still return. */
-  static EndedClusters after(Identity member, EndedClusters force) {
+  public static EndedClusters after(Identity member, EndedClusters force) {
     EndedClusters earlier = LocalIdentity.stored(member).getEnded();
     return EndedClusters.newBuilder()
         .addAllClusters(union(earlier.getClustersList(), force.getClustersList()))

@@ -11,12 +11,12 @@ import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.apply.Skips;
-import io.raftwire.raft.node.internal.cluster.ClusterMode;
-import io.raftwire.raft.node.internal.cluster.MemberChanges;
-import io.raftwire.raft.node.internal.host.LogWriter;
+import io.raftwire.raft.node.internal.config.NodeContext;
+import io.raftwire.raft.node.internal.interop.ClusterMode;
+import io.raftwire.raft.node.internal.membership.MemberChanges;
 import io.raftwire.raft.node.internal.proto.EndedClusters;
 import io.raftwire.raft.node.internal.proto.StoredGroup;
-import io.raftwire.raft.node.internal.support.NodeContext;
+import io.raftwire.raft.node.internal.runtime.LogWriter;
 import io.raftwire.raft.node.spi.MemberFormat;
 import io.raftwire.raft.storage.DataDirectory;
 import io.raftwire.raft.storage.identity.Identity;
@@ -170,7 +170,7 @@ public final class Recovery {
   }
 
   /** Returns the last members of a log, or throws unless the one to force is among them. */
-  static Members membersToForce(GroupLog log, MemberFormat format, MemberId self) {
+  public static Members membersToForce(GroupLog log, MemberFormat format, MemberId self) {
     Members members = lastMembers(log, format);
     if (!members.all().containsKey(self)) {
       throw new RaftwireException(

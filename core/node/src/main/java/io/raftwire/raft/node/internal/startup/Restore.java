@@ -3,16 +3,16 @@
 package io.raftwire.raft.node.internal.startup;
 
 import io.raftwire.RaftwireException;
-import io.raftwire.internal.DurableFiles;
+import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
-import io.raftwire.raft.node.internal.cluster.NativeMemberFormat;
-import io.raftwire.raft.node.internal.cluster.Origin;
-import io.raftwire.raft.node.internal.host.LogWriter;
-import io.raftwire.raft.node.internal.placement.Catalog;
+import io.raftwire.raft.node.internal.concurrent.Blocking;
+import io.raftwire.raft.node.internal.config.NodeContext;
+import io.raftwire.raft.node.internal.membership.NativeMemberFormat;
+import io.raftwire.raft.node.internal.membership.Origin;
 import io.raftwire.raft.node.internal.proto.StoredGroup;
-import io.raftwire.raft.node.internal.support.Blocking;
-import io.raftwire.raft.node.internal.support.NodeContext;
+import io.raftwire.raft.node.internal.runtime.LogWriter;
+import io.raftwire.raft.storage.DataDirectory;
 import io.raftwire.raft.storage.identity.Identity;
 import io.raftwire.raft.storage.snapshot.BackupFile;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
@@ -68,7 +68,7 @@ public final class Restore {
   }
 
   /** Verifies a group's part of a backup, and returns what its founder stores about it; blocks. */
-  static StoredGroup.Builder describe(Path backup, long group) {
+  public static StoredGroup.Builder describe(Path backup, long group) {
     return read(backup, group).describe();
   }
 
@@ -76,7 +76,7 @@ public final class Restore {
   private static Source read(Path backup, @Nullable Long group) {
     try {
       BackupFile file = BackupFile.open(backup);
-      if (group != null && group == Catalog.GROUP) {
+      if (group != null && group == DataDirectory.CATALOG_GROUP) {
         return new Source(file, null);
       }
       List<BackupFile.Section> found =
@@ -159,7 +159,7 @@ public final class Restore {
   }
 
   /** Returns what the founder stores about its backup. */
-  StoredGroup.Builder describe() {
+  public StoredGroup.Builder describe() {
     Source from = Objects.requireNonNull(source);
     logger.info("{}: founding a new cluster from {}", node.settings(), from.file().path());
     return from.describe();
@@ -194,7 +194,7 @@ public final class Restore {
   }
 
   /** Returns whether the admin tool has placed a backup, or a link to one; blocks. */
-  static boolean isPlaced(Path file) throws IOException {
+  public static boolean isPlaced(Path file) throws IOException {
     // A member that ignored a dangling link would wait for a cluster that nobody restores.
     if (Files.isSymbolicLink(file) && !Files.exists(file)) {
       throw new RaftwireException(
@@ -205,7 +205,7 @@ public final class Restore {
   }
 
   /** Deletes a backup that has taken effect, or the link to it, so that it never does again. */
-  static boolean deletePlaced(Path file) throws IOException {
+  public static boolean deletePlaced(Path file) throws IOException {
     if (Files.deleteIfExists(file)) {
       DurableFiles.syncDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent()));
     }

@@ -7,7 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
-import io.raftwire.raft.node.internal.host.HostMonitor;
+import io.raftwire.raft.node.internal.runtime.HostMonitor;
 import io.raftwire.raftpb.Message;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.internal.TestReplica;
-import io.raftwire.raft.node.internal.support.Request;
+import io.raftwire.raft.node.internal.concurrent.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -5,12 +5,11 @@ package io.raftwire.raft.node.internal.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.GroupRequest;
+import io.raftwire.group.GroupRequest;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord.Kind;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
-import io.raftwire.raft.node.internal.support.Digests;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

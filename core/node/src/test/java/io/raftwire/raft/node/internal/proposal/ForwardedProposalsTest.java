@@ -4,7 +4,7 @@ package io.raftwire.raft.node.internal.proposal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftwire.raft.node.internal.support.MemoryBudget;
+import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
 import io.raftwire.raftpb.Message;
 import java.util.ArrayList;
 import java.util.List;

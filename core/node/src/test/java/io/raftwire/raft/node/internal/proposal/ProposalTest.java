@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.RequestException.Reason;
-import io.raftwire.raft.node.internal.support.Request;
+import io.raftwire.raft.node.internal.concurrent.Request;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
-import io.raftwire.raft.node.internal.state.RaftState;
+import io.raftwire.raft.node.internal.raft.RaftState;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.util.concurrent.TimeUnit;

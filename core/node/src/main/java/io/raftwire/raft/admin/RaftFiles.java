@@ -1,0 +1,568 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.admin;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.ClusterId;
+import io.raftwire.MemberId;
+import io.raftwire.internal.file.DurableFiles;
+import io.raftwire.internal.file.FreeSpace;
+import io.raftwire.raft.ConfChanges;
+import io.raftwire.raft.node.BackupInfo;
+import io.raftwire.raft.node.DurableStateMachine;
+import io.raftwire.raft.node.Member;
+import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.Positions;
+import io.raftwire.raft.node.internal.apply.SessionCommand;
+import io.raftwire.raft.node.internal.apply.Skips;
+import io.raftwire.raft.node.internal.membership.MemberChanges;
+import io.raftwire.raft.node.internal.membership.NativeMemberFormat;
+import io.raftwire.raft.node.internal.startup.Fence;
+import io.raftwire.raft.node.internal.startup.LocalIdentity;
+import io.raftwire.raft.node.internal.startup.Recovery;
+import io.raftwire.raft.node.internal.time.Timestamps;
+import io.raftwire.raft.storage.DataDirectory;
+import io.raftwire.raft.storage.DirectoryReader;
+import io.raftwire.raft.storage.identity.Identity;
+import io.raftwire.raft.storage.identity.IdentityFile;
+import io.raftwire.raft.storage.identity.LockFile;
+import io.raftwire.raft.storage.identity.Owner;
+import io.raftwire.raft.storage.snapshot.BackupFile;
+import io.raftwire.raft.storage.snapshot.Manifest;
+import io.raftwire.raft.storage.snapshot.ManifestReader;
+import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
+import io.raftwire.raft.storage.wal.GroupLog;
+import io.raftwire.raft.storage.wal.WriteAheadLog;
+import io.raftwire.raftpb.ConfChange;
+import io.raftwire.raftpb.ConfChangeType;
+import io.raftwire.raftpb.ConfChangeV2;
+import io.raftwire.raftpb.Entry;
+import io.raftwire.raftpb.EntryType;
+import io.raftwire.raftpb.Snapshot;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Reads and prepares data directories and backups, without a running member. Methods block on the
+ * disk, and fail with an {@link IOException} that names the damaged file and the offset.
+ *
+ * <p>{@link #inspect}, {@link #verify} and {@link #dump} change no file and take no lock, so they
+ * also work beside a running member. The other methods refuse a directory that is in use. Call them
+ * as the member's user, since only their owner can read the files that they create.
+ */
+public final class RaftFiles {
+
+  private static final int MAX_ATTEMPTS = 5;
+  private static final int BATCH_BYTES = 1 << 20;
+  private static final int SEGMENT_BYTES = 1 << 20;
+
+  private RaftFiles() {}
+
+  /** Describes a directory or a backup. Verifies the log, but not the snapshots. */
+  public static Inspection inspect(Path path) throws IOException {
+    return Files.isRegularFile(path)
+        ? describe(BackupFile.open(path))
+        : read(path, reader -> describe(path, reader));
+  }
+
+  /**
+   * Describes a directory or a backup, and verifies all checksums, also those of a pending backup.
+   * The store of a {@link DurableStateMachine} is the application's, and is not verified.
+   */
+  public static Inspection verify(Path path) throws IOException {
+    if (Files.isRegularFile(path)) {
+      BackupInfo.verify(path);
+      return inspect(path);
+    }
+    return read(
+        path,
+        reader -> {
+          for (long group : reader.log().groups()) {
+            SnapshotDirectory snapshots = reader.snapshots(group);
+            snapshots.skips();
+            Set<Long> indexes = new TreeSet<>(snapshots.indexes());
+            indexes.add(
+                reader.log().group(group).snapshot().orElseThrow().getMetadata().getIndex());
+            indexes.remove(0L);
+            for (long index : indexes) {
+              snapshots.header(index);
+              if (snapshots.hasData(index)) {
+                snapshots.verify(index);
+              }
+            }
+          }
+          Inspection found = describe(path, reader);
+          if (found.restorePending()) {
+            BackupInfo.verify(path.resolve(DataDirectory.BACKUP));
+          }
+          return found;
+        });
+  }
+
+  /**
+   * Passes the entries of a directory's log to a consumer, in order, a megabyte at a time. A backup
+   * has no entries, so it yields the files of its snapshots. Beside a running member, this fails if
+   * the member deletes entries before they are read.
+   *
+   * @param groups those to include; empty for all but the hosts' catalog
+   * @param from the first index to include
+   * @param to the last index to include
+   */
+  public static void dump(
+      Path path, Set<Long> groups, long from, long to, Consumer<Inspection.Item> items)
+      throws IOException {
+    if (Files.isRegularFile(path)) {
+      BackupFile backup = BackupFile.open(path);
+      List<Long> selected =
+          select(groups, backup.sections().stream().map(BackupFile.Section::group).toList());
+      for (BackupFile.Section section : backup.sections()) {
+        if (selected.contains(section.group())
+            && from <= section.index()
+            && section.index() <= to) {
+          dumpFiles(backup, section, items);
+        }
+      }
+      return;
+    }
+    WriteAheadLog wal = read(path, DirectoryReader::log);
+    for (long group : select(groups, wal.groups())) {
+      GroupLog log = wal.group(group);
+      long commit = log.hardState().getCommit();
+      forEach(
+          log, from, to, entry -> toItems(group, entry, entry.getIndex() <= commit).forEach(items));
+    }
+  }
+
+  private static void dumpFiles(
+      BackupFile backup, BackupFile.Section section, Consumer<Inspection.Item> items)
+      throws IOException {
+    try (ManifestReader files = backup.manifest(section)) {
+      for (Manifest.Item file; (file = files.next()) != null; ) {
+        String detail = file.path() + (file.size() < 0 ? "/" : ", " + file.size() + " bytes");
+        items.accept(
+            new Inspection.Item(
+                section.group(),
+                section.index(),
+                section.term(),
+                true,
+                "file",
+                detail,
+                ByteString.EMPTY));
+      }
+    }
+  }
+
+  private static Inspection.StoredReplica requireMember(Path directory, Inspection found)
+      throws IOException {
+    return found
+        .membership()
+        .orElseThrow(
+            () ->
+                new IOException(
+                    directory + " belongs to no cluster (expected: the directory of a member)"));
+  }
+
+  /**
+   * Verifies a backup and places it durably in a directory, which is created if necessary. At its
+   * next start, the node or host founds a new cluster from it. Do this for one member; the others
+   * join with empty directories.
+   *
+   * <p>The backup waits in the file {@code raft.backup} until then. <b>If the backup is larger than
+   * a quarter of the free space, that file is a symbolic link to it,</b> and the backup must stay
+   * at its path, readable for the member, until the member is ready. The member waits while another
+   * initial member belongs to a cluster. Unlike a {@linkplain #forceNewCluster force}, a restore
+   * stops no former member.
+   *
+   * @throws IOException also if the directory belongs to a cluster already. After a failure, no
+   *     part of the backup remains.
+   */
+  public static BackupInfo restore(Path backup, Path directory) throws IOException {
+    if (!Files.isRegularFile(backup)) {
+      throw new IOException(
+          "backup: " + backup + " (expected: an existing file, and then the directory)");
+    } else if (Files.exists(directory) && !Files.isDirectory(directory)) {
+      throw new IOException("directory: " + directory + " (expected: a directory, not a file)");
+    }
+    // A link would otherwise replace the only copy of the backup.
+    Path placed = directory.resolve(DataDirectory.BACKUP);
+    if (Files.isRegularFile(placed, LinkOption.NOFOLLOW_LINKS)
+        && Files.isSameFile(backup, placed)) {
+      throw new IOException(
+          "backup: " + backup + " (expected: another file; this one is in place)");
+    }
+    BackupInfo snapshots = BackupInfo.verify(backup);
+    DurableFiles.createDirectories(directory);
+    LockFile lock = LockFile.acquire(directory);
+    try (lock) {
+      WriteAheadLog log = new DirectoryReader(directory).log();
+      for (long group : log.groups()) {
+        Identity identity = Objects.requireNonNull(log.identity(group));
+        if (identity.isAdmitted()) {
+          throw new IOException(
+              "%s belongs to cluster %s (expected: an empty directory)"
+                  .formatted(directory, identity.cluster()));
+        }
+      }
+      Path temporary = directory.resolve(DataDirectory.BACKUP + ".tmp");
+      Files.deleteIfExists(temporary);
+      try {
+        copyOrLink(backup, temporary);
+        DurableFiles.rename(temporary, placed);
+      } finally {
+        Files.deleteIfExists(temporary);
+      }
+    }
+    return snapshots;
+  }
+
+  // The groups of all hosts may exceed one volume, on which a copy would take the replicas' space.
+  private static void copyOrLink(Path backup, Path target) throws IOException {
+    FreeSpace.Measurement volume = FreeSpace.measure(Objects.requireNonNull(target.getParent()));
+    if (volume.totalBytes() > 0 && Files.size(backup) > volume.freeBytes() / 4) {
+      Files.createSymbolicLink(target, backup.toRealPath());
+      return;
+    }
+    try (FileChannel copy =
+        DurableFiles.open(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+      Files.copy(backup, Channels.newOutputStream(copy));
+      copy.force(true);
+    }
+    BackupInfo.verify(target);
+  }
+
+  /**
+   * Gives a stopped member's directory a new cluster id. At its next start, the node or host
+   * becomes the only member of that cluster. Writes that only the other members have stored are
+   * lost. The call cannot be undone.
+   *
+   * <p>The new cluster keeps contacting the former members. Each one that learns of the force
+   * terminates, keeps its data, and does not start again. <b>That also holds if the directory is a
+   * copy, and its cluster is running.</b> To run a copy beside its cluster, use {@link #forceCopy}.
+   * Former members that are partitioned from the new cluster may go on acknowledging writes, which
+   * the new cluster never receives.
+   *
+   * @param ended the cluster to which the directory belongs, see {@link Inspection#membership}. A
+   *     repeated call therefore fails.
+   * @return the id of the new cluster
+   * @throws IOException also if the directory is damaged, or belongs to another cluster
+   */
+  public static ClusterId forceNewCluster(Path directory, ClusterId ended) throws IOException {
+    return forceNewCluster(directory, ended, new SecureRandom());
+  }
+
+  /**
+   * Like {@link #forceNewCluster(Path, ClusterId)}, with the source of the new id, for a
+   * simulation.
+   */
+  public static ClusterId forceNewCluster(Path directory, ClusterId ended, RandomGenerator random)
+      throws IOException {
+    return force(directory, ended, random, false);
+  }
+
+  /**
+   * Like {@link #forceNewCluster(Path, ClusterId)}, for a copy of a stopped member's directory. It
+   * ends no cluster, so the copy can run at a spare URL beside the original one. Like a restored
+   * member, it waits while another initial member belongs to a cluster.
+   *
+   * <p><b>Never start a copy without this call.</b> It has forgotten its votes and its later
+   * writes, and could make its cluster lose acknowledged commands.
+   */
+  public static ClusterId forceCopy(Path directory, ClusterId former) throws IOException {
+    return force(directory, former, new SecureRandom(), true);
+  }
+
+  private static ClusterId force(
+      Path directory, ClusterId ended, RandomGenerator random, boolean isCopy) throws IOException {
+    Objects.requireNonNull(ended, "ended");
+    requireDataDirectory(directory);
+    LockFile lock = LockFile.acquire(directory);
+    try (lock) {
+      Inspection.StoredReplica replica = requireMember(directory, verify(directory));
+      if (!replica.cluster().equals(ended)) {
+        throw new IOException(
+            "%s belongs to cluster %s (expected: %s, the one to end)"
+                .formatted(directory, replica.cluster(), ended));
+      }
+      ClusterId next = ClusterId.of(random.nextLong(1, Long.MAX_VALUE));
+      DataDirectory data = DataDirectory.open(directory, () -> {}, SEGMENT_BYTES, 0);
+      try {
+        GroupLog log = data.log().group(replica.group());
+        if (isCopy) {
+          Recovery.markCopy(log, next);
+        } else {
+          Recovery.markForced(log, next, Fence.of(ended, replica.members(), List.of()));
+        }
+      } finally {
+        data.close(true);
+      }
+      return next;
+    }
+  }
+
+  /**
+   * Makes a stopped member skip the command at which its state machine has failed. Call it for each
+   * member that has failed there, and <b>only if no member has applied the command</b>, because the
+   * members would then differ, and those that differ from the leader would terminate. A repeated
+   * call changes nothing.
+   *
+   * <p>The command counts as rejected: a retry with its request id fails with a {@link
+   * io.raftwire.raft.client.CommandRejectedException} that names the position. A member that was
+   * left out stops at the command again. One that lacks the entry receives a snapshot from after
+   * it.
+   *
+   * @param group as in the member's error; 0 for a node
+   * @param position as in the member's error
+   * @throws IOException also unless this member's state machine has failed at that command, and has
+   *     not passed it since
+   */
+  public static void skipCommand(Path directory, long group, long position) throws IOException {
+    requireDataDirectory(directory);
+    DataDirectory data = DataDirectory.open(directory, SEGMENT_BYTES, 0);
+    try {
+      select(Set.of(group), data.log().groups());
+      Skips skips = new Skips(data.snapshots(group));
+      Snapshot snapshot = data.log().group(group).snapshot().orElseThrow();
+      long covered = Positions.of(snapshot.getMetadata().getIndex());
+      if (skips.contains(position) && position != skips.failedPosition()) {
+        return;
+      } else if (position <= covered) {
+        throw new IOException(
+            "position: %d (expected: after %d, where the snapshot in %s ends)"
+                .formatted(position, covered, directory));
+      } else if (skips.failedPosition() <= covered) {
+        throw new IOException(
+            "the state machine of group %d in %s has failed at no command; start this member, and skip the command if it then fails"
+                .formatted(group, directory));
+      } else if (position != skips.failedPosition()) {
+        throw new IOException(
+            "position: %d (expected: %d, at which the state machine of group %d in %s has failed)"
+                .formatted(position, skips.failedPosition(), group, directory));
+      }
+      skips.skipFailed();
+    } finally {
+      data.close(true);
+    }
+  }
+
+  private interface Reading<T> {
+    T from(DirectoryReader reader) throws IOException;
+  }
+
+  // A running member's write or deletion looks like damage, but not twice at the same place.
+  private static <T> T read(Path directory, Reading<T> reading) throws IOException {
+    requireDataDirectory(directory);
+    String earlier = null;
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return reading.from(new DirectoryReader(directory));
+      } catch (IOException e) {
+        if (attempt == MAX_ATTEMPTS || e.toString().equals(earlier)) {
+          throw e;
+        }
+        earlier = e.toString();
+      }
+    }
+  }
+
+  private static void requireDataDirectory(Path directory) throws IOException {
+    if (DurableFiles.attributes(directory) == null) {
+      throw new IOException(directory + " does not exist");
+    }
+    if (!Files.isDirectory(directory)
+        || DurableFiles.list(directory).stream()
+            .map(DurableFiles::name)
+            .noneMatch(
+                name ->
+                    name.startsWith("raft.") || name.equals("log") || name.equals("snapshots"))) {
+      throw new IOException(
+          "%s is not a data directory (expected: one with the file %s)"
+              .formatted(directory, IdentityFile.NAME));
+    }
+  }
+
+  private static List<Long> select(Set<Long> wanted, List<Long> found) throws IOException {
+    Set<Long> missing = new TreeSet<>(wanted);
+    found.forEach(missing::remove);
+    if (!missing.isEmpty()) {
+      throw new IOException("groups: " + missing + " (expected: stored ones)");
+    }
+    return found.stream()
+        .filter(
+            group ->
+                wanted.isEmpty() ? group != DataDirectory.CATALOG_GROUP : wanted.contains(group))
+        .toList();
+  }
+
+  private static Inspection describe(BackupFile backup) {
+    List<Inspection.StoredReplica> groups =
+        backup.sections().stream()
+            .map(
+                one ->
+                    new Inspection.StoredReplica(
+                        one.group(),
+                        ClusterId.of(0),
+                        MemberId.of(0),
+                        one.term(),
+                        one.index() + 1,
+                        one.index(),
+                        one.index(),
+                        one.term(),
+                        List.of(one.index()),
+                        Members.NONE))
+            .toList();
+    return new Inspection(
+        Inspection.Kind.BACKUP, Optional.empty(), Optional.empty(), groups, false, false);
+  }
+
+  private static Inspection describe(Path directory, DirectoryReader reader) throws IOException {
+    List<Inspection.StoredReplica> groups = new ArrayList<>();
+    for (long group : reader.log().groups()) {
+      GroupLog log = reader.log().group(group);
+      Identity identity = Objects.requireNonNull(log.identity());
+      groups.add(
+          new Inspection.StoredReplica(
+              group,
+              identity.cluster(),
+              identity.member(),
+              log.hardState().getTerm(),
+              log.firstIndex(),
+              log.hardState().getCommit(),
+              log.lastIndex(),
+              log.term(log.lastIndex()),
+              reader.snapshots(group).indexes(),
+              members(log)));
+    }
+    Optional<Owner> owner = Optional.ofNullable(reader.owner());
+    return new Inspection(
+        owner
+            .map(one -> one.kind() == Owner.Kind.NODE ? Inspection.Kind.NODE : Inspection.Kind.HOST)
+            .orElse(Inspection.Kind.UNUSED),
+        // A node's id can change until it is admitted.
+        owner.map(
+            one ->
+                one.kind() == Owner.Kind.NODE && !groups.isEmpty()
+                    ? groups.get(0).member()
+                    : one.id()),
+        groups.stream().filter(one -> one.group() == DataDirectory.CATALOG_GROUP).findAny(),
+        groups.stream().filter(one -> one.group() != DataDirectory.CATALOG_GROUP).toList(),
+        Files.exists(directory.resolve(DataDirectory.BACKUP), LinkOption.NOFOLLOW_LINKS),
+        reader.log().groups().stream()
+            .anyMatch(
+                group ->
+                    LocalIdentity.stored(Objects.requireNonNull(reader.log().identity(group)))
+                        .getForcing()));
+  }
+
+  private static Members members(GroupLog log) throws IOException {
+    try {
+      return orElse(() -> Recovery.lastMembers(log, NativeMemberFormat.INSTANCE), Members.NONE);
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
+  }
+
+  // The log keeps malformed changes, and etcd has a format of its own.
+  private static <T> T orElse(Supplier<T> decoded, T otherwise) {
+    try {
+      return decoded.get();
+    } catch (IllegalArgumentException e) {
+      return otherwise;
+    }
+  }
+
+  private static void forEach(GroupLog log, long from, long to, Consumer<Entry> action)
+      throws IOException {
+    long last = Math.min(to, log.lastIndex());
+    try {
+      for (long next = Math.max(from, log.firstIndex()); next <= last; ) {
+        List<Entry> entries = log.entries(next, last + 1, BATCH_BYTES);
+        entries.forEach(action);
+        next += entries.size();
+      }
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
+  }
+
+  /** Returns an item for each command of an entry, or else one for the entry. */
+  private static List<Inspection.Item> toItems(long group, Entry entry, boolean committed) {
+    String type = entry.getData().isEmpty() ? "empty" : "unknown";
+    String detail = "";
+    ByteString data = entry.getData();
+    List<Inspection.Item> items = new ArrayList<>();
+    if (entry.getType() != EntryType.EntryNormal) {
+      type = "configuration";
+      detail = orElse(() -> describeChange(entry), "not in Raftwire's format");
+      data = ByteString.EMPTY;
+    } else if (Timestamps.isAlone(data)) {
+      type = Timestamps.isReset(data) ? "time reset" : "deadline";
+      detail = Instant.ofEpochMilli(Timestamps.read(data)).toString();
+      data = ByteString.EMPTY;
+    } else {
+      List<SessionCommand> commands = SessionCommand.decode(Timestamps.remove(data));
+      long position = Positions.of(entry.getIndex()) - commands.size();
+      for (SessionCommand command : commands) {
+        String about = describe(command, ++position);
+        items.add(
+            new Inspection.Item(
+                group,
+                entry.getIndex(),
+                entry.getTerm(),
+                committed,
+                "command",
+                about,
+                command.command()));
+      }
+    }
+    return items.isEmpty()
+        ? List.of(
+            new Inspection.Item(
+                group, entry.getIndex(), entry.getTerm(), committed, type, detail, data))
+        : items;
+  }
+
+  private static String describe(SessionCommand command, long position) {
+    String id = command.requestId().toStringUtf8();
+    return "position %d, session %x, sequence %d%s"
+        .formatted(
+            position,
+            command.session(),
+            command.sequence(),
+            id.isEmpty() ? "" : ", request id " + id);
+  }
+
+  private static String describeChange(Entry entry) {
+    ConfChangeV2 joint = ConfChanges.decode(entry);
+    if (ConfChanges.toV1(joint) == null) {
+      return joint.getChangesList().stream()
+          .map(one -> describe(one.getType(), one.getNodeId()))
+          .reduce(
+              joint.getChangesCount() == 0 ? "LeaveJoint" : "EnterJoint", (a, b) -> a + " " + b);
+    }
+    ConfChange change = MemberChanges.decode(entry);
+    Member member = NativeMemberFormat.INSTANCE.read(change, Members.NONE);
+    return describe(change.getType(), change.getNodeId())
+        + (member == null ? "" : " " + member.urls());
+  }
+
+  private static String describe(ConfChangeType type, long member) {
+    return type.name().replace("ConfChange", "") + " " + MemberId.of(member);
+  }
+}

@@ -1,0 +1,57 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.host.internal.placement;
+
+import java.time.Duration;
+
+/**
+ * A host's recent failures, like the liveness of a store in CockroachDB's store pool.
+ *
+ * <p>For example, a host is down for 5 s and then runs for 3 s, again and again. Its down times add
+ * up, so it is dead after two rounds if the timeout is 10 s. While it runs, it is suspect.
+ *
+ * @param downTime the sum of its down times since it last ran steadily
+ * @param failures the number of these down times
+ * @param upTime for how long it has run since the last one
+ */
+public record HostHistory(Duration downTime, int failures, Duration upTime) {
+
+  /** The history of a host that runs steadily. */
+  public static final HostHistory STEADY = new HostHistory(Duration.ZERO, 0, Duration.ZERO);
+
+  /** Returns the history after the host was down for a further time. */
+  public HostHistory down(Duration time) {
+    boolean fails = failures == 0 || !upTime.isZero();
+    return new HostHistory(downTime.plus(time), fails ? failures + 1 : failures, Duration.ZERO);
+  }
+
+  /**
+   * Returns the history after it has run for a further time. A host has run steadily once it has
+   * been up for as long as it was down, but at least for the given time. Twice the timeout always
+   * suffices.
+   */
+  public HostHistory up(Duration time, Duration minSteady, Duration timeout) {
+    Duration total = upTime.plus(time);
+    boolean steady =
+        total.compareTo(timeout.multipliedBy(2)) >= 0
+            || (total.compareTo(minSteady) >= 0 && total.compareTo(downTime) >= 0);
+    if (failures == 0 || steady) {
+      return STEADY;
+    }
+    // After one long outage, the groups may lack a zone, and a restart must not count as a death.
+    Duration half = timeout.dividedBy(2);
+    boolean forgiven = failures == 1 && total.compareTo(minSteady) >= 0;
+    return new HostHistory(
+        forgiven && downTime.compareTo(half) > 0 ? half : downTime, failures, total);
+  }
+
+  /** Returns whether the host counts as dead while it is down. */
+  public boolean isDead(Duration timeout) {
+    return downTime.compareTo(timeout) >= 0;
+  }
+
+  /** Returns whether the host is suspect while it runs. One restart does not make it so. */
+  public boolean isSuspect(Duration timeout) {
+    return failures > 1 || isDead(timeout);
+  }
+}

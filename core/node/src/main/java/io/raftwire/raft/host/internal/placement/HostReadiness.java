@@ -1,0 +1,94 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.host.internal.placement;
+
+import io.raftwire.MemberId;
+import io.raftwire.raft.admin.GroupHealth;
+import io.raftwire.raft.node.NodeStatus.Condition;
+import io.raftwire.raft.node.internal.proto.GroupRecord;
+import java.util.Optional;
+
+/**
+ * Decides whether a host is ready, as pure functions. After its start, a host awaits each place
+ * that the catalog has for it. Places that it gets later, and failures of single groups, do not
+ * concern its readiness.
+ *
+ * @param phase how far the host is
+ * @param shortOfSpace whether its volume is short of space
+ * @param hung whether its write-ahead log hangs
+ * @param awaited a group whose place holds the host back
+ * @param catalog the condition of its replica of the catalog
+ * @param serves whether any of its replicas is ready, including that of the catalog
+ */
+public record HostReadiness(
+    Phase phase,
+    boolean shortOfSpace,
+    boolean hung,
+    Optional<Long> awaited,
+    Condition catalog,
+    boolean serves) {
+
+  /** The phases of a host, in order. */
+  public enum Phase {
+    STARTING,
+    /** It has yet to vote in the catalog, or to catch up with it. */
+    CATCHING_UP,
+    RESTORING,
+    RUNNING,
+    STOPPING
+  }
+
+  /** What a group means for a host that awaits it. */
+  public enum Place {
+    /** The replica votes and has caught up, or the group no longer needs this host. */
+    TAKEN,
+    /** The group runs without this host's replica, so it may not survive the next host's stop. */
+    AWAITED,
+    /** The group has stopped, and the replica is one of its voters. */
+    EXCUSED,
+    /**
+     * The group has stopped before the replica could vote. The host awaits it again once the group
+     * runs, because the loss of the next host's directory would then stop the group for good.
+     */
+    DEFERRED
+  }
+
+  /** Returns whether a group has a ready voter on a host, or needs none there. */
+  public static boolean isTaken(GroupRecord group, MemberId host, boolean replicaReady) {
+    // A leaving replica counts too. If it replaces a lost one, the group still lacks that voter.
+    return GroupRecords.isOn(group, host)
+        ? replicaReady && !group.getJoiningList().contains(GroupRecords.wantedOn(group, host))
+        : !group.getSuccessorsList().contains(host.value());
+  }
+
+  /** Returns what a group means for a host, given whether the replica there is ready. */
+  public static Place place(
+      GroupRecord group, GroupHealth health, MemberId host, boolean replicaReady) {
+    if (isTaken(group, host, replicaReady)) {
+      return Place.TAKEN;
+    } else if (health != GroupHealth.STOPPED) {
+      return Place.AWAITED;
+    }
+    return group.getVotersList().contains(GroupRecords.wantedOn(group, host))
+        ? Place.EXCUSED
+        : Place.DEFERRED;
+  }
+
+  /** Returns "ready", or else the reason why the host is not. */
+  public String condition() {
+    if (phase == Phase.STARTING || phase == Phase.STOPPING) {
+      return phase == Phase.STARTING ? "starting" : "stopping";
+    } else if (shortOfSpace) {
+      return Condition.NO_DISK_SPACE.label();
+    } else if (hung) {
+      return "the write-ahead log hangs";
+    } else if (phase == Phase.CATCHING_UP || !serves) {
+      return "catalog: " + (catalog == Condition.READY ? "catching up" : catalog.label());
+    } else if (phase == Phase.RESTORING) {
+      return "restoring a backup";
+    }
+    return awaited
+        .map(group -> "the replica of group " + group + " is missing or not ready")
+        .orElse(Condition.READY.label());
+  }
+}

@@ -1,0 +1,81 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node.internal.concurrent;
+
+import io.raftwire.internal.Wakeups;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * Runs the application's codecs and authorizer on requests, off the event loops. One task of the
+ * pool serves many requests. A request that is cancelled leaves the queue, so the queue holds only
+ * what a port has charged to its budget. Thread-safe.
+ */
+public final class CodecQueue {
+
+  private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  private final LongSupplier clock;
+  private final SerialExecutor executor;
+  // Guarded by this.
+  private final Set<Runnable> waiting = new LinkedHashSet<>();
+
+  /** Creates a queue, given a clock in nanoseconds and the handler of a subscriber's exception. */
+  public CodecQueue(Executor pool, LongSupplier clock, Consumer<Throwable> onError) {
+    this.clock = clock;
+    this.executor = new SerialExecutor(pool, () -> Wakeups.batch(this::runSlice), onError);
+  }
+
+  /** Returns the result of some work, like {@link Blocking#call}. */
+  public <T> Mono<T> call(Callable<T> work) {
+    return Mono.create(
+        sink -> {
+          Runnable task = () -> Blocking.run(work, sink);
+          synchronized (this) {
+            waiting.add(task);
+          }
+          sink.onCancel(() -> remove(task));
+          executor.wake();
+        });
+  }
+
+  private synchronized void remove(Runnable task) {
+    waiting.remove(task);
+  }
+
+  private synchronized @Nullable Runnable poll() {
+    Iterator<Runnable> tasks = waiting.iterator();
+    if (!tasks.hasNext()) {
+      return null;
+    }
+    Runnable first = tasks.next();
+    tasks.remove();
+    return first;
+  }
+
+  private void runSlice() {
+    long end = clock.getAsLong() + SLICE_NANOS;
+    boolean drained = false;
+    try {
+      while (!drained && clock.getAsLong() - end < 0) {
+        Runnable next = poll();
+        drained = next == null;
+        if (next != null) {
+          next.run();
+        }
+      }
+    } finally {
+      if (!drained) {
+        executor.wake();
+      }
+    }
+  }
+}

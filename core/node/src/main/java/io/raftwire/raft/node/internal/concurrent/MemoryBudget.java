@@ -1,0 +1,92 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node.internal.concurrent;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
+
+/**
+ * The bytes that a host's groups may hold for one purpose; nothing is allocated. Each group has a
+ * right to an equal part of one half, so groups that are stuck cannot crowd it out. Beyond that, it
+ * may hold as much as is still free of the other half (the dynamic threshold of Choudhury and
+ * Hahne). Thread-safe; concurrent callers may exceed a limit by one item each.
+ */
+public final class MemoryBudget {
+
+  private final long maxBytes;
+  private final long groupBytes;
+  private final IntSupplier groups;
+  private final AtomicLong used = new AtomicLong();
+
+  /** Creates a budget. If one group may take all of it, no other limit applies. */
+  public MemoryBudget(long maxBytes, long groupBytes, IntSupplier groups) {
+    this.groups = groups;
+    this.maxBytes = maxBytes;
+    this.groupBytes = groupBytes;
+  }
+
+  public long maxBytes() {
+    return maxBytes;
+  }
+
+  public long usedBytes() {
+    return used.get();
+  }
+
+  public Share share() {
+    return new Share();
+  }
+
+  /** What one group holds. */
+  public final class Share {
+
+    // Guarded by this.
+    private long held;
+    private boolean closed;
+
+    /** Returns how much this group may hold at present. */
+    public long limit() {
+      if (groupBytes >= maxBytes) {
+        return maxBytes;
+      }
+      long total = used.get();
+      long half = maxBytes / 2;
+      long part = Math.max(1, half / Math.max(1, groups.getAsInt()));
+      return total >= maxBytes ? 0 : Math.min(groupBytes, Math.max(part, half - total));
+    }
+
+    public synchronized long held() {
+      return held;
+    }
+
+    public synchronized boolean isFull() {
+      return held > limit();
+    }
+
+    /** Adds an item within the limit. A group's only item may be larger. */
+    public synchronized boolean tryAdd(long bytes) {
+      boolean fits = held == 0 ? limit() > 0 : held + bytes <= limit();
+      if (fits) {
+        add(bytes);
+      }
+      return fits;
+    }
+
+    public synchronized void add(long bytes) {
+      if (!closed) {
+        held += bytes;
+        used.addAndGet(bytes);
+      }
+    }
+
+    public void release(long bytes) {
+      add(-bytes);
+    }
+
+    /** Returns everything to the host, since a stopped group abandons its work. */
+    public synchronized void close() {
+      release(held);
+      closed = true;
+    }
+  }
+}

@@ -1,0 +1,59 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node.internal.log;
+
+import io.raftwire.raft.CompactedException;
+import io.raftwire.raft.node.internal.concurrent.Request;
+import io.raftwire.raft.node.internal.config.NodeContext;
+import io.raftwire.raft.node.spi.Environment;
+import io.raftwire.raft.node.spi.LogAccess;
+import io.raftwire.raft.storage.wal.GroupLog;
+import io.raftwire.raftpb.Entry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The pending calls of {@link LogAccess#read}. Accessed on the Raft thread. */
+public final class LogReads {
+
+  private record Read(Request<List<Entry>> request, long from, long maxBytes) {}
+
+  private final NodeContext node;
+  private final GroupLog log;
+  private final Consumer<Throwable> onFailure;
+  private final List<Read> waiting = new ArrayList<>();
+
+  public LogReads(NodeContext node, GroupLog log, Consumer<Throwable> onFailure) {
+    this.node = node;
+    this.log = log;
+    this.onFailure = onFailure;
+  }
+
+  public void add(Request<List<Entry>> request, long from, long maxBytes) {
+    waiting.add(new Read(request, Math.max(1, from), maxBytes));
+  }
+
+  public void serve(long committedIndex) {
+    if (waiting.isEmpty()) {
+      return;
+    }
+    waiting.removeIf(
+        read -> {
+          boolean available = read.from() <= committedIndex;
+          if (available) {
+            node.scheduler(Environment.Pool.IO).schedule(() -> read(read, committedIndex));
+          }
+          return available || read.request().isDone();
+        });
+  }
+
+  private void read(Read read, long committedIndex) {
+    try {
+      read.request().complete(log.entries(read.from(), committedIndex + 1, read.maxBytes()));
+    } catch (CompactedException e) {
+      read.request().fail(e);
+    } catch (RuntimeException e) {
+      onFailure.accept(e);
+    }
+  }
+}

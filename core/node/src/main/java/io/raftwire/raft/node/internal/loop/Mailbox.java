@@ -1,0 +1,622 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node.internal.loop;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.MemberId;
+import io.raftwire.MemberRemovedException;
+import io.raftwire.PeerUrls;
+import io.raftwire.SendOutcome;
+import io.raftwire.raft.PeerProgress;
+import io.raftwire.raft.RaftRole;
+import io.raftwire.raft.client.ReadConsistency;
+import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.node.Member;
+import io.raftwire.raft.node.Members;
+import io.raftwire.raft.node.NodeStatus;
+import io.raftwire.raft.node.Positions;
+import io.raftwire.raft.node.SnapshotInfo;
+import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
+import io.raftwire.raft.node.internal.concurrent.Request;
+import io.raftwire.raft.node.internal.concurrent.Termination;
+import io.raftwire.raft.node.internal.config.NodeContext;
+import io.raftwire.raft.node.internal.proposal.Proposal;
+import io.raftwire.raft.node.internal.proposal.Proposer;
+import io.raftwire.raft.node.internal.proto.ClusterView;
+import io.raftwire.raft.node.internal.proto.ControlResponse;
+import io.raftwire.raft.node.internal.proto.Operation;
+import io.raftwire.raft.node.internal.proto.OutcomeRecord;
+import io.raftwire.raft.node.internal.raft.Peers;
+import io.raftwire.raft.node.internal.runtime.HostedGroup;
+import io.raftwire.raft.node.internal.runtime.RaftWorker;
+import io.raftwire.raft.node.internal.runtime.RunningGroups;
+import io.raftwire.raft.node.internal.runtime.Ticker;
+import io.raftwire.raft.node.internal.transport.ReplicaEndpoint;
+import io.raftwire.raft.node.spi.Environment;
+import io.raftwire.raft.node.spi.LogAccess;
+import io.raftwire.raftpb.ConfChange;
+import io.raftwire.raftpb.Entry;
+import io.raftwire.raftpb.Message;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+
+/**
+ * The entrance to the {@link ReadyLoop}: passes ticks, received messages and requests to it on the
+ * Raft thread, and publishes its status. Methods may be called from any thread.
+ */
+public final class Mailbox
+    implements ReplicaEndpoint.Receiver, Proposer, LogAccess, HostedGroup, Ticker.Target {
+
+  /** What a request does on the Raft thread. */
+  private interface Action<T> {
+    void run(ReadyLoop loop, Request<T> request);
+  }
+
+  // A subscriber misses a status only if more than these are waiting for the results thread.
+  private static final int QUEUED_STATUSES = 32;
+
+  private final NodeContext node;
+  private final RaftWorker worker;
+  private final RunningGroups groups;
+  private final Consumer<Throwable> onFailure;
+  private final LongSupplier appliedPosition;
+  private final RaftWorker.GroupExecutor executor;
+  private final Requests requests;
+
+  private final Sinks.Many<NodeStatus> statuses = Sinks.many().replay().latest();
+  private volatile NodeStatus status;
+  private volatile @Nullable ReadyLoop loop;
+  private volatile @Nullable Termination termination;
+  // The requests that wait for the loop; null unless the replica is waiting for its admission.
+  private volatile @Nullable Map<Request<?>, Consumer<ReadyLoop>> held;
+  // Releases the loop's part of the host. It is a separate field because a failure clears the loop.
+  private Runnable leaveHost = () -> {};
+
+  public Mailbox(
+      NodeContext node,
+      RaftWorker worker,
+      RunningGroups groups,
+      MemoryBudget requestBytes,
+      Executor results,
+      LongSupplier appliedPosition,
+      Consumer<Throwable> onFailure) {
+    this.worker = worker;
+    this.groups = groups;
+    this.node = node;
+    this.appliedPosition = appliedPosition;
+    this.onFailure = onFailure;
+    this.executor = worker.new GroupExecutor(this::afterBurst, this::failed);
+
+    this.requests = new Requests(node, requestBytes, results);
+    this.status =
+        new NodeStatus(
+            RaftRole.FOLLOWER,
+            Optional.empty(),
+            0,
+            0,
+            0,
+            NodeStatus.Condition.NO_LEADER,
+            false,
+            Members.NONE);
+    statuses.tryEmitNext(status);
+  }
+
+  /** Lets requests wait for the loop, as they would for a leader. Called before {@link #start}. */
+  public void holdRequests() {
+    held = new LinkedHashMap<>();
+    // The memory budget is divided by the number of groups.
+    groups.add(node.group(), this);
+  }
+
+  /** Creates the loop and starts its timer. */
+  public Mono<Void> start(ReplicaParts parts) {
+    return Mono.<Void>fromRunnable(
+            () -> {
+              ReadyLoop created =
+                  new ReadyLoop(
+                      node,
+                      worker,
+                      groups,
+                      parts,
+                      task -> execute(running -> task.run()),
+                      this::publish,
+                      requests,
+                      this);
+              loop = created;
+              leaveHost = created::leaveHost;
+              worker.ticker.add(this);
+              groups.add(node.group(), this);
+              execute(this::releaseRequests);
+            })
+        .subscribeOn(node.scheduler(Environment.Pool.RAFT));
+  }
+
+  private void releaseRequests(ReadyLoop running) {
+    Map<Request<?>, Consumer<ReadyLoop>> waiting = held;
+    held = null;
+    if (waiting != null) {
+      waiting.forEach(
+          (request, action) -> {
+            if (!request.isDone()) {
+              action.accept(running);
+            }
+          });
+    }
+  }
+
+  @Override
+  public void tick() {
+    executor.runNow(
+        () -> {
+          ReadyLoop running = loop;
+          if (running != null) {
+            running.tick();
+          } else if (held != null) {
+            requests.expire(false, 0);
+            held.keySet().removeIf(Request::isDone);
+            if (held.isEmpty()) {
+
+              worker.ticker.remove(this);
+            }
+          }
+        });
+  }
+
+  @Override
+  public void check(boolean sweep) {
+    executor.runNow(() -> ifRunning(running -> running.checkSleep(sweep)));
+  }
+
+  /** Wakes the group and runs a task, unless the loop is not running. */
+  private void execute(Consumer<ReadyLoop> task) {
+    executor.execute(
+        () -> {
+          ifRunning(ReadyLoop::wake);
+          ifRunning(task);
+        });
+  }
+
+  /** Like {@link #execute}, for a task that leaves nothing pending and so lets the group sleep. */
+  private void inspect(Consumer<ReadyLoop> task) {
+    executor.execute(() -> ifRunning(task));
+  }
+
+  private void ifRunning(Consumer<ReadyLoop> task) {
+    ReadyLoop running = loop;
+    if (running != null) {
+      task.accept(running);
+    }
+  }
+
+  /** Returns a caller's request, with the request timeout and subject to the memory budget. */
+  private <T> Mono<T> request(int commandBytes, Action<T> action) {
+    return Mono.create(
+        sink -> submit(requests.admit(Request.Receiver.of(sink), commandBytes), true, action));
+  }
+
+  /** Like {@link #request}, for one without effects, which is forgotten when it is cancelled. */
+  private <T> Mono<T> query(Action<T> action) {
+    return query(false, () -> null, action);
+  }
+
+  private <T> Mono<T> query(
+      boolean direct, Supplier<? extends @Nullable T> query, Action<T> action) {
+    return Mono.create(
+        sink -> {
+          Request<T> request = requests.admit(new Request.SinkReceiver<>(sink, direct), 0);
+          if (request != null) {
+            sink.onCancel(request.withQuery(query)::abandon);
+            submit(request, true, action);
+          }
+        });
+  }
+
+  /** Returns a caller's request that has no timeout, and is forgotten when it is cancelled. */
+  private <T> Mono<T> untimedRequest(Action<T> action) {
+    return cancellable(true, action);
+  }
+
+  /** Returns a request of the node itself, which signals on the Raft thread. */
+  private <T> Mono<T> internalRequest(Action<T> action) {
+    return cancellable(false, action);
+  }
+
+  private <T> Mono<T> cancellable(boolean forCaller, Action<T> action) {
+    return Mono.create(
+        sink -> {
+          Request<T> request =
+              forCaller ? requests.unbounded(Request.Receiver.of(sink)) : requests.internal(sink);
+          sink.onCancel(request::abandon);
+          submit(request, !forCaller, action);
+        });
+  }
+
+  private <T> void submit(@Nullable Request<T> request, boolean withTimeout, Action<T> action) {
+    if (request == null) {
+      return;
+    }
+    executor.execute(
+        () -> {
+          ReadyLoop running = loop;
+          if (held != null) {
+            requests.track(request, withTimeout);
+            held.put(request, started -> action.run(started, request));
+            worker.ticker.add(this);
+          } else if (running == null) {
+            request.fail(notRunning());
+          } else {
+            running.wake();
+            requests.track(request, withTimeout);
+            action.run(running, request);
+          }
+        });
+  }
+
+  /** Returns the error of a request to a replica that is not running. */
+  public RequestException notRunning() {
+    Termination why = termination;
+    return why != null
+        ? why.toException(false)
+        : new RequestException(
+            RequestException.Reason.NOT_RUNNING,
+            false,
+            "the node is not started (expected: that start() has completed)",
+            null);
+  }
+
+  /** Returns whether requests are accepted, although they may have to wait for the loop. */
+  public boolean isOpen() {
+    return held != null || loop != null;
+  }
+
+  public boolean isRunning() {
+    return loop != null;
+  }
+
+  // ---- operations
+
+  /**
+   * Starts an attempt of a proposal, whose previous attempt must have ended. The receiver passes a
+   * failure through {@link Proposal#explain}.
+   */
+  @Override
+  public void propose(Proposal proposal, ByteString command, Request.Receiver<Object> receiver) {
+    if (proposal.isResolved()) {
+      proposal.attach(requests.unbounded(receiver));
+    } else {
+      submit(
+          requests.admit(receiver, command.size()),
+          true,
+          (running, request) -> running.propose(request, proposal, command));
+    }
+  }
+
+  public Mono<Long> propose(ConfChange change) {
+    return this.<Object>request(
+            change.getSerializedSize(), (running, request) -> running.propose(request, change))
+        .cast(Long.class);
+  }
+
+  /** Runs a query, given whether its result is {@linkplain Request.Receiver#isDirect direct}. */
+  public <T> Mono<T> read(
+      ReadConsistency consistency, boolean direct, Supplier<? extends @Nullable T> query) {
+    return query(direct, query, (running, request) -> running.read(request, consistency));
+  }
+
+  public Mono<Long> readIndex() {
+    return query(
+        (running, request) ->
+            running.reads.add(request, ReadConsistency.LINEARIZABLE, request::complete));
+  }
+
+  public Mono<Void> awaitApplied(long index) {
+    return query((running, request) -> running.awaitApplied(request, index));
+  }
+
+  /** Waits for a configuration change to be applied, and signals on the Raft thread. */
+  public Mono<Void> awaitChange(long index) {
+    return internalRequest((running, request) -> running.awaitApplied(request, index));
+  }
+
+  /** Takes the leader's next step of a membership operation, and signals on the Raft thread. */
+  public Mono<ControlResponse> operate(Operation operation) {
+    return internalRequest((running, request) -> running.operate(request, operation));
+  }
+
+  /** Returns this member's view on the Raft thread, without waking the group. */
+  public Mono<ClusterView> view() {
+    return Mono.create(
+        sink ->
+            executor.execute(
+                () -> {
+                  ReadyLoop running = loop;
+                  if (running != null) {
+                    sink.success(running.view());
+                  } else if (held != null) {
+                    sink.success(ClusterView.getDefaultInstance());
+                  } else {
+                    sink.error(notRunning());
+                  }
+                }));
+  }
+
+  public Mono<OutcomeRecord> findResult(OutcomeRecord wanted) {
+    return query(
+        (running, request) ->
+            running.applier.findResult(request, wanted.getRequestId(), wanted.getCommandDigest()));
+  }
+
+  public Mono<Void> transferLeadership(MemberId to) {
+    return request(0, (running, request) -> running.transferLeadership(request, to));
+  }
+
+  @Override
+  public Mono<List<Entry>> read(long from, long maxBytes) {
+    return this.<List<Entry>>untimedRequest(
+            (running, request) -> running.logReads.add(request, from, maxBytes))
+        .onErrorComplete(RequestException.class);
+  }
+
+  /** Like {@link #read(long, long)}, but waits until the entries are applied, or else fails. */
+  public Mono<List<Entry>> readApplied(long from, long maxBytes) {
+    return this.<List<Entry>>untimedRequest(
+            (running, request) -> running.logReads.add(request, from, maxBytes))
+        .delayUntil(
+            entries ->
+                this.<Void>untimedRequest(
+                    (running, request) ->
+                        running.awaitApplied(request, from + entries.size() - 1)));
+  }
+
+  @Override
+  public Mono<SnapshotInfo> snapshotCovering(long index) {
+    // Writing may take any time, but the wait for the admission must time out.
+    return Mono.defer(() -> held != null ? awaitApplied(0) : Mono.<Void>empty())
+        .then(untimedRequest((running, request) -> running.snapshots.request(request, index)));
+  }
+
+  @Override
+  public Mono<Map<MemberId, PeerProgress>> progress() {
+    return query(ReadyLoop::progress);
+  }
+
+  @Override
+  public void offerLeadership(MemberId to) {
+    execute(running -> running.leadership.offer(to));
+  }
+
+  @Override
+  public void shrinkLog() {
+    execute(running -> running.snapshots.shrink());
+  }
+
+  /** Calls back once another member leads, or none can. */
+  public void resign(Runnable onDone) {
+    execute(running -> running.leadership.resign(onDone));
+  }
+
+  /** Prepares a clean shutdown, and calls back at least once. */
+  public void drain(Runnable onDone) {
+    execute(running -> running.drain(onDone));
+  }
+
+  /**
+   * Returns whether the state machine is held up, so that a received snapshot would only take
+   * space.
+   */
+  public boolean refusesSnapshots() {
+    return get(ReadyLoop::refusesSnapshots, false);
+  }
+
+  @Override
+  public long timeMillis() {
+    return get(running -> running.applier.time().extrapolatedMillis(), 0L);
+  }
+
+  /** Returns the last index of the log, or null unless the loop is running. */
+  public @Nullable Long lastIndex() {
+    ReadyLoop running = loop;
+    return running == null ? null : running.storage.lastIndex();
+  }
+
+  /** Returns the leader's URLs, or null if they are unknown. Only on the Raft thread. */
+  public @Nullable PeerUrls leaderUrls() {
+    ReadyLoop running = loop;
+    return running == null ? null : running.leaderUrls();
+  }
+
+  /** Returns the members that should send messages but do not. Only on the Raft thread. */
+  public List<Member> silentMembers() {
+    return get(ReadyLoop::silentMembers, List.of());
+  }
+
+  /** Returns the peers, unless the loop is not running. Use them only on the Raft thread. */
+  public Optional<Peers> peers() {
+    return Optional.ofNullable(loop).map(running -> running.peers);
+  }
+
+  private <T> T get(Function<ReadyLoop, T> value, T otherwise) {
+    ReadyLoop running = loop;
+    return running == null ? otherwise : value.apply(running);
+  }
+
+  /** Reports where a member of this cluster is; see {@code Peers.found}. */
+  public void peerFound(MemberId id, PeerUrls urls, boolean mayAdd) {
+    inspect(running -> running.peerFound(id, urls, mayAdd));
+  }
+
+  // The loop's state is undefined after an exception.
+  private void failed(Throwable cause) {
+    loop = null;
+    held = null;
+    termination = new Termination(cause, false);
+    onFailure.accept(cause);
+  }
+
+  /** Stops the loop and fails the pending requests. */
+  public Mono<Void> close(Termination why) {
+    return Mono.<Void>fromRunnable(
+            () -> {
+              ReadyLoop running = loop;
+              termination = why;
+              loop = null;
+              held = null;
+              worker.ticker.remove(this);
+              groups.remove(node.group(), this);
+              leaveHost.run();
+              leaveHost = () -> {};
+              if (running != null && why.clean()) {
+                running.close();
+              }
+              requests.failAll(why);
+              NodeStatus last = status();
+              publish(
+                  new NodeStatus(
+                      RaftRole.FOLLOWER,
+                      Optional.empty(),
+                      last.term(),
+                      last.commitIndex(),
+                      last.appliedIndex(),
+                      NodeStatus.Condition.NO_LEADER,
+                      false,
+                      last.members()));
+              node.recorder().stopped();
+            })
+        .doOnTerminate(() -> statuses.tryEmitComplete())
+        .subscribeOn(node.scheduler(Environment.Pool.RAFT));
+  }
+
+  // ---- status
+
+  private void afterBurst() {
+    ReadyLoop running = loop;
+    if (running != null) {
+      running.afterBurst();
+
+      publish(running.status());
+    }
+  }
+
+  private void publish(NodeStatus now) {
+    NodeStatus before = status;
+    status = now;
+    if (now.isLeader() != before.isLeader()) {
+      groups.setLeading(node.group(), this, now.isLeader());
+    }
+    if (now.role() != before.role()
+        || now.term() != before.term()
+        || now.condition() != before.condition()
+        || now.readyToLead() != before.readyToLead()
+        || !now.leader().equals(before.leader())
+        || !Objects.equals(now.members(), before.members())) {
+      statuses.tryEmitNext(now);
+    }
+    node.recorder().status(now);
+  }
+
+  @Override
+  public NodeStatus status() {
+    // A result reaches its caller before the Raft thread learns that it was applied.
+    long position = appliedPosition.getAsLong();
+    NodeStatus last = status;
+    long applied = Math.max(position / Positions.PER_ENTRY, last.appliedIndex());
+    long committed = Math.max(Positions.entryIndex(position), last.commitIndex());
+    return applied == last.appliedIndex() && committed == last.commitIndex()
+        ? last
+        : new NodeStatus(
+            last.role(),
+            last.leader(),
+            last.term(),
+            committed,
+            applied,
+            last.condition(),
+            last.readyToLead(),
+            last.members());
+  }
+
+  public Flux<NodeStatus> statuses() {
+    return statuses
+        .asFlux()
+        .onBackpressureLatest()
+        .publishOn(node.scheduler(Environment.Pool.RESULTS), QUEUED_STATUSES)
+        .onBackpressureLatest();
+  }
+
+  // ---- the transport's callbacks
+
+  @Override
+  public void receive(Message message) {
+    executor.runNow(() -> step(message));
+  }
+
+  @Override
+  public Mono<Void> process(Message message) {
+    return Mono.create(
+        sink ->
+            executor.execute(
+                () -> {
+                  MemberId from = MemberId.of(message.getFrom());
+                  if (!isIdRemoved(from)) {
+                    sink.success();
+                    step(message);
+                  } else if (ReplicaEndpoint.mayBeForwarded(message)) {
+                    // An error would stop the sender, which may only have forwarded the message.
+                    sink.success();
+                  } else {
+                    sink.error(new MemberRemovedException(from));
+                  }
+                }));
+  }
+
+  // A proposal check that overtook the proposals would have them sent again.
+  @Override
+  public boolean holdsProposals() {
+    return false;
+  }
+
+  private void step(Message message) {
+    ReadyLoop running = loop;
+    if (running != null) {
+      running.step(message);
+    }
+  }
+
+  @Override
+  public boolean isIdRemoved(MemberId id) {
+    ReadyLoop running = loop;
+    return running != null && running.peers.isBanned(id);
+  }
+
+  @Override
+  public void reportUnreachable(MemberId host) {
+    inspect(running -> running.reportUnreachable(host));
+  }
+
+  // This runs on the Raft thread, which emitted the message.
+  @Override
+  public void reportDropped(Message message, SendOutcome reason) {
+    ifRunning(running -> running.dropped(message));
+  }
+
+  @Override
+  public void reportSnapshot(MemberId id, SnapshotStatus result) {
+    execute(running -> running.snapshots.sent(id.value(), result == SnapshotStatus.FINISH));
+  }
+
+  @Override
+  public void reportError(Throwable cause) {
+    onFailure.accept(cause);
+  }
+}

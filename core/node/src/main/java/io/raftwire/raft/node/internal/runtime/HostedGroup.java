@@ -1,0 +1,20 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node.internal.runtime;
+
+import io.raftwire.MemberId;
+import io.raftwire.raft.node.NodeStatus;
+
+/** A running replica, as its host sees it. Methods may be called from any thread. */
+public interface HostedGroup {
+  NodeStatus status();
+
+  /** Returns the replicated time in milliseconds since 1970, extrapolated to the present. */
+  long timeMillis();
+
+  /** Transfers the leadership for the sake of balance, if the voter has caught up. */
+  void offerLeadership(MemberId to);
+
+  /** Compacts most of the group's entries, because the host's log is large. */
+  void shrinkLog();
+}

@@ -1,0 +1,117 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node.internal.runtime;
+
+import io.raftwire.raft.node.internal.concurrent.Isolation;
+import io.raftwire.raft.node.internal.concurrent.SerialExecutor;
+import io.raftwire.raft.node.internal.config.HostConfig;
+import io.raftwire.raft.node.spi.Environment;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import reactor.core.scheduler.Scheduler;
+
+/**
+ * One Raft thread and the loop that it runs for all of its groups. The messages, requests, ticks
+ * and completions of all groups wait in one queue. An iteration runs a burst of them, and then lets
+ * each group that was touched distribute its work once. So the log, the connections and the apply
+ * threads receive the work of many groups together.
+ */
+public final class RaftWorker implements Executor {
+
+  // Under a backlog, a burst must contain several proposals of each group to batch them.
+  private static final int MAX_BURST = 16_384;
+
+  // A worker is overloaded if the first task of a burst waits this long for the end of the burst.
+  private static final long OVERLOAD_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  /** Accessed on this worker. */
+  public final Ticker ticker;
+
+  private final Environment environment;
+  private final SerialExecutor executor;
+  private final Queue<GroupExecutor> touched = new ArrayDeque<>();
+
+  private volatile long scheduledAt;
+  private boolean overloaded;
+
+  public RaftWorker(HostConfig config, RunningClock clock, int number) {
+    environment = config.environment();
+    Scheduler thread = environment.scheduler(Environment.Pool.RAFT, number);
+    executor =
+        new SerialExecutor(
+            burst -> {
+              scheduledAt = environment.nanoTime();
+              thread.schedule(burst);
+            },
+            environment.limit("burst", MAX_BURST),
+            this::afterBurst,
+            config.environment()::escalate);
+    // A tick queues behind the messages that have arrived, so a busy worker causes no election.
+    ticker = new Ticker(config, clock, number, executor);
+  }
+
+  /** Runs a task that concerns several groups. An error from it stops the host. From any thread. */
+  @Override
+  public void execute(Runnable task) {
+    executor.execute(task);
+  }
+
+  /** Returns whether the tasks of the current burst had to wait. Only after a burst. */
+  public boolean isOverloaded() {
+    return overloaded;
+  }
+
+  private void afterBurst() {
+    overloaded = environment.nanoTime() - scheduledAt > OVERLOAD_NANOS;
+    for (GroupExecutor group; (group = touched.poll()) != null; ) {
+      group.isTouched = false;
+      group.attempt(group.afterBurst);
+    }
+  }
+
+  /** Runs the tasks of one group, in order. */
+  public final class GroupExecutor implements Executor {
+    private final Runnable afterBurst;
+    private final Consumer<Throwable> onError;
+    private boolean isTouched;
+
+    /**
+     * Creates the executor of a group.
+     *
+     * @param afterBurst runs after each burst that had a task of this group
+     * @param onError receives what a task throws; the other groups continue
+     */
+    public GroupExecutor(Runnable afterBurst, Consumer<Throwable> onError) {
+      this.afterBurst = afterBurst;
+      this.onError = onError;
+    }
+
+    /** From any thread. */
+    @Override
+    public void execute(Runnable task) {
+      executor.execute(() -> runNow(task));
+    }
+
+    /** Runs a task as part of the current burst. Only from a task of this worker. */
+    public void runNow(Runnable task) {
+      if (!isTouched) {
+        touched.add(this);
+        isTouched = true;
+      }
+      attempt(task);
+    }
+
+    private void attempt(Runnable task) {
+      try {
+        task.run();
+      } catch (Throwable e) {
+        onError.accept(e);
+      } finally {
+        Isolation.clearInterrupt();
+      }
+    }
+  }
+}

@@ -1,0 +1,85 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.group;
+
+import io.raftwire.MemberId;
+import io.raftwire.PeerUrl;
+import io.raftwire.TransportRecorder;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * The port at which a node or a host serves processes that are not members. It offers nothing but a
+ * {@link GroupService}, so a client can neither join nor read a log.
+ */
+@FunctionalInterface
+public interface ClientPort {
+
+  /** Binds the port. If that fails, nothing stays open. Does not block. */
+  Mono<Listener> bind(Context context);
+
+  /** The services of a port's owner. */
+  @FunctionalInterface
+  interface Services {
+
+    /**
+     * Returns the service for a principal, which has request ids and sessions of its own.
+     *
+     * @param principal the name that the port has authenticated; empty for an anonymous client
+     * @param authorizer null to allow all requests
+     */
+    GroupService of(String principal, @Nullable Authorizer authorizer);
+  }
+
+  /**
+   * Decides which commands, queries and watches of clients are served. It sees a command before the
+   * log does, so it can also validate it, and keep internal commands from clients:
+   *
+   * <pre>{@code
+   * (principal, group, kind, request) -> !(request instanceof Credit)
+   * }</pre>
+   */
+  @FunctionalInterface
+  interface Authorizer {
+
+    /**
+     * Returns whether a request is allowed. A watch is checked when it starts. The method is called
+     * concurrently on the apply threads, and must not block. An exception is logged, and denies the
+     * request.
+     *
+     * @param principal the name that the port has authenticated; empty for an anonymous client
+     * @param group the group's id, which may not exist; 0 in a single node's cluster
+     * @param kind {@code COMMAND}, {@code QUERY} or {@code WATCH}
+     * @param request the command or the query, as the group's codec has decoded it
+     */
+    boolean allows(String principal, long group, GroupRequest.Kind kind, Object request);
+  }
+
+  /**
+   * What a port gets from its owner.
+   *
+   * @param id that of the node or the host
+   * @param services serve the requests
+   * @param recorder receives the measurements, like that of the owner's transport
+   * @param maxBodyBytes the size of the largest command or query
+   */
+  record Context(MemberId id, Services services, TransportRecorder recorder, int maxBodyBytes) {}
+
+  /**
+   * A port that is bound.
+   *
+   * @param url where clients reach it
+   * @param close closes the port and its connections, and completes when that is done
+   */
+  record Listener(PeerUrl url, Mono<Void> close) {}
+
+  /** What a port has a limit for. At a limit, it sends clients to another host. */
+  enum Resource {
+    /** The connections that have carried an authorized request. */
+    CONNECTIONS,
+    /** The running watches. */
+    WATCHES,
+    /** The bytes of the pending requests, and of the responses that are not written yet. */
+    BYTES
+  }
+}

@@ -1,0 +1,29 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.group;
+
+import io.raftwire.PeerUrl;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Carries requests to the {@link GroupService} of other processes. Methods do not block. */
+@FunctionalInterface
+public interface GroupConnector {
+
+  /**
+   * Sends a request at most once per subscription. A request has no timeout, but its connection
+   * has: the connector fails all requests of a connection that stays silent. So an error always
+   * concerns the connection, and a failure of one request is a response.
+   *
+   * @return emits the service's responses on demand, and then completes. If the request was
+   *     certainly not sent, it emits a definite failure instead: {@code NOT_RUNNING}, the reason
+   *     for which the process has refused the connection, or {@code OVERLOADED} for a limit of its
+   *     own. After an error, the request may have arrived.
+   */
+  Flux<GroupResponse> exchange(PeerUrl url, GroupRequest request);
+
+  /** Closes the connections, which fails the pending requests. */
+  default Mono<Void> close() {
+    return Mono.empty();
+  }
+}

@@ -1,0 +1,123 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.group;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An application's request to a group, from a client or forwarded by a host. It is not part of
+ * etcd's protocol. The transport carries the fields, and the {@link GroupService} validates them.
+ *
+ * @param kind what is requested
+ * @param group the group's id; 0 in a single node's cluster, and for a {@code PING}
+ * @param body the encoded command or query, and otherwise empty
+ * @param consistency that of a {@code QUERY}: "linearizable", "lease" or "stale"; empty for the
+ *     first
+ * @param minIndex an index that the state of a stale {@code QUERY} must include, or 0
+ * @param requestId the idempotency key of a {@code COMMAND}, or empty
+ * @param session null unless the sender numbers its commands
+ * @param cluster the id of the cluster that the sender expects at this address, or 0 for any
+ * @param retried whether the sender tries again by itself, so that the receiver must not wait for a
+ *     leader
+ * @param trace the headers that continue a trace, such as {@code traceparent}
+ */
+public record GroupRequest(
+    Kind kind,
+    long group,
+    ByteString body,
+    String consistency,
+    long minIndex,
+    String requestId,
+    @Nullable Session session,
+    long cluster,
+    boolean retried,
+    Map<String, String> trace) {
+
+  /** What a request asks for. */
+  public enum Kind {
+    /** Whether the process can serve, and the client URLs of its cluster. */
+    PING,
+    /** The leader of a group and a committed index, and the client URLs of the cluster. */
+    LOCATE,
+    /** To apply a command, and its result. */
+    COMMAND,
+    /** The result of a query. */
+    QUERY,
+    /** The result of a query now, and again whenever it changes. */
+    WATCH,
+    /** To release what a group stores for a session. Its commands are not applied afterwards. */
+    CLOSE
+  }
+
+  /**
+   * Identifies a command, so that a group applies it at most once (Raft thesis, section 6.3).
+   *
+   * @param id random for each start of the sender
+   * @param sequence counts the sender's commands for this group, from 1
+   * @param floor the lowest sequence number whose outcome the sender may still need
+   * @param issuedAt an index that was committed before the command was first sent
+   * @param after the sequence number of a command that must have been applied before, or 0
+   */
+  public record Session(long id, long sequence, long floor, long issuedAt, long after) {
+
+    /** The bound on {@code sequence - floor}, and so on the outcomes that a group stores. */
+    public static final int WINDOW = 1 << 16;
+
+    /** How long a group keeps a session after its last command, by the replicated time. */
+    public static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+    /** Creates the number of a command that may be applied in any order. */
+    public Session(long id, long sequence, long floor, long issuedAt) {
+      this(id, sequence, floor, issuedAt, 0);
+    }
+
+    /** Returns a copy with another predecessor. */
+    public Session withAfter(long next) {
+      return new Session(id, sequence, floor, issuedAt, next);
+    }
+  }
+
+  /** Returns a request without options. */
+  public static GroupRequest of(Kind kind, long group, ByteString body) {
+    return new GroupRequest(kind, group, body, "", 0, "", null, 0, false, Map.of());
+  }
+
+  /** Returns a copy with another body. */
+  public GroupRequest withBody(ByteString next) {
+    return new GroupRequest(
+        kind, group, next, consistency, minIndex, requestId, session, cluster, retried, trace);
+  }
+
+  /** Returns a copy with another min index. */
+  public GroupRequest withMinIndex(long next) {
+    return new GroupRequest(
+        kind, group, body, consistency, next, requestId, session, cluster, retried, trace);
+  }
+
+  /** Returns a copy with a session. */
+  public GroupRequest withSession(Session next) {
+    return new GroupRequest(
+        kind, group, body, consistency, minIndex, requestId, next, cluster, retried, trace);
+  }
+
+  /** Returns a copy with another request id. */
+  public GroupRequest withRequestId(String next) {
+    return new GroupRequest(
+        kind, group, body, consistency, minIndex, next, session, cluster, retried, trace);
+  }
+
+  /** Returns a copy for one attempt of a sender that tries again by itself. */
+  public GroupRequest asAttempt(long expectedCluster) {
+    return new GroupRequest(
+        kind, group, body, consistency, minIndex, requestId, session, expectedCluster, true, trace);
+  }
+
+  /** Returns a copy with other trace headers. */
+  public GroupRequest withTrace(Map<String, String> headers) {
+    return new GroupRequest(
+        kind, group, body, consistency, minIndex, requestId, session, cluster, retried, headers);
+  }
+}

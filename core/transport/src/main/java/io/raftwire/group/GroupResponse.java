@@ -1,0 +1,95 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.group;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.MemberId;
+import io.raftwire.PeerUrl;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The response to a {@link GroupRequest}, or one value of a watch.
+ *
+ * @param status whether the request has succeeded, or why not
+ * @param indeterminate whether a command that has failed may have taken effect, or still may
+ * @param body the encoded result, or null if that is null; for a failure, its message in UTF-8
+ * @param index an index that the group has committed, or 0. That of a command's result is at least
+ *     the command's own. A watch's values have none.
+ * @param leader the id of the process that leads the group, or 0. A watch's values have none.
+ * @param cluster the responder's cluster; only for a {@code PING} or a {@code LOCATE} of a client
+ */
+public record GroupResponse(
+    Status status,
+    boolean indeterminate,
+    @Nullable ByteString body,
+    long index,
+    long leader,
+    @Nullable Cluster cluster) {
+
+  /** The outcome of a request. */
+  public enum Status {
+    /** The request has succeeded. */
+    OK,
+    /** The state machine has rejected the command or the query. */
+    COMMAND_REJECTED,
+    /** The state machine has thrown another exception in a query. */
+    QUERY_FAILED,
+    /** A field of the request is invalid, or the codec cannot decode its body. */
+    INVALID,
+    /** The body exceeds the responder's limit. */
+    TOO_LARGE,
+    /** The client is not authenticated, or not authorized. */
+    FORBIDDEN,
+    /** The group was never created, or was deleted. */
+    UNKNOWN_GROUP,
+    /** The group has forgotten the session, and has not applied this copy of the command. */
+    SESSION_EXPIRED,
+    /** A member lacks the command's application version. */
+    REJECTED,
+    /** The command may have been applied earlier, and that outcome is lost. */
+    RESULT_UNAVAILABLE,
+    /** The group lacks the capacity at present. Another attempt would add to the load. */
+    OVERLOADED,
+    /** The request has not completed in time. */
+    TIMEOUT,
+    /** The responder's replica is not ready. Another one may be. */
+    NO_LEADER,
+    /** The responder has no running replica of the group, or cannot be reached. */
+    NOT_RUNNING,
+    /** The responder is at one of its limits. Another process may have the capacity. */
+    HOST_OVERLOADED,
+    /** The request id belongs to another command. This command has no effect. */
+    REQUEST_ID_REUSED,
+    /** The command's predecessor was not applied first. This sequence number never takes effect. */
+    OUT_OF_ORDER
+  }
+
+  /**
+   * A cluster as its clients see it.
+   *
+   * @param id the id of the cluster of nodes or of hosts
+   * @param urls the client URLs of its live processes
+   */
+  public record Cluster(long id, Map<MemberId, PeerUrl> urls) {}
+
+  /** Returns a success without an index and a leader. */
+  public static GroupResponse ok(@Nullable ByteString body) {
+    return new GroupResponse(Status.OK, false, body, 0, 0, null);
+  }
+
+  /** Returns a failure. */
+  public static GroupResponse failure(Status status, boolean indeterminate, String message) {
+    return new GroupResponse(status, indeterminate, ByteString.copyFromUtf8(message), 0, 0, null);
+  }
+
+  /** Returns whether the request has succeeded. */
+  public boolean isOk() {
+    return status == Status.OK;
+  }
+
+  /** Returns the message of a failure. */
+  public String message() {
+    return body == null ? "" : body.toStringUtf8();
+  }
+}

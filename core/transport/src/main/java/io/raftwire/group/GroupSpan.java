@@ -1,0 +1,69 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.group;
+
+import io.raftwire.PeerChannel;
+import io.raftwire.PeerRecorder.Direction;
+import io.raftwire.TransportRecorder;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import reactor.core.publisher.Flux;
+import reactor.util.context.Context;
+import reactor.util.context.ContextView;
+
+/**
+ * The span of a {@link GroupRequest} at one end of a connection. It lasts until the first response,
+ * because a watch may be endless.
+ *
+ * @param headers replace the request's {@link GroupRequest#trace}
+ * @param context is added to the Reactor context, so that later spans find their parent
+ * @param end is called once, on any thread, with the lower-case name of the response's status, or
+ *     with "success", "error" or "cancelled"
+ */
+public record GroupSpan(Map<String, String> headers, ContextView context, Consumer<String> end) {
+
+  /** Leaves a request untraced. It keeps its headers, so the next process continues the trace. */
+  public static final GroupSpan NONE = new GroupSpan(Map.of(), Context.empty(), outcome -> {});
+
+  /**
+   * Returns a service that has a span for each subscription, except for a {@code PING}. A node and
+   * a host apply this themselves, and a client's {@link GroupConnector} applies it to what it
+   * sends.
+   *
+   * @param recorder starts the spans; it must be {@link TransportRecorder#safe}
+   */
+  public static GroupService around(
+      TransportRecorder recorder, PeerChannel channel, Direction direction, GroupService service) {
+    if (recorder.equals(TransportRecorder.noop())) {
+      return service;
+    }
+    return request ->
+        Flux.deferContextual(
+            context -> {
+              GroupSpan span =
+                  request.kind() == GroupRequest.Kind.PING
+                      ? NONE
+                      : recorder.span(channel, direction, request, context);
+              return span.equals(NONE) ? service.exchange(request) : span.run(service, request);
+            });
+  }
+
+  private Flux<GroupResponse> run(GroupService service, GroupRequest request) {
+    AtomicBoolean ended = new AtomicBoolean();
+    Consumer<String> once =
+        outcome -> {
+          if (!ended.getAndSet(true)) {
+            end.accept(outcome);
+          }
+        };
+    return Flux.defer(() -> service.exchange(request.withTrace(headers)))
+        .contextWrite(context)
+        .doOnNext(
+            one ->
+                once.accept(one.isOk() ? "success" : one.status().name().toLowerCase(Locale.ROOT)))
+        .doOnTerminate(() -> once.accept("error"))
+        .doOnCancel(() -> once.accept("cancelled"));
+  }
+}
