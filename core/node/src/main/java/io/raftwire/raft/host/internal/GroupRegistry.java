@@ -66,7 +66,7 @@ final class GroupRegistry {
   private static final Logger log = LoggerFactory.getLogger(RaftHost.class);
 
   private static final String REMEDY =
-      "call removeReplica and then addReplica for this group and host";
+      "call admin().removeReplica and then addReplica for this group and host";
 
   private final Host host;
   private final HostRouter router;
