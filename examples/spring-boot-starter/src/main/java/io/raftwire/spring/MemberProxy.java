@@ -73,9 +73,11 @@ final class MemberProxy implements SmartLifecycle {
       // If the argument is a proxy too, it compares the two targets in turn.
       case "equals" -> Objects.equals(arguments[0], target.get());
       case "watch" -> ((Flux<?>) call.get()).takeUntilOther(stopping.asMono());
-      case "ofType" -> {
-        var unused = call.get(); // Checks the argument.
-        yield proxy(RaftHost.class, call);
+      // An application keeps these across restarts of the host.
+      case "admin", "catalog" -> proxy(method.getReturnType(), call);
+      case "group" -> {
+        var unused = call.get(); // Checks the arguments.
+        yield proxy(RaftGroup.class, new Handle(call));
       }
       default ->
           method.getDeclaringClass() == RaftHost.class
@@ -89,7 +91,8 @@ final class MemberProxy implements SmartLifecycle {
     if (result instanceof RaftNode) {
       return proxy(RaftNode.class, () -> result);
     } else if (result instanceof RaftGroup<?, ?, ?, ?> group) {
-      return proxy(RaftGroup.class, new Handle(host, group.id()));
+      return proxy(
+          RaftGroup.class, new Handle(() -> ((RaftHost<?, ?, ?>) host.get()).group(group.id())));
     } else if (result instanceof Optional<?> optional) {
       return optional.map(value -> proxyParts(value, host));
     } else if (result instanceof Mono<?> mono) {
@@ -104,21 +107,19 @@ final class MemberProxy implements SmartLifecycle {
 
   /** A group's handle on the present host, since an application keeps it across restarts. */
   private final class Handle implements Supplier<Object> {
-    private final Supplier<Object> host;
-    private final long group;
+    private final Supplier<Object> lookup;
     private @Nullable Object handle;
     private int builtAt;
 
-    Handle(Supplier<Object> host, long group) {
-      this.host = host;
-      this.group = group;
+    Handle(Supplier<Object> lookup) {
+      this.lookup = lookup;
     }
 
     @Override
     public synchronized Object get() {
       int present = rebuilds.get();
       if (handle == null || builtAt != present) {
-        handle = ((RaftHost<?, ?, ?>) host.get()).group(group);
+        handle = lookup.get();
         builtAt = present;
       }
       return handle;

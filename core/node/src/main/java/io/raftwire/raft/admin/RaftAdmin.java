@@ -35,11 +35,11 @@ import reactor.core.publisher.Mono;
  *     .block();
  * }</pre>
  *
- * <p>An instance is bound to the member and the cluster id that it has found. If the URL later
- * leads to another one, that one refuses every change and backup. On a host, {@link #members} and
- * {@link #status} describe the cluster of hosts unless a {@link #group} is selected, which {@link
- * #snapshot} and {@link #transferLeadership} require. The members of a group change only through
- * {@link #moveReplica} and its like.
+ * <p>A connected instance is bound to the member and the cluster id that it has found. If the URL
+ * later leads to another one, that one refuses every change and backup. On a host, {@link #members}
+ * and {@link #status} describe the cluster of hosts unless a {@link #group} is selected, which
+ * {@link #snapshot} and {@link #transferLeadership} require. The members of a group change only
+ * through {@link #moveReplica} and its like.
  *
  * <p>Instances are immutable and hold no resources. Methods do not block. Publishers are cold, and
  * signal on the transport's or Reactor's threads. They fail with an {@link
@@ -264,8 +264,8 @@ public interface RaftAdmin {
    * replicas as it had. {@link BackupInfo#verify} checks a whole file and lists its groups.
    *
    * @param group one that was never created, or was deleted
-   * @param backup a file on the host, relative to its directory unless it is absolute. A remote
-   *     caller may only name {@link #GROUPS_BACKUP}. The host neither changes nor deletes the file.
+   * @param backup a file on the host. A remote caller may only name {@link #GROUPS_BACKUP}. The
+   *     host neither changes nor deletes the file.
    * @return completes when the replica runs. If the backup lacks the group, or the group's part is
    *     damaged, it fails with a {@link RaftwireException} and stores nothing. If the group does
    *     not fit on this host, it fails with a {@link RequestException} whose reason is {@code

@@ -174,8 +174,8 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
 
   /**
    * Returns the operations of an operator, such as moving a replica or removing a host. They run on
-   * this host without a connection, and signal on its results threads. Call this after {@link
-   * #found}, and again after a force, since the instance is bound to the cluster's id.
+   * this host without a connection, and signal on its results threads. The instance may be kept,
+   * also across a force.
    */
   RaftAdmin admin();
 
@@ -237,7 +237,8 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
 
   /**
    * Runs a job for each group that this host leads, like {@link RaftNode#whileLeader}. That
-   * includes the groups that are created or move here later.
+   * includes the groups that are created or move here later, but none of a {@linkplain GroupType
+   * further type}.
    *
    * <pre>{@code
    * host.whileLeader(group -> relayOutbox(host.group(group))).subscribe();

@@ -14,6 +14,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.admin.RaftAdmin;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.spi.Environment.Pool;
@@ -82,6 +83,24 @@ class RaftHostTest extends HostFixture {
 
     assertThat(get(host(1).admin().hosts())).isEqualTo(get(remote.hosts())).hasSize(1);
     assertThat(get(host(1).admin().groups().single()).group()).isZero();
+  }
+
+  @Test
+  void theAdminOfAHostMayBeKeptAndSignalsOnAResultsThread() {
+    RaftHost<Long, Long, Sum> host = builder(1).build();
+    RaftAdmin admin = host.admin();
+    assertFails(admin.hosts(), RequestException.Reason.NOT_RUNNING);
+    try {
+      get(host.start().then(host.found()));
+
+      assertThat(admin.cluster().value()).isNotZero();
+      for (Mono<?> call : List.of(admin.hosts(), admin.status(), admin.moves().count())) {
+        Mono<String> thread = call.map(result -> Thread.currentThread().getName());
+        assertThat(get(thread)).contains("results");
+      }
+    } finally {
+      get(host.kill());
+    }
   }
 
   @Test

@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -57,7 +58,7 @@ public final class DefaultRaftAdmin implements RaftAdmin {
   private final PeerUrl url;
   private final boolean host;
   // The responder, the selected group if any, and the cluster id.
-  private final AdminRequest target;
+  private final Supplier<AdminRequest> target;
   // Runs the tasks of a host in this process, without the limits and timeouts of a connection.
   private final @Nullable Function<AdminRequest, Flux<AdminEvent>> local;
 
@@ -66,7 +67,7 @@ public final class DefaultRaftAdmin implements RaftAdmin {
       AdminCalls calls,
       PeerUrl url,
       boolean host,
-      AdminRequest target,
+      Supplier<AdminRequest> target,
       @Nullable Function<AdminRequest, Flux<AdminEvent>> local) {
     this.calls = calls;
     this.url = url;
@@ -98,12 +99,13 @@ public final class DefaultRaftAdmin implements RaftAdmin {
                     null));
   }
 
-  private static AdminRequest target(AdminRequest asked, AdminResponse found) {
-    return asked.toBuilder()
-        .clearLocal()
-        .setResponder(found.getResponder())
-        .setClusterId(found.getGroups(0).getClusterId())
-        .build();
+  private static Supplier<AdminRequest> target(AdminRequest asked, AdminResponse found) {
+    return () ->
+        asked.toBuilder()
+            .clearLocal()
+            .setResponder(found.getResponder())
+            .setClusterId(found.getGroups(0).getClusterId())
+            .build();
   }
 
   @Override
@@ -116,7 +118,7 @@ public final class DefaultRaftAdmin implements RaftAdmin {
 
   @Override
   public ClusterId cluster() {
-    return ClusterId.of(target.getClusterId());
+    return ClusterId.of(target.get().getClusterId());
   }
 
   @Override
@@ -133,7 +135,7 @@ public final class DefaultRaftAdmin implements RaftAdmin {
 
   @Override
   public MemberId id() {
-    return MemberId.of(target.getResponder());
+    return MemberId.of(target.get().getResponder());
   }
 
   @Override
@@ -143,7 +145,7 @@ public final class DefaultRaftAdmin implements RaftAdmin {
 
   @Override
   public Mono<GroupStatus> members() {
-    return calls.ask(url, target).map(response -> toStatus(response.getGroups(0)));
+    return calls.ask(url, target.get()).map(response -> toStatus(response.getGroups(0)));
   }
 
   @Override
@@ -325,8 +327,8 @@ public final class DefaultRaftAdmin implements RaftAdmin {
   @Override
   public Mono<BackupInfo> backup(Path file, Set<Long> groups, LongConsumer progress) {
     AdminRequest.Builder request = request(AdminRequest.Kind.BACKUP).addAllSelected(groups);
-    if (groups.isEmpty() && target.hasGroup()) {
-      request.addSelected(target.getGroup());
+    if (groups.isEmpty() && target.get().hasGroup()) {
+      request.addSelected(target.get().getGroup());
     }
     return BackupTask.write(
         events(request).publishOn(TransportThreads.WORKERS, 1),
@@ -339,7 +341,7 @@ public final class DefaultRaftAdmin implements RaftAdmin {
   @Override
   public Mono<Void> resetTime() {
     AdminRequest task = request(AdminRequest.Kind.RESET_TIME).build();
-    if (!host || target.hasGroup()) {
+    if (!host || target.get().hasGroup()) {
       return run(task.toBuilder());
     }
     Mono<Map<Long, String>> results =
@@ -459,13 +461,12 @@ public final class DefaultRaftAdmin implements RaftAdmin {
 
   @Override
   public Mono<Void> restoreGroup(long group, Path backup) {
-    return run(
-        request(AdminRequest.Kind.RESTORE_GROUP).setSubject(group).setFile(backup.toString()));
+    return run(request(AdminRequest.Kind.RESTORE_GROUP).setSubject(group).setFile(nameOf(backup)));
   }
 
   @Override
   public Mono<List<Long>> restoreGroups(Path backup) {
-    return events(request(AdminRequest.Kind.RESTORE_GROUPS).setFile(backup.toString()))
+    return events(request(AdminRequest.Kind.RESTORE_GROUPS).setFile(nameOf(backup)))
         .filter(AdminEvent::hasRestored)
         .map(AdminEvent::getGroup)
         .collectList();
@@ -500,11 +501,15 @@ public final class DefaultRaftAdmin implements RaftAdmin {
   }
 
   private AdminRequest.Builder request(AdminRequest.Kind kind) {
-    return target.toBuilder().setKind(kind);
+    return target.get().toBuilder().setKind(kind);
   }
 
   private Mono<Void> run(AdminRequest.Builder request) {
     return events(request).then();
+  }
+
+  private String nameOf(Path backup) {
+    return (local != null ? backup.toAbsolutePath() : backup).toString();
   }
 
   private Flux<AdminEvent> events(AdminRequest.Builder request) {

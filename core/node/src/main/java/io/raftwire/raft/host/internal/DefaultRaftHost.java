@@ -34,6 +34,7 @@ import io.raftwire.raft.node.internal.NodeSpec;
 import io.raftwire.raft.node.internal.backup.BackupTask;
 import io.raftwire.raft.node.internal.client.GroupAccess;
 import io.raftwire.raft.node.internal.client.PrincipalService;
+import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.concurrent.Termination;
 import io.raftwire.raft.node.internal.config.Arguments;
 import io.raftwire.raft.node.internal.config.HostConfig;
@@ -66,6 +67,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -397,26 +399,33 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
     AdminCalls calls =
         new AdminCalls(
             (url, bytes) ->
-                url.equals(own) ? controlHandler.apply(bytes) : router.request(url, bytes),
+                toCaller(
+                    () ->
+                        url.equals(own) ? controlHandler.apply(bytes) : router.request(url, bytes)),
             config.requestTimeout(),
-            timers);
-    Identity identity = host.log.isOpen() ? store.identity(Catalog.GROUP) : null;
-    AdminRequest target =
-        AdminRequest.newBuilder()
-            .setResponder(config.id().value())
-            .setClusterId(identity == null ? 0 : identity.cluster().value())
-            .build();
+            config.scheduler(Environment.Pool.RESULTS, 0));
     return new DefaultRaftAdmin(
-        calls,
-        own,
-        true,
-        target,
-        request ->
-            Flux.defer(
-                () ->
-                    host.running.isDraining()
-                        ? Flux.error(host.notRunning())
-                        : adminService.task(request)));
+        calls, own, true, this::target, request -> toCaller(() -> adminService.task(request)));
+  }
+
+  // An application may get the instance before the start, and keep it across a force.
+  private AdminRequest target() {
+    Identity identity = host.log.isOpen() ? store.identity(Catalog.GROUP) : null;
+    return AdminRequest.newBuilder()
+        .setResponder(config.id().value())
+        .setClusterId(identity == null ? 0 : identity.cluster().value())
+        .build();
+  }
+
+  // The responses come from Raft threads and event loops, which must not run application code.
+  private <T> Flux<T> toCaller(Supplier<Flux<T>> responses) {
+    return IsolatedSubscriber.protect(
+        Flux.defer(
+            () ->
+                host.running.isDraining()
+                    ? Flux.error(host.notRunning())
+                    : responses.get().publishOn(config.scheduler(Environment.Pool.RESULTS, 0), 1)),
+        config.environment());
   }
 
   @Override
@@ -487,6 +496,7 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
     Objects.requireNonNull(job, "job");
     return groups
         .nodes()
+        .filter(node -> typed(node.spec.node().group(), node) != null)
         .takeUntilOther(host.onTermination().onErrorComplete())
         .flatMap(
             node -> node.whileLeader(Flux.defer(() -> job.apply(node.spec.node().group()))),

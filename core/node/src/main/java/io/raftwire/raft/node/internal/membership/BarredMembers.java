@@ -80,7 +80,9 @@ public final class BarredMembers {
     MemberId id = config.addressing().hostOf(removed);
     String act;
     if (config.addressing() == Addressing.BY_HOST) {
-      act = "run \"raftwire-admin host admit %s\" or call admin().admitHost(), and start it".formatted(id);
+      act =
+          "run \"raftwire-admin host admit %s\" or call admin().admitHost(), and start it"
+              .formatted(id);
     } else if (config.ownId().isGiven()) {
       act =
           "run \"raftwire-admin member add --id NEW_ID %s\" or call membership().add(), and start it with that unused id and an empty directory"

@@ -82,7 +82,7 @@ public final class DirectoryCheck {
             running ->
                 Mono.error(
                     new RaftwireException(
-                        "%s is a copy of the directory of %s %s, which is running at %s (expected: an empty directory, or backup-directory and restore for a separate cluster)"
+                        "%s is a copy of the directory of %s %s, which is running at %s (expected: an empty directory, or force-new-cluster --copy for a separate cluster)"
                             .formatted(
                                 config.directory(), config.noun(), identity.member(), former))));
   }

@@ -108,9 +108,10 @@ public final class Restore {
   public static BackupFile open(Path backup, long id) {
     BackupFile file = open(backup);
     if (file.id() != id) {
-      throw new RaftwireException(
-          "%s was replaced (expected: the backup with which the restore has begun)"
-              .formatted(backup));
+      throw refusal(
+          backup,
+          new IOException(
+              "the file was replaced (expected: the backup with which the restore began)"));
     }
     return file;
   }
