@@ -54,7 +54,12 @@ public final class TestReplica implements Environment, NodeRecorder {
 
   /** Creates a follower that has applied index 1, or one without a log if there are no voters. */
   public TestReplica(Long... voters) {
-    node = context();
+    this(10, false, voters);
+  }
+
+  /** Creates such a follower with another election timeout, or one that may fall asleep. */
+  public TestReplica(int electionTicks, boolean quiescence, Long... voters) {
+    node = context(electionTicks, quiescence);
     SnapshotMetadata.Builder snapshot = SnapshotMetadata.newBuilder();
     if (voters.length > 0) {
       snapshot.setIndex(1).setTerm(1).getConfStateBuilder().addAllVoters(List.of(voters));
@@ -62,7 +67,10 @@ public final class TestReplica implements Environment, NodeRecorder {
       storage.setHardState(HardState.newBuilder().setTerm(1).setCommit(1).build());
     }
     RaftConfig raft =
-        RaftConfig.builder(1, storage, bound -> 0).applied(snapshot.getIndex()).build();
+        RaftConfig.builder(1, storage, bound -> 0)
+            .electionTicks(electionTicks)
+            .applied(snapshot.getIndex())
+            .build();
     state = new RaftState(new RawNode(raft), storage.hardState(), snapshot.build());
   }
 
@@ -100,7 +108,7 @@ public final class TestReplica implements Environment, NodeRecorder {
     }
   }
 
-  private NodeContext context() {
+  private NodeContext context(int electionTicks, boolean quiescence) {
     OwnId id = OwnId.of(MemberId.of(1));
     HostConfig config =
         new HostConfig(
@@ -115,7 +123,7 @@ public final class TestReplica implements Environment, NodeRecorder {
             "test",
             0,
             Duration.ofMillis(100),
-            Duration.ofSeconds(1),
+            Duration.ofMillis(100L * electionTicks),
             Duration.ofSeconds(5),
             1 << 20,
             64 << 20,
@@ -128,7 +136,7 @@ public final class TestReplica implements Environment, NodeRecorder {
             1,
             true,
             false,
-            false,
+            quiescence,
             HostRecorder.NONE,
             null,
             null,
