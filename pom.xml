@@ -189,6 +189,12 @@
       </dependency>
       <dependency>
         <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-client</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
         <artifactId>raftwire-node</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -21,6 +21,12 @@
       <artifactId>raftwire-node</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-client</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>context-propagation</artifactId>
       <scope>test</scope>

@@ -22,6 +22,7 @@ import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.SimpleStateMachine;
+import io.raftwire.testkit.Retries;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.metrics;
 
-import static io.raftwire.metrics.Retries.AFTER_PAUSE;
+import static io.raftwire.testkit.Retries.AFTER_PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,6 +27,7 @@ import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
+import io.raftwire.testkit.TcpProxy;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,8 +86,8 @@ class SocketBytesInteropTest {
   @Test
   void clientsAndForwardedRequestsAreChannelsOfTheirOwn() throws Exception {
     Program.require("ss", "iproute2");
-    try (CountingProxy clients = new CountingProxy();
-        CountingProxy forwards = new CountingProxy();
+    try (TcpProxy clients = new TcpProxy();
+        TcpProxy forwards = new TcpProxy();
         FiveHosts cluster =
             new FiveHosts(
                 directory,
@@ -95,8 +96,8 @@ class SocketBytesInteropTest {
                         .transport(
                             context ->
                                 forwardingVia(forwards, RaftHttpTransport.multiplex(context))))) {
-      clients.forwardTo(cluster.clientUrl);
-      forwards.forwardTo(cluster.peerUrls.get(0));
+      clients.target(PeerUrl.parse(cluster.clientUrl).port());
+      forwards.target(PeerUrl.parse(cluster.peerUrls.get(0)).port());
       // The kernel lists the connections behind the proxies, which carry the same bytes.
       ports =
           Stream.concat(cluster.peerUrls.stream(), Stream.of(cluster.clientUrl))
@@ -131,7 +132,7 @@ class SocketBytesInteropTest {
   }
 
   /** Returns a transport that sends every forwarded request to a proxy. */
-  private static MultiplexTransport forwardingVia(CountingProxy proxy, MultiplexTransport real) {
+  private static MultiplexTransport forwardingVia(TcpProxy proxy, MultiplexTransport real) {
     return (MultiplexTransport)
         Proxy.newProxyInstance(
             MultiplexTransport.class.getClassLoader(),
@@ -143,16 +144,16 @@ class SocketBytesInteropTest {
   }
 
   private static void assertChannel(
-      String channel, CountingProxy proxy, MeterRegistry sender, MeterRegistry receiver) {
+      String channel, TcpProxy proxy, MeterRegistry sender, MeterRegistry receiver) {
     await()
         .atMost(BOUND)
         .untilAsserted(
             () -> {
-              assertThat(proxy.toServer.get())
+              assertThat(proxy.toServer())
                   .as("requests of %s", channel)
                   .isEqualTo(bytes(sender, "sent", channel))
                   .isEqualTo(bytes(receiver, "received", channel));
-              assertThat(proxy.toClient.get())
+              assertThat(proxy.toClient())
                   .as("responses of %s", channel)
                   .isEqualTo(bytes(receiver, "sent", channel))
                   .isEqualTo(bytes(sender, "received", channel));

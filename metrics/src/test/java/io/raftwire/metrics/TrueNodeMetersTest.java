@@ -5,7 +5,7 @@ package io.raftwire.metrics;
 import static io.raftwire.metrics.Readings.WAIT;
 import static io.raftwire.metrics.Readings.eventually;
 import static io.raftwire.metrics.Readings.secondsSince;
-import static io.raftwire.metrics.Retries.AFTER_PAUSE;
+import static io.raftwire.testkit.Retries.AFTER_PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 

@@ -30,6 +30,7 @@ import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.Snapshot;
 import io.raftwire.raftpb.SnapshotMetadata;
+import io.raftwire.testkit.TcpProxy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -152,18 +153,18 @@ class TrueTransportMetersTest {
 
   @Test
   void wireBytesOfEachDirectionAcrossMessagesASnapshotAndAControlRequest() throws IOException {
-    try (CountingProxy toOne = new CountingProxy();
-        CountingProxy toTwo = new CountingProxy();
-        CountingProxy control = new CountingProxy()) {
+    try (TcpProxy toOne = new TcpProxy();
+        TcpProxy toTwo = new TcpProxy();
+        TcpProxy control = new TcpProxy()) {
       TransportFactory factory = RaftHttpTransport.factory(config -> config.linkTimeout(WAIT));
       // A factory's control requests count for the transport that it has created last.
       RaftTransport receiver = startWith(factory, 2, two, toOne.url());
       RaftTransport sender = startWith(factory, 1, one, toTwo.url());
       others.add(receiver.inbound().subscribe());
       // Both listen by now. A refused connection would lose bytes that a member has counted.
-      toOne.forwardTo(urls.get(0));
-      toTwo.forwardTo(urls.get(1));
-      control.forwardTo(urls.get(1));
+      toOne.target(PeerUrl.parse(urls.get(0)).port());
+      toTwo.target(PeerUrl.parse(urls.get(1)).port());
+      control.target(PeerUrl.parse(urls.get(1)).port());
       eventually(() -> one.of("raftwire.opened.streams").isEqualTo(4));
 
       List<Message> appends = appends(10);
@@ -178,15 +179,15 @@ class TrueTransportMetersTest {
       // The links are idle between two heartbeats or probes, so the counts become exactly equal.
       eventually(
           () -> {
-            long oneToTwo = toTwo.toServer.get() + toOne.toClient.get();
-            long twoToOne = toOne.toServer.get() + toTwo.toClient.get();
+            long oneToTwo = toTwo.toServer() + toOne.toClient();
+            long twoToOne = toOne.toServer() + toTwo.toClient();
             assertThat((double) oneToTwo).isGreaterThan(BODY_BYTES + size(appends));
             assertWireBytes(one, "2", oneToTwo, twoToOne);
             assertWireBytes(two, "1", twoToOne, oneToTwo);
             // A control request does not name its sender.
-            assertThat(control.toClient).hasValueGreaterThan(10_000);
-            assertWireBytes(one, "unknown", control.toServer.get(), control.toClient.get());
-            assertWireBytes(two, "unknown", control.toClient.get(), control.toServer.get());
+            assertThat(control.toClient()).isGreaterThan(10_000);
+            assertWireBytes(one, "unknown", control.toServer(), control.toClient());
+            assertWireBytes(two, "unknown", control.toClient(), control.toServer());
           });
     }
   }

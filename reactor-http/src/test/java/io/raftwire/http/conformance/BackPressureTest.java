@@ -16,6 +16,7 @@ import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.server.testkit.Member;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
+import io.raftwire.testkit.TcpProxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -14,6 +14,8 @@ import io.raftwire.SendOutcome;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.server.testkit.ApplicationServer;
 import io.raftwire.http.server.testkit.Member;
+import io.raftwire.http.server.testkit.RawHttp;
+import io.raftwire.http.server.testkit.RawServer;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;

@@ -5,6 +5,7 @@ package io.raftwire.http.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.MemberId;
+import io.raftwire.http.server.testkit.RawServer;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;

@@ -18,6 +18,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.member.RemoteMember;
+import io.raftwire.http.server.testkit.RawServer;
 import io.raftwire.http.server.testkit.Sample;
 import io.raftwire.raftpb.Message;
 import java.net.InetAddress;

@@ -3,7 +3,7 @@
 package io.raftwire.http.conformance;
 
 import static io.raftwire.http.conformance.TestHost.BOUND;
-import static io.raftwire.http.server.testkit.Retries.AFTER_PAUSE;
+import static io.raftwire.testkit.Retries.AFTER_PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

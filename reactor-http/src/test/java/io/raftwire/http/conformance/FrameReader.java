@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.conformance;
 
+import io.raftwire.http.server.testkit.RawHttp;
 import io.raftwire.raftpb.Message;
 import java.util.ArrayDeque;
 import java.util.Arrays;

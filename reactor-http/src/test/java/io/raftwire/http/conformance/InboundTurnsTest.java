@@ -9,6 +9,8 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.http.server.testkit.RawHttp;
+import io.raftwire.http.server.testkit.RawServer;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.time.Duration;

@@ -17,6 +17,8 @@ import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.TransportEvent;
+import io.raftwire.http.server.testkit.RawHttp;
+import io.raftwire.http.server.testkit.RawServer;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.multiplex.GroupMessage;
 import java.nio.file.Path;

@@ -11,6 +11,8 @@ import io.raftwire.PeerUrls;
 import io.raftwire.TransportStoppedException;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.http.server.testkit.RawHttp;
+import io.raftwire.http.server.testkit.RawServer;
 import io.raftwire.http.server.testkit.Sample;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;

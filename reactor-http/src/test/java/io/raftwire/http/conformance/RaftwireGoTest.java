@@ -16,6 +16,7 @@ import io.raftwire.RaftTransport;
 import io.raftwire.http.conformance.TestRecorder.Drop;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
+import io.raftwire.testkit.TcpProxy;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -18,6 +18,7 @@ import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.ProtocolVersion;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.server.testkit.Member;
+import io.raftwire.http.server.testkit.RawServer;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
@@ -46,7 +47,7 @@ import reactor.core.scheduler.Schedulers;
 /** A Raftwire transport as a member in a test, with a subscriber whose demand the test controls. */
 final class RaftwirePeer implements TestPeer, AutoCloseable {
 
-  static final ClusterId CLUSTER = ClusterId.parse("8e9e05c52164694d");
+  static final ClusterId CLUSTER = RawServer.CLUSTER;
 
   /** An address without a listener, so that each dial fails at once. */
   static final String NOWHERE = "http://127.0.0.1:1";

@@ -9,6 +9,7 @@ import io.raftwire.LinkFailure.Reason;
 import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder.Direction;
+import io.raftwire.http.server.testkit.RawHttp;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.io.UncheckedIOException;

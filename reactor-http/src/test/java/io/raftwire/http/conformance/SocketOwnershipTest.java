@@ -15,6 +15,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.SendOutcome;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.http.server.testkit.RawServer;
 import io.raftwire.http.server.testkit.Sample;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.raftpb.MessageType;

@@ -3,7 +3,7 @@
 package io.raftwire.http.conformance;
 
 import static io.raftwire.http.conformance.TestHost.BOUND;
-import static io.raftwire.http.server.testkit.Retries.AFTER_PAUSE;
+import static io.raftwire.testkit.Retries.AFTER_PAUSE;
 
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
@@ -15,6 +15,7 @@ import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.testkit.TcpProxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

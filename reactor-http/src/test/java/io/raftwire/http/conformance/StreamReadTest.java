@@ -12,6 +12,8 @@ import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.SendOutcome;
 import io.raftwire.TransportEvent;
+import io.raftwire.http.server.testkit.RawHttp;
+import io.raftwire.http.server.testkit.RawServer;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.time.Duration;

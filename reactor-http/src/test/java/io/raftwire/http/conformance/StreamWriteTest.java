@@ -14,6 +14,7 @@ import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.server.testkit.ApplicationServer;
+import io.raftwire.http.server.testkit.RawHttp;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.io.UncheckedIOException;

@@ -11,6 +11,7 @@ import io.raftwire.LinkFailure;
 import io.raftwire.MemberId;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
+import io.raftwire.testkit.TcpProxy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

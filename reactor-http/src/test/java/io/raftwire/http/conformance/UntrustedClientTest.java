@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.server.testkit.Member;
+import io.raftwire.http.server.testkit.RawHttp;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.io.UncheckedIOException;

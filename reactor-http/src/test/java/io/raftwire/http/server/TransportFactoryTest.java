@@ -37,6 +37,7 @@ import io.raftwire.http.server.testkit.RawClient;
 import io.raftwire.http.server.testkit.RawServer;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.multiplex.MultiplexTransport;
+import io.raftwire.testkit.TcpProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -74,10 +75,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Signal;
 import reactor.core.publisher.Sinks;
-import reactor.netty.DisposableServer;
 import reactor.netty.channel.AbortedException;
-import reactor.netty.tcp.TcpClient;
-import reactor.netty.tcp.TcpServer;
 import reactor.test.StepVerifier;
 import reactor.util.retry.Retry;
 
@@ -404,12 +402,12 @@ class TransportFactoryTest {
             plain,
             Ports.freeUrl(),
             request -> Mono.just(request).doOnNext(next -> requests.incrementAndGet()));
-    try (CountingProxy proxy = new CountingProxy(url.port())) {
+    try (TcpProxy proxy = new TcpProxy(url.port())) {
 
       // The node's operators, which cancel the request once it has completed.
       Mono<ByteString> request =
           plain
-              .request(proxy.url(), PING)
+              .request(PeerUrl.parse(proxy.url()), PING)
               .materialize()
               .timeout(Duration.ofSeconds(50))
               .<ByteString>dematerialize()
@@ -417,7 +415,7 @@ class TransportFactoryTest {
       assertThat(Flux.range(0, 3000).flatMap(i -> request, 3000).count().block()).isEqualTo(3000);
 
       assertThat(requests).hasValue(3000);
-      assertThat(proxy.connections).hasValueBetween(1, 16);
+      assertThat(proxy.accepted()).isBetween(1, 16);
     }
   }
 
@@ -508,47 +506,6 @@ class TransportFactoryTest {
             .allowedCommonNames("member")
             .build();
     return RaftHttpTransport.factory(builder -> builder.tls(tls));
-  }
-
-  /** Forwards and counts TCP connections. */
-  private static final class CountingProxy implements AutoCloseable {
-    final AtomicInteger connections = new AtomicInteger();
-    private final DisposableServer server;
-
-    CountingProxy(int port) {
-      server =
-          TcpServer.create()
-              .host("127.0.0.1")
-              .handle(
-                  (in, out) -> {
-                    connections.incrementAndGet();
-                    return TcpClient.newConnection()
-                        .host("127.0.0.1")
-                        .port(port)
-                        .connect()
-                        .flatMap(
-                            target ->
-                                Mono.firstWithSignal(
-                                        target
-                                            .outbound()
-                                            .sendByteArray(in.receive().asByteArray())
-                                            .then(),
-                                        out.sendByteArray(target.inbound().receive().asByteArray())
-                                            .then())
-                                    .doFinally(signal -> target.dispose()))
-                        .onErrorComplete();
-                  })
-              .bindNow();
-    }
-
-    PeerUrl url() {
-      return PeerUrl.parse("http://127.0.0.1:" + server.port());
-    }
-
-    @Override
-    public void close() {
-      server.disposeNow();
-    }
   }
 
   private Path file(String text) throws IOException {

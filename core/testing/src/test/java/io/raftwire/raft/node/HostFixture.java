@@ -5,7 +5,7 @@ package io.raftwire.raft.node;
 import static io.raftwire.raft.node.ClusterFixture.await;
 import static io.raftwire.raft.node.ClusterFixture.get;
 import static io.raftwire.raft.node.ClusterFixture.id;
-import static io.raftwire.raft.node.Retries.AFTER_PAUSE;
+import static io.raftwire.testkit.Retries.TRANSFER_AFTER_PAUSE;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
@@ -261,7 +261,9 @@ abstract class HostFixture {
               Flux.fromIterable(host(to).replicas().values())
                   .flatMap(
                       node ->
-                          node.membership().transferLeadership(node.id()).retryWhen(AFTER_PAUSE))
+                          node.membership()
+                              .transferLeadership(node.id())
+                              .retryWhen(TRANSFER_AFTER_PAUSE))
                   .then());
           return leaders(to) == host(to).replicas().size();
         });

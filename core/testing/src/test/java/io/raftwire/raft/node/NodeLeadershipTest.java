@@ -3,7 +3,7 @@
 package io.raftwire.raft.node;
 
 import static io.raftwire.raft.client.RequestException.Reason.REJECTED;
-import static io.raftwire.raft.node.Retries.AFTER_PAUSE;
+import static io.raftwire.testkit.Retries.TRANSFER_AFTER_PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -230,6 +230,6 @@ class NodeLeadershipTest extends ClusterFixture {
 
   /** A transfer times out after two election timeouts, which a busy machine may exceed. */
   private void transfer(int via, int to) {
-    get(node(via).membership().transferLeadership(id(to)).retryWhen(AFTER_PAUSE));
+    get(node(via).membership().transferLeadership(id(to)).retryWhen(TRANSFER_AFTER_PAUSE));
   }
 }

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
-import static io.raftwire.raft.node.Retries.AFTER_PAUSE;
+import static io.raftwire.testkit.Retries.TRANSFER_AFTER_PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.faults.Faults;
@@ -50,7 +50,7 @@ class NodeLinksTest extends ClusterFixture {
     cluster.configure(
         (id, builder) -> builder.electionTimeout(Duration.ofMillis(id == 2 ? 200 : 3000)));
     cluster.start(3);
-    get(node(1).membership().transferLeadership(id(1)).retryWhen(AFTER_PAUSE));
+    get(node(1).membership().transferLeadership(id(1)).retryWhen(TRANSFER_AFTER_PAUSE));
     read(3);
 
     cut(1, 3);

@@ -4,7 +4,7 @@ package io.raftwire.raft.node;
 
 import static io.raftwire.raft.client.RequestException.Reason.NOT_RUNNING;
 import static io.raftwire.raft.client.RequestException.Reason.TIMEOUT;
-import static io.raftwire.raft.node.Retries.AFTER_PAUSE;
+import static io.raftwire.testkit.Retries.AFTER_PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.faults.Faults;

@@ -4,7 +4,7 @@ package io.raftwire.raft.node;
 
 import static io.raftwire.raft.node.ClusterFixture.await;
 import static io.raftwire.raft.node.ClusterFixture.get;
-import static io.raftwire.raft.node.Retries.AFTER_PAUSE;
+import static io.raftwire.testkit.Retries.TRANSFER_AFTER_PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.raft.client.Codec;
@@ -86,7 +86,7 @@ class NodeWrongClockTest {
             .node(1)
             .membership()
             .transferLeadership(cluster.node(1).id())
-            .retryWhen(AFTER_PAUSE));
+            .retryWhen(TRANSFER_AFTER_PAUSE));
 
     assertThat(get(cluster.node(1).propose(HOUR))).isEqualTo(NOW);
     assertThat(time(3)).isEqualTo(NOW);

@@ -8,7 +8,7 @@ import static io.raftwire.raft.node.ClusterFixture.change;
 import static io.raftwire.raft.node.ClusterFixture.get;
 import static io.raftwire.raft.node.ClusterFixture.id;
 import static io.raftwire.raft.node.RaftGroupTest.CODECS;
-import static io.raftwire.raft.node.Retries.AFTER_PAUSE;
+import static io.raftwire.testkit.Retries.AFTER_PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;

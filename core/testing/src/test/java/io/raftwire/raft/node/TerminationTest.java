@@ -5,7 +5,7 @@ package io.raftwire.raft.node;
 import static io.raftwire.raft.node.ApplicationErrorTest.causes;
 import static io.raftwire.raft.node.ClusterFixture.get;
 import static io.raftwire.raft.node.ClusterFixture.id;
-import static io.raftwire.raft.node.Retries.AFTER_PAUSE;
+import static io.raftwire.testkit.Retries.AFTER_PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.testkit.TcpProxy;
+import io.raftwire.testkit.TcpProxy.Direction;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
@@ -69,7 +72,7 @@ class HostFaultsTest {
   private final long seed = Long.getLong("seed", System.nanoTime());
   private final Random random = new Random(seed);
   private final int basePort = ShardsTest.freeBasePort();
-  private final PartitionProxy proxy = new PartitionProxy();
+  private final Map<Integer, TcpProxy> proxies = new HashMap<>();
   private final Map<Integer, String> urls = new HashMap<>();
   private final Map<Integer, Process> running = new HashMap<>();
 
@@ -86,7 +89,7 @@ class HostFaultsTest {
     for (Process process : running.values()) {
       process.destroyForcibly().waitFor();
     }
-    proxy.close();
+    proxies.values().forEach(TcpProxy::close);
   }
 
   @Test
@@ -160,9 +163,9 @@ class HostFaultsTest {
       }
       case ISOLATE -> {
         // The client still reaches this host, and must notice that it is of no use.
-        FIVE_HOSTS.forEach(other -> proxy.partition(victim, other));
+        FIVE_HOSTS.forEach(other -> partition(victim, other));
         awaitClient();
-        proxy.heal();
+        heal();
       }
       default -> {
         kill(List.of(victim));
@@ -233,22 +236,22 @@ class HostFaultsTest {
         signal("CONT", victim);
       }
       case ISOLATE -> {
-        others.forEach(other -> proxy.partition(victim, other));
+        others.forEach(other -> partition(victim, other));
         awaitWrites(others);
         awaitDefiniteFailures(victim);
-        proxy.heal();
+        heal();
       }
       case BLOCK_INBOUND -> {
         // The victim's proposals are applied, but time out and are sent again.
-        others.forEach(other -> proxy.block(other, victim));
+        others.forEach(other -> block(other, victim));
         awaitWrites(others);
         awaitDefiniteFailures(victim);
-        proxy.heal();
+        heal();
       }
       case PARTITION_ONE_LINK -> {
-        proxy.partition(victim, others.get(0));
+        partition(victim, others.get(0));
         awaitWrites(others.subList(1, 2));
-        proxy.heal();
+        heal();
       }
     }
   }
@@ -342,6 +345,26 @@ class HostFaultsTest {
     }
   }
 
+  private void partition(int host, int other) {
+    block(host, other);
+    block(other, host);
+  }
+
+  /** Holds the bytes from one host to another, whichever of them has opened the connection. */
+  private void block(int from, int to) {
+    proxies.get(to).hold((head, way) -> way == Direction.TO_SERVER && isFrom(from, head));
+    proxies.get(from).hold((head, way) -> way == Direction.TO_CLIENT && isFrom(to, head));
+  }
+
+  // All connections come from one address, so the first request identifies the host.
+  private static boolean isFrom(int host, String head) {
+    return head.toLowerCase(Locale.ROOT).contains("\r\nx-server-from: " + host + "\r\n");
+  }
+
+  private void heal() {
+    proxies.values().forEach(TcpProxy::flow);
+  }
+
   private void signal(String name, int host) throws IOException, InterruptedException {
     String command = "kill -" + name + " " + running.get(host).pid();
     assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor()).as(command).isZero();
@@ -350,7 +373,8 @@ class HostFaultsTest {
   private void startAll(List<Integer> hosts) throws IOException {
     System.out.println("-Dseed=" + seed + ", logs in " + directory);
     for (int host : hosts) {
-      urls.put(host, "http://127.0.0.1:" + proxy.forward(host, basePort + host));
+      proxies.put(host, new TcpProxy(basePort + host));
+      urls.put(host, proxies.get(host).url());
     }
     for (int host : hosts) {
       start(host);

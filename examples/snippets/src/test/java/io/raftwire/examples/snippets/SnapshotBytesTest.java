@@ -13,7 +13,9 @@ import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.testkit.TcpProxy;
 import java.io.IOException;
+import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +25,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -40,8 +44,11 @@ import reactor.core.publisher.Mono;
 class SnapshotBytesTest {
 
   private static final int FILE_BYTES = 32 << 20;
+  private static final Predicate<String> SNAPSHOTS =
+      Pattern.compile("^POST \\S*/snapshot").asPredicate();
 
-  private final List<SnapshotProxy> proxies = new ArrayList<>();
+  private final List<TcpProxy> proxies = new ArrayList<>();
+  private final List<PeerUrls> targets = new ArrayList<>();
   private final List<Mono<Void>> kills = new ArrayList<>();
 
   @TempDir private Path directory;
@@ -74,23 +81,24 @@ class SnapshotBytesTest {
   @BeforeEach
   void startProxies() throws IOException {
     for (int id = 1; id <= 3; id++) {
-      proxies.add(new SnapshotProxy());
+      try (ServerSocket free = new ServerSocket(0)) {
+        targets.add(PeerUrls.of("http://127.0.0.1:" + free.getLocalPort()));
+        proxies.add(new TcpProxy(free.getLocalPort()));
+      }
     }
   }
 
   @AfterEach
-  void stopAll() throws IOException {
+  void stopAll() {
     Mono.when(kills).block();
-    for (SnapshotProxy proxy : proxies) {
-      proxy.close();
-    }
+    proxies.forEach(TcpProxy::close);
   }
 
   @Test
   void aNodeGetsOneLargeFileOverConnectionsThatBreak() {
     RaftNode<String, Long, LargeSum> founder = found(new LargeSum());
     founder.propose("5").then(founder.snapshot()).block();
-    proxy(2).limit = FILE_BYTES / 4;
+    proxy(2).breakAfter(FILE_BYTES / 4, SNAPSHOTS);
 
     assertThat(join(2, new LargeSum()).read(state -> state.sum).block()).isEqualTo(5);
     assertResumed(proxy(2));
@@ -104,7 +112,7 @@ class SnapshotBytesTest {
     first.createGroup(7, Set.of(first.id())).block();
     RaftNode<String, Long, LargeSum> leader = first.replica(7).orElseThrow();
     leader.propose("5").then(leader.snapshot()).block();
-    proxy(2).limit = FILE_BYTES / 4;
+    proxy(2).breakAfter(FILE_BYTES / 4, SNAPSHOTS);
 
     first.admin().addReplica(7, second.id()).block();
 
@@ -113,9 +121,9 @@ class SnapshotBytesTest {
   }
 
   // What was in the receiver's buffers at a break is sent again.
-  private static void assertResumed(SnapshotProxy proxy) {
-    assertThat(proxy.breaks).hasValueGreaterThanOrEqualTo(3);
-    assertThat(proxy.bytes).hasValueBetween(FILE_BYTES, 2L * FILE_BYTES);
+  private static void assertResumed(TcpProxy proxy) {
+    assertThat(proxy.broken()).isGreaterThanOrEqualTo(3);
+    assertThat(proxy.toServer(SNAPSHOTS)).isBetween((long) FILE_BYTES, 2L * FILE_BYTES);
   }
 
   @Test
@@ -129,7 +137,7 @@ class SnapshotBytesTest {
         .block();
     join(2, new RocksStore());
     RaftNode<String, Long, RocksStore> absent = join(3, new RocksStore());
-    long whole = proxy(3).bytes.getAndSet(0);
+    long whole = proxy(3).toServer(SNAPSHOTS);
     // A clean shutdown replaces the received snapshot with a checkpoint.
     absent.propose("before=1").then(absent.stop()).block();
     leader.propose("during=2").then(leader.snapshot()).block();
@@ -139,10 +147,10 @@ class SnapshotBytesTest {
     assertThat(back.read(store -> store.get("during")).block()).isEqualTo("2");
     assertThat(back.read(store -> store.get("0")).block()).hasSizeGreaterThan(512 << 10);
     assertThat(whole).isGreaterThan(8 << 20);
-    assertThat(proxy(3).bytes).hasValueBetween(1, whole / 50);
+    assertThat(proxy(3).toServer(SNAPSHOTS) - whole).isBetween(1L, whole / 50);
   }
 
-  private SnapshotProxy proxy(int id) {
+  private TcpProxy proxy(int id) {
     return proxies.get(id - 1);
   }
 
@@ -166,8 +174,7 @@ class SnapshotBytesTest {
       int id, S machine) {
     return RaftNode.builder(MemberId.of(id), machine, Codec.STRING, Codec.LONG)
         .directory(directory.resolve("member-" + id))
-        .transport(
-            RaftHttpTransport.factory(http -> http.listenUrls(PeerUrls.of(proxy(id).target()))))
+        .transport(RaftHttpTransport.factory(http -> http.listenUrls(targets.get(id - 1))))
         .requestTimeout(Duration.ofSeconds(60))
         .snapshotCatchUpEntries(0);
   }
@@ -180,7 +187,7 @@ class SnapshotBytesTest {
             .initialMembers("1=" + proxy(1).url() + ",2=" + proxy(2).url())
             .transport(
                 RaftHttpTransport.multiplexFactory(
-                    ClusterId.of(1), http -> http.listenUrls(PeerUrls.of(proxy(id).target()))))
+                    ClusterId.of(1), http -> http.listenUrls(targets.get(id - 1))))
             .requestTimeout(Duration.ofSeconds(60))
             .snapshotCatchUpEntries(0)
             .build();

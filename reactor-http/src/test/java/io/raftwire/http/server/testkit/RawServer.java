@@ -3,10 +3,10 @@
 package io.raftwire.http.server.testkit;
 
 import com.google.protobuf.ByteString;
-import java.io.ByteArrayOutputStream;
+import io.raftwire.ClusterId;
+import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -15,10 +15,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** A fake peer on blocking sockets whose responses the test controls. */
-public final class RawServer implements AutoCloseable {
+/**
+ * A fake peer on blocking sockets, with a thread for each connection. A test serves either whole
+ * connections with a {@link Script}, or single requests with a {@link Handler}.
+ */
+public final class RawServer implements Closeable {
+
+  /** Serves a connection after its request head has been read. */
+  public interface Script {
+    void serve(RawHttp connection, RawHttp.Head request) throws Exception;
+  }
 
   /** Handles a request; runs on the connection's own thread, so it may block. */
   @FunctionalInterface
@@ -28,20 +40,54 @@ public final class RawServer implements AutoCloseable {
     void handle(Request request, Reply reply) throws Exception;
   }
 
-  private final ServerSocket server;
-  private final Handler handler;
-  private final List<Request> requests = new CopyOnWriteArrayList<>();
-  private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+  /** The first request of a connection. */
+  public record Dial(String path, long nanos) {}
 
-  private RawServer(Handler handler) throws IOException {
-    this.server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    this.handler = handler;
-    thread("raw-server-accept", this::acceptAll);
+  /** The cluster that {@link #accepted} and {@link #refusal} name. */
+  public static final ClusterId CLUSTER = ClusterId.parse("8e9e05c52164694d");
+
+  private final ServerSocket listener;
+  private final List<Request> requests;
+  private final Set<RawHttp> connections = ConcurrentHashMap.newKeySet();
+  private final List<Dial> dials = new CopyOnWriteArrayList<>();
+  private final List<RawHttp.Head> heads = new CopyOnWriteArrayList<>();
+  private final Function<RawHttp.Head, @Nullable Script> scripts;
+
+  /** Chooses a script by a connection's first request. Without one, that request gets a 404. */
+  public RawServer(Function<RawHttp.Head, @Nullable Script> scripts) {
+    this(scripts, List.of());
   }
 
-  /** Starts listening. By default streams get a 404 and probes get the current time. */
-  public static RawServer start(Handler handler) throws IOException {
-    return new RawServer(handler);
+  private RawServer(Function<RawHttp.Head, @Nullable Script> scripts, List<Request> requests) {
+    this.requests = requests;
+    this.scripts = scripts;
+    try {
+      this.listener = new ServerSocket(0, 128, InetAddress.getLoopbackAddress());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    spawn(this::accept);
+  }
+
+  /** Serves streams of one kind with a script; every other request gets a 404. */
+  public static RawServer streams(String type, Script script) {
+    return new RawServer(
+        head -> head.path().startsWith("/raft/stream/" + type + "/") ? script : null);
+  }
+
+  /** Reads each request of each connection in full, and passes it to a handler. */
+  public static RawServer start(Handler handler) {
+    List<Request> requests = new CopyOnWriteArrayList<>();
+    Script script =
+        (connection, first) -> {
+          connection.timeout(0);
+          for (RawHttp.Head head = first; ; head = connection.head()) {
+            Request request = read(connection, head);
+            requests.add(request);
+            handler.handle(request, new Reply(connection));
+          }
+        };
+    return new RawServer(head -> script, requests);
   }
 
   /** Returns a handler that delegates message POSTs and responds to anything else with 404. */
@@ -55,104 +101,107 @@ public final class RawServer implements AutoCloseable {
     };
   }
 
-  /** Returns the listen address. */
   public String url() {
-    return "http://127.0.0.1:" + server.getLocalPort();
+    return "http://127.0.0.1:" + listener.getLocalPort();
   }
 
-  /** Requests so far to a path, in the order they were read. */
+  public List<Dial> dials(String pathPrefix) {
+    return dials.stream().filter(dial -> dial.path().startsWith(pathPrefix)).toList();
+  }
+
+  public List<RawHttp.Head> heads() {
+    return heads;
+  }
+
+  /** Returns the requests to a path that a {@link Handler} has got, in the order of reading. */
   public List<Request> requests(String path) {
     return requests.stream().filter(request -> request.path().equals(path)).toList();
   }
 
-  private static void thread(String name, Runnable work) {
-    Thread thread = new Thread(work, name);
-    thread.setDaemon(true);
-    thread.start();
+  /** Returns the response head of an accepted stream. */
+  public static String accepted() {
+    return "HTTP/1.1 200 OK\r\nX-Server-Version: 3.7.1\r\nX-Etcd-Cluster-ID: "
+        + CLUSTER
+        + "\r\nTransfer-Encoding: chunked\r\n\r\n";
   }
 
-  private void acceptAll() {
-    try {
-      while (true) {
-        Socket socket = server.accept();
-        sockets.add(socket);
-        thread("raw-server-connection", () -> serve(socket));
-      }
-    } catch (IOException e) {
-      // It was closed.
-    }
+  public static String refusal(int status, String text) {
+    return "HTTP/1.1 "
+        + status
+        + " Refused\r\nX-Etcd-Cluster-ID: "
+        + CLUSTER
+        + "\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: "
+        + (text.length() + 1)
+        + "\r\n\r\n"
+        + text
+        + "\n";
   }
 
-  private void serve(Socket socket) {
-    try (Socket connection = socket) {
-      InputStream in = connection.getInputStream();
-      Reply reply = new Reply(connection, connection.getOutputStream());
-      while (true) {
-        Request request = read(in, connection.getPort());
-        if (request == null) {
-          return;
-        }
-        requests.add(request);
-        handler.handle(request, reply);
-      }
-    } catch (Exception e) {
-      // The connection is unusable.
-    }
-  }
-
-  private static Request read(InputStream in, int port) throws IOException {
-    ByteArrayOutputStream head = new ByteArrayOutputStream();
-    while (!head.toString(StandardCharsets.US_ASCII).endsWith("\r\n\r\n")) {
-      int b = in.read();
-      if (b < 0) {
-        return null;
-      }
-      head.write(b);
-    }
-    String[] lines = head.toString(StandardCharsets.US_ASCII).strip().split("\r\n", -1);
-    Map<String, String> headers = new LinkedHashMap<>();
-    for (int i = 1; i < lines.length; i++) {
-      int colon = lines[i].indexOf(':');
-      headers.put(
-          lines[i].substring(0, colon).toLowerCase(Locale.ROOT),
-          lines[i].substring(colon + 1).trim());
-    }
-    String[] first = lines[0].split(" ", -1);
-    byte[] body = new byte[0];
-    if (headers.containsKey("content-length")) {
-      body = in.readNBytes(Integer.parseInt(headers.get("content-length")));
-    } else if ("chunked".equals(headers.get("transfer-encoding"))) {
-      body = readChunks(in);
-    }
-    return new Request(first[0], first[1], lines[0], headers, ByteString.copyFrom(body), port);
-  }
-
-  private static byte[] readChunks(InputStream in) throws IOException {
-    ByteArrayOutputStream body = new ByteArrayOutputStream();
-    while (true) {
-      StringBuilder line = new StringBuilder();
-      int b;
-      while ((b = in.read()) != '\n') {
-        if (b < 0) {
-          throw new IOException("closed in a chunk");
-        }
-        line.append((char) b);
-      }
-      int size = Integer.parseInt(line.toString().strip(), 16);
-      body.write(in.readNBytes(size));
-      in.readNBytes(2);
-      if (size == 0) {
-        return body.toByteArray();
-      }
-    }
+  /** Closes all connections; new ones may come. */
+  public void closeConnections() {
+    connections.forEach(RawHttp::close);
   }
 
   @Override
-  public void close() throws IOException {
-    server.close();
-    for (Socket socket : sockets) {
-      socket.close();
+  public void close() {
+    try {
+      listener.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
+    closeConnections();
+  }
+
+  private void accept() {
+    while (true) {
+      Socket socket;
+      try {
+        socket = listener.accept();
+      } catch (IOException e) {
+        return;
+      }
+      RawHttp connection = new RawHttp(socket);
+      connections.add(connection);
+      if (listener.isClosed()) {
+        connection.close();
+      }
+      spawn(() -> serve(connection));
+    }
+  }
+
+  private void serve(RawHttp connection) {
+    try (connection) {
+      RawHttp.Head head = connection.head();
+      heads.add(head);
+      dials.add(new Dial(head.path(), System.nanoTime()));
+      Script script = scripts.apply(head);
+      if (script == null) {
+        connection.send(refusal(404, "no such stream here"));
+      } else {
+        script.serve(connection, head);
+      }
+    } catch (Exception e) {
+      // The other side is gone, or the test is over.
+    } finally {
+      connections.remove(connection);
+    }
+  }
+
+  private static Request read(RawHttp connection, RawHttp.Head head) {
+    Map<String, String> headers = new LinkedHashMap<>();
+    for (String field : head.fields()) {
+      String[] parts = field.split(":", 2);
+      headers.put(parts[0].toLowerCase(Locale.ROOT), parts[1].trim());
+    }
+    String method = head.first().split(" ", 2)[0];
+    ByteString body = ByteString.copyFrom(connection.content(head));
+    return new Request(method, head.path(), head.first(), headers, body, connection.remotePort());
+  }
+
+  private static void spawn(Runnable work) {
+    Thread thread = new Thread(work, "test-raw-server");
+    thread.setDaemon(true);
+    thread.start();
   }
 
   /**
@@ -172,12 +221,10 @@ public final class RawServer implements AutoCloseable {
   /** Writes to a connection. */
   public static final class Reply {
 
-    private final Socket socket;
-    private final OutputStream out;
+    private final RawHttp connection;
 
-    private Reply(Socket socket, OutputStream out) {
-      this.socket = socket;
-      this.out = out;
+    private Reply(RawHttp connection) {
+      this.connection = connection;
     }
 
     /**
@@ -185,31 +232,27 @@ public final class RawServer implements AutoCloseable {
      *
      * @param headers additional headers, each terminated by CR LF
      */
-    public void send(int status, String headers, String body) throws IOException {
+    public void send(int status, String headers, String body) {
       byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
       String length = status == 204 ? "" : "Content-Length: " + bytes.length + "\r\n";
-      out.write(
-          ("HTTP/1.1 " + status + " Whatever\r\n" + length + headers + "\r\n")
-              .getBytes(StandardCharsets.US_ASCII));
-      out.write(bytes);
-      out.flush();
+      connection
+          .send("HTTP/1.1 " + status + " Whatever\r\n" + length + headers + "\r\n")
+          .send(bytes);
     }
 
     /** Sends raw data, which need not be a valid response. */
-    public void raw(String text) throws IOException {
-      out.write(text.getBytes(StandardCharsets.US_ASCII));
-      out.flush();
+    public void raw(String text) {
+      connection.send(text);
     }
 
     /** Closes the connection gracefully. */
-    public void close() throws IOException {
-      socket.close();
+    public void close() {
+      connection.close();
     }
 
     /** Resets the connection, like a crashed process. */
     public void reset() throws IOException {
-      socket.setSoLinger(true, 0);
-      socket.close();
+      connection.reset();
     }
   }
 }

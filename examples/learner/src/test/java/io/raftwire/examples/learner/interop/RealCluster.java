@@ -16,6 +16,7 @@ import io.raftwire.examples.learner.feed.Content;
 import io.raftwire.examples.learner.feed.FeedEvent;
 import io.raftwire.examples.learner.node.LearnerConfig;
 import io.raftwire.examples.learner.node.LearnerNode;
+import io.raftwire.testkit.TcpProxy;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +54,7 @@ abstract class RealCluster {
   private Path directory;
   private EtcdCluster cluster;
   private int port;
-  private StallingProxy proxy;
+  private TcpProxy proxy;
   private LearnerProcess learner;
 
   /** Returns the etcd version under test. */
@@ -65,7 +66,7 @@ abstract class RealCluster {
     cluster =
         EtcdCluster.start(version(), directory.resolve("etcd"), 3, "http", "--snapshot-count=100");
     port = Ports.free();
-    proxy = new StallingProxy(port);
+    proxy = new TcpProxy(port);
     learner = startLearner();
   }
 
@@ -222,30 +223,28 @@ abstract class RealCluster {
   @Test
   @Order(8)
   void stalledConnectionsAreReplaced() throws Exception {
-    Map<PeerUrls, StallingProxy> proxies = new HashMap<>();
+    Map<PeerUrls, TcpProxy> proxies = new HashMap<>();
     for (JsonNode member : cluster.members()) {
       URI url = URI.create(member.path("peerURLs").path(0).asText());
-      proxies.put(PeerUrls.of(url.toString()), new StallingProxy(url.getPort()));
+      proxies.put(PeerUrls.of(url.toString()), new TcpProxy(url.getPort()));
     }
     UnaryOperator<PeerUrls> through =
         urls -> proxies.containsKey(urls) ? PeerUrls.of(proxies.get(urls).url()) : urls;
-    List<StallingProxy> all = new ArrayList<>(proxies.values());
+    List<TcpProxy> all = new ArrayList<>(proxies.values());
     all.add(proxy);
     try (Embedded embedded = new Embedded(through)) {
       cluster.put("flowing", 100);
       embedded.awaitKeys("flowing", 100);
-      all.forEach(one -> one.stall(true));
+      all.forEach(TcpProxy::stall);
       cluster.put("stalled", 300);
       Thread.sleep(8_000); // longer than both sides' read timeouts: each must notice by itself
       assertThat(embedded.keys("stalled")).isEmpty();
-      all.forEach(one -> one.stall(false));
+      all.forEach(TcpProxy::flow);
       embedded.awaitKeys("stalled", 300);
       assertThat(embedded.keys("stalled")).isEqualTo(cluster.keysInOrder("stalled"));
     } finally {
-      proxy.stall(false);
-      for (StallingProxy one : proxies.values()) {
-        one.close();
-      }
+      proxy.flow();
+      proxies.values().forEach(TcpProxy::close);
     }
   }
 

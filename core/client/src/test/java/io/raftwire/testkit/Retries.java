@@ -1,11 +1,11 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.metrics;
+package io.raftwire.testkit;
 
 import io.raftwire.raft.client.RequestException;
 import reactor.util.retry.Retry;
 
-/** The only failures after which this module's tests repeat a request. */
+/** The only failures after which a test repeats a request. */
 public final class Retries {
 
   /**
@@ -13,6 +13,9 @@ public final class Retries {
    * hosts look dead, so that a new group is refused. Any other failure fails the test.
    */
   public static final Retry AFTER_PAUSE = Retry.max(10).filter(Retries::canFollowAPause);
+
+  /** A transfer of leadership times out after two election timeouts, which may be very short. */
+  public static final Retry TRANSFER_AFTER_PAUSE = Retry.max(50).filter(Retries::canFollowAPause);
 
   private Retries() {}
 

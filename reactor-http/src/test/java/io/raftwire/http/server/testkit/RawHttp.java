@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.http.conformance;
+package io.raftwire.http.server.testkit;
 
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -21,14 +21,14 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** HTTP/1.1 by hand over a plain socket, as either side. */
-final class RawHttp implements Closeable {
+public final class RawHttp implements Closeable {
 
   private static final int TIMEOUT_MILLIS = 10_000;
 
   private final Socket socket;
   private final InputStream in;
 
-  RawHttp(Socket socket) {
+  public RawHttp(Socket socket) {
     try {
       this.socket = socket;
       socket.setSoTimeout(TIMEOUT_MILLIS);
@@ -39,12 +39,12 @@ final class RawHttp implements Closeable {
     }
   }
 
-  static RawHttp connect(int port) {
+  public static RawHttp connect(int port) {
     return connect(port, 0);
   }
 
   /** With a small receive buffer, so that a reader that stops is felt soon. */
-  static RawHttp connect(int port, int receiveBuffer) {
+  public static RawHttp connect(int port, int receiveBuffer) {
     try {
       Socket socket = new Socket();
       if (receiveBuffer > 0) {
@@ -58,17 +58,17 @@ final class RawHttp implements Closeable {
   }
 
   /** A request or response head. */
-  record Head(String first, List<String> fields, String raw) {
+  public record Head(String first, List<String> fields, String raw) {
 
-    int status() {
+    public int status() {
       return Integer.parseInt(first.split(" ", 3)[1]);
     }
 
-    String path() {
+    public String path() {
       return first.split(" ", 3)[1];
     }
 
-    @Nullable String field(String name) {
+    public @Nullable String field(String name) {
       String prefix = name.toLowerCase(Locale.ROOT) + ":";
       for (String field : fields) {
         if (field.toLowerCase(Locale.ROOT).startsWith(prefix)) {
@@ -79,11 +79,11 @@ final class RawHttp implements Closeable {
     }
   }
 
-  RawHttp send(String text) {
+  public RawHttp send(String text) {
     return send(text.getBytes(StandardCharsets.ISO_8859_1));
   }
 
-  RawHttp send(byte[] bytes) {
+  public RawHttp send(byte[] bytes) {
     try {
       socket.getOutputStream().write(bytes);
       socket.getOutputStream().flush();
@@ -94,19 +94,19 @@ final class RawHttp implements Closeable {
   }
 
   /** Sends bytes as one chunk. */
-  RawHttp sendChunk(byte[] bytes) {
+  public RawHttp sendChunk(byte[] bytes) {
     return send(chunk(bytes));
   }
 
   /** One chunk, a character a byte. */
-  static String chunk(byte[] bytes) {
+  public static String chunk(byte[] bytes) {
     return Integer.toHexString(bytes.length)
         + "\r\n"
         + new String(bytes, StandardCharsets.ISO_8859_1)
         + "\r\n";
   }
 
-  Head head() {
+  public Head head() {
     String first = line();
     StringBuilder raw = new StringBuilder(first).append("\r\n");
     List<String> fields = new ArrayList<>();
@@ -118,23 +118,28 @@ final class RawHttp implements Closeable {
   }
 
   /** The body that belongs to a head, as text. */
-  String body(Head head) {
+  public String body(Head head) {
+    return new String(content(head), StandardCharsets.UTF_8);
+  }
+
+  /** The body that belongs to a head. */
+  byte[] content(Head head) {
     String length = head.field("content-length");
     if (length != null) {
-      return new String(bytes(Integer.parseInt(length)), StandardCharsets.UTF_8);
+      return bytes(Integer.parseInt(length));
     }
     if (!"chunked".equals(head.field("transfer-encoding"))) {
-      return "";
+      return new byte[0];
     }
-    StringBuilder body = new StringBuilder();
+    ByteArrayOutputStream body = new ByteArrayOutputStream();
     for (byte[] chunk = chunk(); chunk != null; chunk = chunk()) {
-      body.append(new String(chunk, StandardCharsets.UTF_8));
+      body.writeBytes(chunk);
     }
-    return body.toString();
+    return body.toByteArray();
   }
 
   /** The next chunk's content, or null for the last chunk. */
-  byte @Nullable [] chunk() {
+  public byte @Nullable [] chunk() {
     int length = Integer.parseInt(line(), 16);
     byte[] bytes = bytes(length);
     if (!line().isEmpty()) {
@@ -143,7 +148,7 @@ final class RawHttp implements Closeable {
     return length == 0 ? null : bytes;
   }
 
-  byte[] bytes(int length) {
+  public byte[] bytes(int length) {
     try {
       byte[] bytes = in.readNBytes(length);
       if (bytes.length < length) {
@@ -172,7 +177,7 @@ final class RawHttp implements Closeable {
   }
 
   /** Half-closes the connection: stops sending but still reads. */
-  RawHttp end() {
+  public RawHttp end() {
     try {
       socket.shutdownOutput();
       return this;
@@ -182,7 +187,7 @@ final class RawHttp implements Closeable {
   }
 
   /** Reads to the end of the connection, one character per byte. */
-  String rest() {
+  public String rest() {
     ByteArrayOutputStream rest = new ByteArrayOutputStream();
     try {
       in.transferTo(rest);
@@ -195,7 +200,7 @@ final class RawHttp implements Closeable {
   }
 
   /** Reads to the end of the connection; false if it is still open after the time. */
-  boolean closedWithin(int millis) {
+  public boolean closedWithin(int millis) {
     try {
       socket.setSoTimeout(millis);
       byte[] sink = new byte[1 << 16];
@@ -216,7 +221,7 @@ final class RawHttp implements Closeable {
   }
 
   /** Whether something can be read without waiting. */
-  boolean readable() {
+  public boolean readable() {
     try {
       return in.available() > 0;
     } catch (IOException e) {
@@ -225,13 +230,24 @@ final class RawHttp implements Closeable {
   }
 
   /** Sets the read timeout. */
-  RawHttp timeout(int millis) {
+  public RawHttp timeout(int millis) {
     try {
       socket.setSoTimeout(millis);
       return this;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Returns the other side's port. */
+  int remotePort() {
+    return socket.getPort();
+  }
+
+  /** Resets the connection, like a crashed process. */
+  void reset() throws IOException {
+    socket.setSoLinger(true, 0);
+    socket.close();
   }
 
   @Override
