@@ -71,6 +71,8 @@ class CoreArchitectureTest {
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .withImportOption(location -> !location.contains("-tests.jar"))
+          // What protoc generates for the node is a fifth of the work. Its uses are still seen.
+          .withImportOption(location -> !location.contains("/internal/proto/"))
           .importPackages("io.raftwire");
 
   @Test

@@ -25,6 +25,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
@@ -33,6 +35,10 @@ import reactor.netty.DisposableServer;
 import reactor.netty.http.server.HttpServer;
 import reactor.util.retry.Retry;
 
+/**
+ * The tool prints once a second, and each test waits for several outputs, so they all run at once.
+ */
+@Execution(ExecutionMode.CONCURRENT)
 class AdminWatchTest {
 
   private static final String TIMEOUT = "--timeout=" + Lab.PATIENCE.toSeconds();

@@ -41,6 +41,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -53,6 +55,9 @@ import reactor.core.scheduler.Schedulers;
 final class Lab implements AutoCloseable {
 
   static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  // A port is chosen before it is bound, so labs that run at once could otherwise choose the same.
+  private static final Set<Integer> CHOSEN_PORTS = ConcurrentHashMap.newKeySet();
 
   /** A sum whose snapshot also has a number of random bytes. */
   static final class Sum implements StateMachine<Long, Long> {
@@ -146,7 +151,7 @@ final class Lab implements AutoCloseable {
       try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
         String url =
             (credentials.isEmpty() ? "http" : "https") + "://127.0.0.1:" + free.getLocalPort();
-        if (!urls.containsValue(url)) {
+        if (CHOSEN_PORTS.add(port)) {
           urls.put(n, url);
         }
       } catch (BindException inUse) {
