@@ -779,30 +779,6 @@
         <micrometer.version>${micrometer.newest}</micrometer.version>
       </properties>
     </profile>
-    <!-- .mvn/jvm.config lets Surefire report its progress even with -q. Without tests it would
-         print "Tests are skipped" for each module. -->
-    <profile>
-      <id>no-tests</id>
-      <activation>
-        <property>
-          <name>skipTests</name>
-          <value>true</value>
-        </property>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- Mutation testing with PIT, in the modules that add the plugin in a profile of this name. -->
     <profile>
       <id>mutation</id>
