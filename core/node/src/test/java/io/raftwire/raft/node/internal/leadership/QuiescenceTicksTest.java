@@ -11,7 +11,7 @@ import io.raftwire.raft.node.internal.TestPeers;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
 import io.raftwire.raft.node.internal.proto.QuiescenceSignal;
-import io.raftwire.raft.node.internal.state.RaftState;
+import io.raftwire.raft.node.internal.raft.RaftState;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.raft.node.internal.read;
+package io.raftwire.raft.node.internal.leadership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,12 +12,12 @@ import io.raftwire.raft.node.internal.TestPeers;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.apply.SessionBudget;
-import io.raftwire.raft.node.internal.host.RunningGroups;
+import io.raftwire.raft.node.internal.concurrent.ElasticPool;
+import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
+import io.raftwire.raft.node.internal.log.Divergence;
 import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
-import io.raftwire.raft.node.internal.replication.Divergence;
-import io.raftwire.raft.node.internal.state.RaftState;
-import io.raftwire.raft.node.internal.support.ElasticPool;
-import io.raftwire.raft.node.internal.support.MemoryBudget;
+import io.raftwire.raft.node.internal.raft.RaftState;
+import io.raftwire.raft.node.internal.runtime.RunningGroups;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
