@@ -6,9 +6,9 @@ import io.raftwire.MemberId;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.internal.config.HostConfig;
-import io.raftwire.raft.node.internal.membership.Origin;
 import io.raftwire.raft.node.internal.proto.MemberReport;
 import io.raftwire.raft.node.internal.proto.Notice;
+import io.raftwire.raft.node.internal.raft.KnownUrls;
 import io.raftwire.raft.node.internal.raft.Peers;
 import io.raftwire.raft.node.internal.runtime.HostMonitor;
 import io.raftwire.raft.node.internal.runtime.RaftWorker;
@@ -55,7 +55,7 @@ public final class TestPeers {
     for (long id = 1; id <= 3; id++) {
       voters.put(MemberId.of(id), Member.of(MemberId.of(id), TestReplica.urls(id), true));
     }
-    peers = new Peers(replica.node, transport, null, Origin.Known.NONE);
+    peers = new Peers(replica.node, transport, null, KnownUrls.NONE);
     peers.update(new Members(voters, Set.of()), 1);
     restart(2);
     restart(3);

@@ -30,6 +30,7 @@ import io.raftwire.raft.node.spi.Environment;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -141,7 +142,9 @@ public final class Discovery {
   // responded there. The sender repeats a hello that arrives meanwhile.
   private void verify(MemberId id, PeerUrls claimed) {
     Predicate<Peers> knows =
-        peers -> claimed.equals(peers.urls(id)) || (peers.isActive(id) && peers.isConnected(id));
+        peers ->
+            Objects.equals(claimed, peers.urls(id))
+                || (peers.isActive(id) && peers.isConnected(id));
     if (raft.peers().filter(knows).isEmpty()) {
       callBack(
           id,

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.runtime;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -57,7 +58,7 @@ public final class ApplyPace {
     long compared = busiest;
     long busy = 0;
     long max = 0;
-    for (long group : period.keySet()) {
+    for (long group : List.copyOf(period.keySet())) {
       Sample sample = period.remove(group);
       if (sample != null) {
         commandNanos.put(group, Math.max(1, sample.nanos / sample.commands));
