@@ -410,7 +410,7 @@ class DashboardInteropTest {
     assertThat(page.locator("#timeline")).containsText("No quorum in 1 of the groups");
     assertThat(page.locator("#members tbody th").last()).hasText("host 5 (zone-5)");
 
-    first.moveReplica(4, MemberId.of(1), MemberId.of(5)).onErrorComplete().subscribe();
+    first.admin().moveReplica(4, MemberId.of(1), MemberId.of(5)).onErrorComplete().subscribe();
     assertThat(page.locator("#moves tbody tr > *"))
         .hasText(new String[] {"4", "running", "host 1", "host 5", "request", "host 5 is down"});
     page.screenshot(

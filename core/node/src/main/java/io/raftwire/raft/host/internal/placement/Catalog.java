@@ -497,7 +497,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
         probe.accept("HOST_SUCCEEDED", true);
         join(group, id);
       } else if (predecessors.stream().anyMatch(former -> isOn(before, former))
-          || before.getLostVoters() > 0
+          || (before.getLostVoters() > 0 && before.getSuccessorsCount() == 0)
           || before.getSuccessorsList().stream()
               .anyMatch(former -> host(MemberId.of(former)) == null)) {
         // The group lacks a voter until its move is complete, so the next host must not be wiped.

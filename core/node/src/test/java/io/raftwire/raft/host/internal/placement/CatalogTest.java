@@ -133,6 +133,7 @@ class CatalogTest {
       create 0 1; create 1 3; voter 3 3 1          | 0: 1 pinned, 1: 3 pinned *
       create 0 1; create 1 3; lose 3; voter 5 3    | 0: 1 pinned, 1: +5.1 pinned *
       create 0; move 0 3 4; lose 3; voter 5 3; voter 6 6 | 0: 1 2 +4.1 ~5 pinned *
+      create 0; lose 3; move 0 3 4; voter 5 3      | 0: 1 2 +4.1 ~5 pinned *
       create 0; omit 0 0; omit 1 0; omit 2 1       | 0: 1 2 3, 1: omitted, 2: deleted
       omit 0 0; adopt 0 2 0                        | 0: 2 *
       """;
