@@ -838,7 +838,7 @@
       <properties>
         <test.excluded.extended>none</test.excluded.extended>
         <test.timeoutSeconds>10800</test.timeoutSeconds>
-        <test.errorProne>-Xep:FutureReturnValueIgnored:OFF -Xep:UnnecessaryLambda:OFF -Xep:ArgumentSelectionDefectChecker:OFF -Xep:NullAway:OFF</test.errorProne>
+        <test.errorProne>-Xep:FutureReturnValueIgnored:OFF -Xep:UnnecessaryLambda:OFF -Xep:ArgumentSelectionDefectChecker:OFF -Xep:LoopOverCharArray:OFF -Xep:NullAway:OFF</test.errorProne>
       </properties>
     </profile>
     <!-- Etcd's own end-to-end tests, against ours. They take half an hour, and want a quiet machine. -->

@@ -19,6 +19,7 @@ import io.raftwire.raft.client.CommandRejectedException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Path;
@@ -158,7 +159,7 @@ class TrueClientMetersTest {
 
   /** Sends a request on a connection of its own, which stays open, and counts its status. */
   private void post(Kind kind, String path, String body) throws IOException {
-    Socket socket = new Socket("127.0.0.1", URI.create(url).getPort());
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), URI.create(url).getPort());
     sockets.add(socket);
     socket.setSoTimeout((int) WAIT.toMillis());
     String request =

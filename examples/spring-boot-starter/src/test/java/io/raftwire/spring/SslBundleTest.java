@@ -13,6 +13,7 @@ import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
+import io.raftwire.group.ClientPort;
 import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.tls.PeerTls;
@@ -133,7 +134,7 @@ class SslBundleTest {
     DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("peers", bundle(certificate()));
     bundles.registerBundle("port", bundle(own));
     bundles.registerBundle("anonymous", SslBundle.of(new PemSslStoreBundle(null, trusted)));
-    RaftHttpClientPort.Authorizer noSevens =
+    ClientPort.Authorizer noSevens =
         (principal, group, kind, request) -> principal.equals("CN=peer") && !request.equals(7L);
     String url = "https://127.0.0.1:" + Fixtures.freePorts(1).get(0);
     ApplicationContextRunner application =

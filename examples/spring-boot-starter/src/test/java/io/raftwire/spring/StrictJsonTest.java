@@ -87,6 +87,7 @@ class StrictJsonTest {
     Optionals {}
   }
 
+  @SuppressWarnings("ArrayRecordComponent") // The codec must treat an array like a list.
   record Elements(
       @Nullable List<String> plain,
       @Nullable Map<String, List<@Nullable String>> nested,
@@ -105,6 +106,7 @@ class StrictJsonTest {
     transient String cached;
   }
 
+  @SuppressWarnings("UnusedVariable") // Only the codec reads the fields.
   static final class Setters {
     private List<String> names;
     private @Nullable String note;

@@ -29,6 +29,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
@@ -80,6 +81,7 @@ class ProxyInteropTest {
       this.duplex = duplex;
     }
 
+    @SuppressWarnings("EnumOrdinal") // There is one port for each constant.
     String url() {
       return "http://127.0.0.1:" + PORTS.get(ordinal());
     }
@@ -347,7 +349,7 @@ class ProxyInteropTest {
 
   private static boolean listens(int port, Path log) throws IOException {
     assertThat(processes).as("%s", Files.readString(log)).allMatch(Process::isAlive);
-    try (Socket socket = new Socket("127.0.0.1", port)) {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       return socket.isConnected();
     } catch (IOException e) {
       return false;

@@ -5,9 +5,11 @@ package io.raftwire.raft.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftwire.PeerUrl;
 import io.raftwire.RaftTransport;
 import io.raftwire.TransportFactory;
+import io.raftwire.raft.node.internal.proto.ControlRequest;
 import io.raftwire.testing.MemoryNetwork;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,6 +33,10 @@ class ResultLookupTest extends ClusterFixture {
 
         @Override
         public Flux<ByteString> request(PeerUrl url, ByteString request) {
+          // After two election timeouts, the node also sends hellos to its silent learner.
+          if (!isLookup(request)) {
+            return Flux.never();
+          }
           return Flux.create(
               sink -> {
                 if (peak.accumulateAndGet(pending.incrementAndGet(), Math::max) == 8) {
@@ -40,6 +46,14 @@ class ResultLookupTest extends ClusterFixture {
               });
         }
       };
+
+  private static boolean isLookup(ByteString request) {
+    try {
+      return ControlRequest.parseFrom(request).hasResultOf();
+    } catch (InvalidProtocolBufferException e) {
+      throw new AssertionError(e);
+    }
+  }
 
   @Test
   void fewLookupsRunAtATimeAndNoneOutlivesTheNode() {
