@@ -59,6 +59,7 @@ class DeploymentSimulationTest {
             "SMALL_HOST_ADDED",
             "VOLUME_FILLED",
             "SNAPSHOTS_REFUSED",
+            "LINK_CUT",
             "MOVE_DID_NOT_FIT",
             "FULL_HOST_RELIEVED",
             "MOVES_AT_LIMIT",

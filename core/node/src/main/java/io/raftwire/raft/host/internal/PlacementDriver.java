@@ -72,6 +72,7 @@ public final class PlacementDriver implements Ticker.Target {
   private final Reconciler reconciler;
   private final Catalog catalog;
   private final Settings settings;
+  private final Duration minSteady;
   private final LogLimiter lines;
   private final Disposable.Swap ticks = Disposables.swap();
   private final Disposable.Swap planning = Disposables.swap();
@@ -95,6 +96,7 @@ public final class PlacementDriver implements Ticker.Target {
     this.reconciler = reconciler;
     this.catalog = reconciler.catalog;
     this.settings = settings;
+    this.minSteady = config.electionTimeout().multipliedBy(STEADY_TIME);
     this.lines = new LogLimiter(20, LogLimiter.INTERVAL, config.environment()::nanoTime);
     monitor.setPlace(settings.zone(), settings.priority());
   }
@@ -152,17 +154,19 @@ public final class PlacementDriver implements Ticker.Target {
     } else if (report.getAwaitsSpace()) {
       return State.RESTORING;
     }
-    return history.isSuspect(settings.deadHostTimeout()) ? State.SUSPECT : State.LIVE;
+    return history.isSuspect(minSteady, settings.deadHostTimeout()) ? State.SUSPECT : State.LIVE;
   }
 
   private void updateHistories(NodeStatus status) {
     Duration timeout = settings.deadHostTimeout();
-    Duration minSteady = config.electionTimeout().multipliedBy(STEADY_TIME);
     Set<MemberId> listed = catalog.hosts().keySet();
     histories.keySet().retainAll(listed);
     for (MemberId id : listed) {
       HostHistory before = histories.getOrDefault(id, HostHistory.STEADY);
-      if (catalog.host(id) != null && !monitor.isDown(id)) {
+      // A failing disk stalls again and again, without ever hanging for long enough to be down.
+      MemberReport report = monitor.report(id);
+      boolean stalled = report != null && report.getStalled();
+      if (catalog.host(id) != null && !monitor.isDown(id) && !stalled) {
         histories.put(id, before.up(config.heartbeatInterval(), minSteady, timeout));
       } else if (status.ready()) {
         // To a host that is cut off, and so is not ready, all others seem to be down.
@@ -189,7 +193,7 @@ public final class PlacementDriver implements Ticker.Target {
   Planner.Admission admit(List<BackupFile.Section> sections) {
     Map<Long, Long> sizes = new TreeMap<>();
     sections.forEach(section -> sizes.put(section.group(), section.length()));
-    return Planner.admit(catalog.groups(), monitor::groupBytes, facts(), config.id(), sizes);
+    return Planner.admit(catalog.groups(), monitor::groupSize, facts(), config.id(), sizes);
   }
 
   /** Lists the restore that waits among the moves, and asks the planner for space; null ends it. */
@@ -206,7 +210,7 @@ public final class PlacementDriver implements Ticker.Target {
   }
 
   private Planner.Plan plan() {
-    return Planner.plan(catalog.groups(), monitor::groupBytes, facts(), settings.balanceReplicas());
+    return Planner.plan(catalog.groups(), monitor::groupSize, facts(), settings.balanceReplicas());
   }
 
   /** Creates a group on the given hosts, or else on those that the planner chooses. */

@@ -168,9 +168,7 @@ public final class SnapshotDirectory {
     }
     // The checkpoint keeps the header if a crash interrupts the replacement of a damaged snapshot.
     if (data == null || damaged.containsKey(index)) {
-      ByteBuffer frame = Envelope.CHECKPOINT.allocate((long) Long.BYTES + header.size());
-      header.copyTo(frame.putLong(index));
-      change(() -> DurableFiles.replace(checkpoint(index), Envelope.seal(frame)));
+      saveCheckpoint(index, header);
     }
     if (data == null) {
       return;
@@ -189,6 +187,23 @@ public final class SnapshotDirectory {
     } catch (Throwable e) {
       DurableFiles.closeAfter(e, () -> discard(temporary));
       throw e;
+    }
+  }
+
+  private void saveCheckpoint(long index, ByteString header) throws IOException {
+    ByteBuffer frame = Envelope.CHECKPOINT.allocate((long) Long.BYTES + header.size());
+    header.copyTo(frame.putLong(index));
+    change(() -> DurableFiles.replace(checkpoint(index), Envelope.seal(frame)));
+  }
+
+  /**
+   * Replaces a snapshot with a checkpoint. The caller's store must durably contain its data. A
+   * snapshot that is being read stays.
+   */
+  public synchronized void deleteData(long index) throws IOException {
+    if (hasData(index) && !readers.containsKey(index)) {
+      saveCheckpoint(index, header(index));
+      delete(index);
     }
   }
 

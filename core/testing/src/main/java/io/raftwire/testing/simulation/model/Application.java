@@ -42,7 +42,15 @@ public record Application<C, R extends @Nullable Object, S extends StateMachine<
 
   /** Picks a built-in application whose state has at least a number of bytes. */
   public static Application<?, ?, ?> builtIn(RandomGenerator random, int bytes) {
-    int kind = random.nextInt(4);
+    return ofKind(random.nextInt(4), bytes);
+  }
+
+  /** Returns a built-in application with a store of at least a number of bytes. */
+  public static Application<?, ?, ?> durable(int bytes) {
+    return ofKind(3, bytes);
+  }
+
+  private static Application<?, ?, ?> ofKind(int kind, int bytes) {
     return new Application<ByteString, @Nullable ByteString, HashChain>(
         () -> kind < 2 ? new HashChain(kind == 1, bytes) : new HashChain.Durable(kind == 3, bytes),
         Codec.BYTES,

@@ -12,6 +12,7 @@ import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.testing.simulation.disk.Disk;
 import io.raftwire.testing.simulation.kernel.RunSettings;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;
+import io.raftwire.testing.simulation.model.Application;
 import io.raftwire.testing.simulation.model.Cluster;
 import io.raftwire.testing.simulation.model.Group;
 import io.raftwire.testing.simulation.model.Machine;
@@ -32,6 +33,7 @@ import java.util.Set;
  *   <li>No replica starts on a host that flaps, has an older version, or is full.
  *   <li>No host becomes short of space unless another program fills its volume.
  *   <li>No group loses a voter, or crowds a zone while its replicas are on good hosts.
+ *   <li>No group gets voters at both ends of a cut link.
  *   <li>The plan comes to rest while the condition lasts, and each waiting move has an obstacle.
  *   <li>A group is repaired if a good host has ample space.
  * </ul>
@@ -45,7 +47,8 @@ final class ConditionRun {
     OLD_HOST_ADDED,
     SMALL_HOST_ADDED,
     VOLUME_FILLED,
-    SNAPSHOTS_REFUSED
+    SNAPSHOTS_REFUSED,
+    LINK_CUT
   }
 
   /** The rare states that only these runs reach. */
@@ -67,6 +70,8 @@ final class ConditionRun {
   private final Set<Machine> unfit = new HashSet<>();
   private final Set<Machine> failing = new HashSet<>();
   private final Set<Machine> filled = new HashSet<>();
+  // The two ends of the link that is cut, if there is one.
+  private final Set<Machine> cut = new HashSet<>();
   private final Set<List<Long>> known = new HashSet<>();
 
   ConditionRun(SimulationLoop loop) {
@@ -100,7 +105,8 @@ final class ConditionRun {
       cluster.await(() -> "the hosts are not founded", cluster::isReady);
       for (long id = loop.between(4, 8); id > 0; id--) {
         int bytes = loop.pick(SIZES);
-        sizes.put(hosts.create(id, List.of(), bytes).group(), bytes);
+        sizes.put(
+            hosts.create(id, List.of(), Application.builtIn(loop.random, bytes)).group(), bytes);
       }
       hosts.awaitConvergence();
       placement.awaitRest();
@@ -166,6 +172,7 @@ final class ConditionRun {
       case SMALL_HOST_ADDED -> add(1).disk.capacity = loop.between(80, 200) * KIB;
       case VOLUME_FILLED -> fill(host);
       case SNAPSHOTS_REFUSED -> refuseSnapshots(host);
+      case LINK_CUT -> cutLink(host);
     }
     if ((step == Step.OLD_HOST_ADDED || step == Step.SMALL_HOST_ADDED) && loop.chance(0.6)) {
       cluster.await(() -> "the new host does not join", cluster::isReady);
@@ -266,9 +273,20 @@ final class ConditionRun {
     kill(host);
   }
 
+  /** Cuts one link of a host, and then makes another host give its replicas away. */
+  private void cutLink(Machine host) {
+    Machine other = loop.pick(cluster.hosts.stream().filter(any -> !any.equals(host)).toList());
+    cluster.network.link(host.id, other.id).blocked = true;
+    cluster.network.link(other.id, host.id).blocked = true;
+    loop.run(cluster.timeouts(4));
+    cut.addAll(List.of(host, other));
+    fill(loop.pick(cluster.hosts.stream().filter(any -> !cut.contains(any)).toList()));
+  }
+
   /** Ends all conditions but for the sizes of the volumes and the versions. */
   private void recover() {
     // The planner may move replicas as soon as a host has run steadily.
+    cut.clear();
     unfit.removeIf(host -> host.version > 0);
     for (Machine host : cluster.hosts) {
       host.retired = false;
@@ -321,7 +339,8 @@ final class ConditionRun {
 
   private boolean isWorse(List<Machine> before, List<Machine> after) {
     boolean repairs = before.stream().anyMatch(failing::contains);
-    return after.size() < before.size() || (!repairs && crowd(after) > crowd(before));
+    boolean splits = after.containsAll(cut) && !before.containsAll(cut);
+    return splits || after.size() < before.size() || (!repairs && crowd(after) > crowd(before));
   }
 
   private static long crowd(List<Machine> voters) {
@@ -331,6 +350,7 @@ final class ConditionRun {
   private List<Machine> good() {
     return placement.liveHosts().stream()
         .filter(host -> !unfit.contains(host) && !failing.contains(host) && !filled.contains(host))
+        .filter(host -> !cut.contains(host))
         .toList();
   }
 

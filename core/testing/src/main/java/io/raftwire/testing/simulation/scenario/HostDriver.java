@@ -65,12 +65,12 @@ final class HostDriver {
 
   /** Adds a group, and begins to create it. */
   Hosted create(long id, List<Machine> initial) {
-    return create(id, initial, 0);
+    return create(id, initial, Application.builtIn(loop.random));
   }
 
-  /** Like {@link #create(long, List)}, for a state of at least a number of bytes. */
-  Hosted create(long id, List<Machine> initial, int bytes) {
-    Group group = new Group(cluster, id, Application.builtIn(loop.random, bytes), initial);
+  /** Like {@link #create(long, List)}, for a given application. */
+  Hosted create(long id, List<Machine> initial, Application<?, ?, ?> application) {
+    Group group = new Group(cluster, id, application, initial);
     Hosted added = new Hosted(group, new Workload(group), new LivenessChecker(group));
     groups.put(id, added);
     operator.create(added.group);

@@ -71,7 +71,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
   /** The id of the catalog's own group. */
   public static final long GROUP = DataDirectory.CATALOG_GROUP;
 
-  private static final int HOST_BITS = 48;
+  static final int HOST_BITS = 48;
   private static final int MAX_INCARNATION = 0xfffe;
 
   private final LongConsumer onChange;
@@ -276,6 +276,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
           .clearRestoring()
           .setReplaces(command.getReplaces())
           .addVoters(command.getMember())
+          .setSettledIncarnation(group.getIncarnation())
           .clearPinned()
           .setVersion(position);
     }
@@ -351,6 +352,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
       put(
           before.toBuilder()
               .addAllVoters(before.getJoiningList())
+              .setSettledIncarnation(before.getIncarnation())
               .clearJoining()
               .clearLeaving()
               .clearSuccessors()

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Chooses the hosts that vote in the catalog's own group, as a pure function. The other hosts are
@@ -35,6 +36,12 @@ public final class CatalogVoters {
       chosen.addAll(current);
       candidates.forEach(host -> chosen.add(host.id()));
       return chosen;
+    }
+    // A host that flaps would otherwise enlarge the quorum in each of its lives.
+    Predicate<HostFacts> waits =
+        host -> host.state() == HostFacts.State.SUSPECT && !current.contains(host.id());
+    if (candidates.stream().filter(waits.negate()).count() >= MIN) {
+      candidates.removeIf(waits);
     }
     Map<Object, Integer> perZone = new HashMap<>();
     Comparator<HostFacts> preference =

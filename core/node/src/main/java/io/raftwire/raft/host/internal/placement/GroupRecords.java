@@ -24,16 +24,26 @@ public final class GroupRecords {
     if (group.getLostVoters() >= group.getVotersCount() + group.getLeavingCount()) {
       return GroupHealth.STOPPED;
     }
-    int running = count(group.getLeavingList(), runs);
-    int leaving = group.getLeavingCount();
-    // A member that leaves before it has ever voted must not make its group seem stopped.
+    // Until the new members vote, the former ones decide. A new one that was given up never has.
+    List<Long> changing =
+        group.getJoiningCount() > 0 ? formerVoters(group) : group.getLeavingList();
+    int running = count(changing, runs);
+    int voting = changing.size();
+    // The leader may have removed a member that nothing replaces, which then no longer runs.
     if (group.getJoiningCount() > 0) {
-      leaving = Math.max(running, Math.min(leaving, group.getJoiningCount()));
+      voting = Math.max(running, Math.min(voting, group.getJoiningCount()));
     }
     return GroupHealth.of(
         group.getReplicas(),
-        group.getVotersCount() + leaving,
+        group.getVotersCount() + voting,
         count(group.getVotersList(), runs) + running);
+  }
+
+  /** Returns the members that voted before the present change, and are leaving or wanted back. */
+  static List<Long> formerVoters(GroupRecord group) {
+    return Stream.concat(group.getLeavingList().stream(), group.getJoiningList().stream())
+        .filter(member -> member >>> Catalog.HOST_BITS <= group.getSettledIncarnation())
+        .toList();
   }
 
   private static int count(List<Long> members, Predicate<MemberId> hosts) {

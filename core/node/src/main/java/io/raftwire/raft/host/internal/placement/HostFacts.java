@@ -52,12 +52,26 @@ public record HostFacts(
     return state != State.DEAD && removal == null;
   }
 
+  /** Returns whether the host wants to give replicas away. */
+  boolean needsSpace() {
+    return state == State.SHORT_OF_SPACE || state == State.RESTORING;
+  }
+
   boolean isUp() {
     return state != State.DOWN && state != State.DEAD;
   }
 
   boolean runs(long group) {
     return isUp() && (stoppedGroups.isEmpty() || !stoppedGroups.contains(group));
+  }
+
+  /** Returns whether neither of two hosts has reported a fault of their link. */
+  boolean isLinkedTo(HostFacts other) {
+    return !misses(other) && !other.misses(this);
+  }
+
+  private boolean misses(HostFacts other) {
+    return !unreachable.isEmpty() && unreachable.contains(other.id.value());
   }
 
   /** Returns a value that is equal for the hosts that may fail together. */

@@ -10,7 +10,7 @@ import java.time.Duration;
  * <p>For example, a host is down for 5 s and then runs for 3 s, again and again. Its down times add
  * up, so it is dead after two rounds if the timeout is 10 s. While it runs, it is suspect.
  *
- * @param downTime the sum of its down times since it last ran steadily
+ * @param downTime the sum of its down times that are not forgotten yet
  * @param failures the number of these down times
  * @param upTime for how long it has run since the last one
  */
@@ -19,6 +19,9 @@ public record HostHistory(Duration downTime, int failures, Duration upTime) {
   /** The history of a host that runs steadily. */
   public static final HostHistory STEADY = new HostHistory(Duration.ZERO, 0, Duration.ZERO);
 
+  // A crash loop with long lives would otherwise start each of them without a history.
+  private static final int MEMORY = 20;
+
   /** Returns the history after the host was down for a further time. */
   public HostHistory down(Duration time) {
     boolean fails = failures == 0 || !upTime.isZero();
@@ -26,15 +29,16 @@ public record HostHistory(Duration downTime, int failures, Duration upTime) {
   }
 
   /**
-   * Returns the history after it has run for a further time. A host has run steadily once it has
-   * been up for as long as it was down, but at least for the given time. Twice the timeout always
-   * suffices.
+   * Returns the history after it has run for a further time. Its failures are forgotten after twice
+   * the timeout. With a long timeout, they are forgotten earlier: once it has been up for as long
+   * as it was down, and for 20 times {@code minSteady}.
    */
   public HostHistory up(Duration time, Duration minSteady, Duration timeout) {
     Duration total = upTime.plus(time);
     boolean steady =
         total.compareTo(timeout.multipliedBy(2)) >= 0
-            || (total.compareTo(minSteady) >= 0 && total.compareTo(downTime) >= 0);
+            || (total.compareTo(minSteady.multipliedBy(MEMORY)) >= 0
+                && total.compareTo(downTime) >= 0);
     if (failures == 0 || steady) {
       return STEADY;
     }
@@ -50,8 +54,12 @@ public record HostHistory(Duration downTime, int failures, Duration upTime) {
     return downTime.compareTo(timeout) >= 0;
   }
 
-  /** Returns whether the host is suspect while it runs. One restart does not make it so. */
-  public boolean isSuspect(Duration timeout) {
-    return failures > 1 || isDead(timeout);
+  /**
+   * Returns whether the host is suspect while it runs. One restart does not make it so. After
+   * several, it must run for {@code minSteady}, and for as long as it was down.
+   */
+  public boolean isSuspect(Duration minSteady, Duration timeout) {
+    boolean recent = upTime.compareTo(minSteady) < 0 || upTime.compareTo(downTime) < 0;
+    return recent && (failures > 1 || isDead(timeout));
   }
 }

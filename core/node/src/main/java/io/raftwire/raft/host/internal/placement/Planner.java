@@ -10,6 +10,7 @@ import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.host.internal.placement.HostFacts.State;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.HostRemoval;
+import io.raftwire.raft.node.internal.runtime.ReplicaSize;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.function.LongUnaryOperator;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +77,9 @@ public final class Planner {
     OLD_VERSION("has an older application version"),
     TOO_SMALL("has too little disk space for it"),
     SUSPECT("has failed recently"),
-    RESTORING("is restoring a backup");
+    RESTORING("is restoring a backup"),
+    CUT_OFF("cannot reach another host of the group"),
+    STALLED("has a new replica that makes no progress");
 
     private final String text;
 
@@ -87,6 +90,15 @@ public final class Planner {
     String of(Host host) {
       return "host " + host.facts.id() + " " + text;
     }
+  }
+
+  /** What a group accepts once no host without a refusal is left for it. */
+  private enum Urgency {
+    ORDINARY,
+    /** A replica with a poor link is better than none. */
+    REPAIR,
+    /** A replica on a suspect or restoring host is also better than no group. */
+    CREATION
   }
 
   /**
@@ -125,6 +137,7 @@ public final class Planner {
     long incomingBytes;
     final long[] largest = new long[CONCURRENT_SNAPSHOTS];
     boolean givesReplica;
+    boolean hasStalledReplica;
 
     Host(HostFacts facts, Zone zone) {
       this.facts = facts;
@@ -137,7 +150,7 @@ public final class Planner {
         largest[0] = group.bytes;
         Arrays.sort(largest);
       }
-      incomingBytes += isIncoming ? group.bytes : 0;
+      incomingBytes += isIncoming ? group.bytes + group.storeBytes : 0;
     }
 
     /** Returns why this host may not take a replica of a group, or null if it may. */
@@ -159,10 +172,17 @@ public final class Planner {
       if (incomingBytes + group.bytes + snapshots > facts.spareBytes()) {
         return Refusal.TOO_SMALL;
       }
-      if (facts.state() == State.LIVE || group.hasNoChoice) {
+      if (facts.state() != State.LIVE && group.urgency != Urgency.CREATION) {
+        return facts.state() == State.SUSPECT ? Refusal.SUSPECT : Refusal.RESTORING;
+      } else if (group.urgency != Urgency.ORDINARY) {
         return null;
       }
-      return facts.state() == State.SUSPECT ? Refusal.SUSPECT : Refusal.RESTORING;
+      for (Host other : group.hosts) {
+        if (!facts.isLinkedTo(other.facts)) {
+          return Refusal.CUT_OFF;
+        }
+      }
+      return hasStalledReplica ? Refusal.STALLED : null;
     }
   }
 
@@ -175,17 +195,19 @@ public final class Planner {
     // The hosts of its voters, and then those of its joining members.
     final List<Host> hosts;
     final long bytes;
+    final long storeBytes;
     final boolean hasSize;
     // The highest application version that its commands may have.
     int version = Integer.MAX_VALUE;
-    boolean hasNoChoice;
+    Urgency urgency = Urgency.ORDINARY;
     boolean planned;
 
-    Group(GroupRecord stored, long bytes) {
+    Group(GroupRecord stored, ReplicaSize size) {
       this.stored = stored;
       this.hosts = new ArrayList<>(stored.getReplicas());
-      this.bytes = Math.max(0, bytes);
-      this.hasSize = bytes >= 0;
+      this.bytes = Math.max(0, size.snapshotBytes());
+      this.storeBytes = size.storeBytes();
+      this.hasSize = size.isKnown();
     }
 
     boolean hasStalledOn(Host host) {
@@ -233,7 +255,7 @@ public final class Planner {
     Planner planner = new Planner(facts);
     Collection<Host> all = planner.hosts.values();
     all.forEach(host -> host.replicas = replicasOn.applyAsInt(host.facts.id()));
-    Group group = new Group(GroupRecord.getDefaultInstance(), 0);
+    Group group = new Group(GroupRecord.getDefaultInstance(), ReplicaSize.EMPTY);
     // A few hosts with a newer version must not draw all new groups during a rolling update.
     group.version = 0;
     int[] versions =
@@ -245,8 +267,7 @@ public final class Planner {
     int rank = Math.min(versions.length - count, (versions.length - 1) / 2);
     group.version = rank < 0 ? 0 : versions[rank];
     planner.fill(group, count);
-    // A suspect host is better than no group, and the planner moves its replica if it dies.
-    group.hasNoChoice = true;
+    group.urgency = Urgency.CREATION;
     planner.fill(group, count);
     return new Choice(
         group.hosts.stream().map(host -> host.facts.id()).toList(), planner.refusals(group));
@@ -255,16 +276,16 @@ public final class Planner {
   /**
    * Returns the next moves.
    *
-   * @param bytesOf returns the size of a group's replica, or -1 if that is unknown
+   * @param sizeOf returns the size of a group's replica
    * @param balances whether the numbers of replicas per host are evened out
    */
   public static Plan plan(
       Collection<GroupRecord> groups,
-      LongUnaryOperator bytesOf,
+      LongFunction<ReplicaSize> sizeOf,
       List<HostFacts> facts,
       boolean balances) {
     Planner planner = new Planner(facts);
-    List<Group> all = planner.count(groups, bytesOf);
+    List<Group> all = planner.count(groups, sizeOf);
     planner.forEach(all, planner::repair);
     planner.forEach(all, planner::drain);
     planner.forEach(all, planner::spread);
@@ -278,29 +299,30 @@ public final class Planner {
   /**
    * Returns the groups, given their sizes by id, that a host may restore at once.
    *
-   * @param bytesOf as in {@link #plan}
+   * @param sizeOf as in {@link #plan}
    */
   public static Admission admit(
       Collection<GroupRecord> groups,
-      LongUnaryOperator bytesOf,
+      LongFunction<ReplicaSize> sizeOf,
       List<HostFacts> facts,
       MemberId restoring,
       Map<Long, Long> sizes) {
     Planner planner = new Planner(facts);
-    planner.count(groups, bytesOf);
+    planner.count(groups, sizeOf);
     Host host = planner.hostOf(restoring.value());
     List<Long> admitted = new ArrayList<>();
     Refusal first = null;
     for (Map.Entry<Long, Long> size : sizes.entrySet()) {
-      Group group = new Group(GroupRecord.getDefaultInstance(), size.getValue());
+      // A backup has only the snapshot, and a store may take as much again.
+      Group group =
+          new Group(
+              GroupRecord.getDefaultInstance(), new ReplicaSize(size.getValue(), size.getValue()));
       group.version = 0;
-      group.hasNoChoice = true;
+      group.urgency = Urgency.CREATION;
       Refusal refusal = host.refusal(group);
       if (refusal == null) {
         admitted.add(size.getKey());
         host.add(group, true);
-        // A backup has only the snapshot, and a store may take as much again.
-        host.incomingBytes += group.bytes;
       }
       first = first != null ? first : refusal;
     }
@@ -341,11 +363,11 @@ public final class Planner {
     return members.stream().map(this::hostOf).toList();
   }
 
-  private List<Group> count(Collection<GroupRecord> groups, LongUnaryOperator bytesOf) {
+  private List<Group> count(Collection<GroupRecord> groups, LongFunction<ReplicaSize> sizeOf) {
     List<Group> all = new ArrayList<>();
     for (GroupRecord group : groups) {
       if (group.getClusterId() != 0) {
-        all.add(count(new Group(group, bytesOf.applyAsLong(group.getGroup()))));
+        all.add(count(new Group(group, sizeOf.apply(group.getGroup()))));
       }
     }
     return all;
@@ -379,6 +401,7 @@ public final class Planner {
       // Groups that have stopped would otherwise keep all others from moving to this host.
       if (to != null && noQuorum == null) {
         to.incoming++;
+        to.hasStalledReplica |= group.hasStalledOn(to);
         obstacle = cannotCatchUp(group, to);
       }
       if (from != null && obstacle == null) {
@@ -408,8 +431,10 @@ public final class Planner {
   }
 
   // A replica that has arrived leaves at least its own size, if it was planned with the right one.
+  // While it restores a store, the snapshot beside it has taken that space too.
   private static boolean isTooSmall(Group group, Host host) {
-    return host.facts.isUp() && group.bytes > Math.max(0, host.facts.spareBytes());
+    long needed = group.hasStalledOn(host) ? group.bytes : group.bytes - group.storeBytes;
+    return host.facts.isUp() && group.bytes > 0 && needed > host.facts.spareBytes();
   }
 
   private List<String> refusals(Group group) {
@@ -441,7 +466,10 @@ public final class Planner {
     }
     // A replica that only balances stays with its obstacle unless it does not fit, since the next
     // plan would choose the same host again, without end.
-    return need(group, host) != null || (isTooSmall(group, host) && !group.stored.getPinned());
+    Host former = formerHost(group);
+    boolean relieves = former != null && former.facts.needsSpace();
+    return need(group, host) != null
+        || ((relieves || isTooSmall(group, host)) && !group.stored.getPinned());
   }
 
   /** Returns why a group must not wait for its new replica on a host, or null if it may. */
@@ -496,8 +524,7 @@ public final class Planner {
 
   // One replica at a time, because only the next report shows whether that has been enough.
   private void relieve(Host from) {
-    State state = from.facts.state();
-    if ((state != State.SHORT_OF_SPACE && state != State.RESTORING) || from.givesReplica) {
+    if (!from.facts.needsSpace() || from.givesReplica) {
       return;
     }
     from.movable.sort(Comparator.comparingLong(group -> -group.bytes));
@@ -609,8 +636,7 @@ public final class Planner {
       Refusal refusal = to.refusal(group);
       obstacle = obstacle != null || refusal == null ? obstacle : refusal.of(to);
     } else if (obstacle == null) {
-      to = target(group, from);
-      to = to == null && from != null && isTooSmall(group, from) ? formerHost(group) : to;
+      to = successor(group, from);
       if (to == null && !(removal != null && removal.getAllowsFewer() && hasAllHosts(group))) {
         List<String> refusals = blocked < MAX_WAITING ? refusals(group) : List.of();
         obstacle =
@@ -633,10 +659,38 @@ public final class Planner {
     return obstacle == null || removal != null;
   }
 
+  /** Returns the host that should take the place of another one, or null if the group must wait. */
+  private @Nullable Host successor(Group group, @Nullable Host from) {
+    Cause cause = cause(group, from);
+    Host former = formerHost(group);
+    if (from != null && former != null) {
+      // The replica that was to leave is better than one in a more crowded zone.
+      Host to = target(group, from, group.countIn(former.zone, from));
+      return to == null && (cause != Cause.BALANCE || isTooSmall(group, from)) ? former : to;
+    } else if (from != null && cause != Cause.REPAIR) {
+      // A group that has all its replicas waits for a host that keeps them spread, if there is one.
+      int best =
+          hosts.values().stream()
+              .filter(host -> host.facts.stays() && !group.hosts.contains(host))
+              .mapToInt(host -> group.countIn(host.zone, from))
+              .min()
+              .orElse(0);
+      return target(group, from, Math.max(best, group.countIn(from.zone, from)));
+    }
+    Host to = target(group, from);
+    if (to == null) {
+      group.urgency = Urgency.REPAIR;
+      to = target(group, from);
+      group.urgency = Urgency.ORDINARY;
+    }
+    return to;
+  }
+
   /** Returns a host that still runs the replica that a joining one was to replace, or null. */
   private @Nullable Host formerHost(Group group) {
-    return hostsOf(group.stored.getLeavingList()).stream()
-        .filter(host -> group.stored.getJoiningCount() > 0 && host.facts.stays())
+    return hostsOf(GroupRecords.formerVoters(group.stored)).stream()
+        .filter(host -> group.stored.getJoiningCount() > 0 && !group.hosts.contains(host))
+        .filter(host -> host.facts.stays())
         .filter(host -> host.facts.runs(group.stored.getGroup()))
         .findFirst()
         .orElse(null);

@@ -70,17 +70,11 @@ public final class SingleFailures {
       GroupRecord group, List<HostFacts> serving, Predicate<MemberId> survives) {
     List<HostFacts> left = serving.stream().filter(host -> survives.test(host.id())).toList();
     for (HostFacts leader : left) {
-      List<MemberId> reached =
-          left.stream().filter(host -> isLinked(leader, host)).map(HostFacts::id).toList();
+      List<MemberId> reached = left.stream().filter(leader::isLinkedTo).map(HostFacts::id).toList();
       if (GroupRecords.health(group, reached::contains) != GroupHealth.STOPPED) {
         return true;
       }
     }
     return false;
-  }
-
-  private static boolean isLinked(HostFacts one, HostFacts other) {
-    return !one.unreachable().contains(other.id().value())
-        && !other.unreachable().contains(one.id().value());
   }
 }

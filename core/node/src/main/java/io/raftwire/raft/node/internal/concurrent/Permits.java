@@ -39,8 +39,8 @@ public final class Permits {
   }
 
   /** Like {@link #request(Runnable)}, but only one permit of this kind is granted at a time. */
-  public Permit requestExclusive(Runnable onGranted) {
-    return request(new Permit(this, 1, onGranted), false);
+  public Permit requestExclusive(boolean isUrgent, Runnable onGranted) {
+    return request(new Permit(this, 1, onGranted), isUrgent);
   }
 
   private synchronized Permit request(Permit permit, boolean isUrgent) {

@@ -402,6 +402,13 @@ public final class Mailbox
     execute(running -> running.snapshots.shrink());
   }
 
+  @Override
+  public void measureStore() {
+    if (get(running -> running.applier.isDurable(), false)) {
+      inspect(running -> running.snapshots.measureStore());
+    }
+  }
+
   /** Calls back once another member leads, or none can. */
   public void resign(Runnable onDone) {
     execute(running -> running.leadership.resign(onDone));

@@ -93,7 +93,7 @@ public final class HostMonitor {
   private final LogWriter writer;
   private final LogLimiter warnings;
   private final Map<MemberId, Remote> remotes = new ConcurrentSkipListMap<>();
-  private final Map<Long, Long> sizes = new ConcurrentHashMap<>();
+  private final Map<Long, ReplicaSize> sizes = new ConcurrentHashMap<>();
   private final Disposable.Swap ticks = Disposables.swap();
   private final AtomicLong revision = new AtomicLong();
   private volatile @Nullable Transport transport;
@@ -105,6 +105,7 @@ public final class HostMonitor {
   // Accessed on the first worker.
   private long generations;
   private long lastSized = -1;
+  private long lastMeasured = -1;
   private int periodTicks;
 
   /** Creates a monitor that is not started. */
@@ -234,9 +235,9 @@ public final class HostMonitor {
     return remote != null ? remote.zone : isLocal(member) ? own.getZone() : "";
   }
 
-  /** Returns the bytes of a group's replica as its leader has last reported them, or -1. */
-  public long groupBytes(long group) {
-    return sizes.getOrDefault(group, -1L);
+  /** Returns the size of a group's replica as its leader has last reported it. */
+  public ReplicaSize groupSize(long group) {
+    return sizes.getOrDefault(group, ReplicaSize.UNKNOWN);
   }
 
   /** Returns a view of the groups whose replicas a member's process has reported as stopped. */
@@ -364,7 +365,11 @@ public final class HostMonitor {
       remote.link.enlarge(report.getProbeBytes());
     }
     merge(report.getStoppedGroups(), remote.stopped);
-    sizes.putAll(report.getGroupBytesMap());
+    report
+        .getGroupBytesMap()
+        .forEach(
+            (group, bytes) ->
+                sizes.put(group, new ReplicaSize(bytes, report.getStoreBytesOrDefault(group, 0))));
     remote.zone = report.getZone();
     remote.report = report;
     revise(before, report);
@@ -410,6 +415,7 @@ public final class HostMonitor {
         .clearBusiestGroup()
         .clearCommandNanos()
         .clearGroupBytes()
+        .clearStoreBytes()
         .build();
   }
 
@@ -500,10 +506,10 @@ public final class HostMonitor {
       log.atLevel(level(Level.INFO)).log("{}: no longer stalled", config);
     }
     if (config.addressing() == Addressing.BY_HOST) {
-      report.setSpareBytes(writer.volume().spareForReplicas()).clearGroupBytes();
+      report.setSpareBytes(writer.volume().spareForReplicas());
       report.setAwaitsSpace(awaitsSpace);
       describeSizes(report);
-      sizes.putAll(report.getGroupBytesMap());
+      measureNextStore();
     }
     describePace(report);
     ledAt = groups.leaders() > 0 ? config.environment().nanoTime() : ledAt;
@@ -550,13 +556,27 @@ public final class HostMonitor {
   }
 
   private void describeSizes(MemberReport.Builder report) {
+    report.clearGroupBytes().clearStoreBytes();
     for (int i = Math.min(MAX_LISTED_GROUPS, groups.leaders()); i > 0; i--) {
       Map.Entry<Long, HostedGroup> next = groups.leadingAfter(lastSized);
       lastSized = next == null ? -1 : next.getKey();
-      long bytes = groups.bytes(lastSized);
-      if (next != null && bytes >= 0) {
-        report.putGroupBytes(lastSized, bytes);
+      ReplicaSize size = groups.sizeOf(lastSized);
+      if (size.isKnown()) {
+        sizes.put(lastSized, size);
+        report.putGroupBytes(lastSized, size.snapshotBytes());
       }
+      if (size.storeBytes() > 0) {
+        report.putStoreBytes(lastSized, size.storeBytes());
+      }
+    }
+  }
+
+  // Each tick visits one group, so that the cost does not grow with their number.
+  private void measureNextStore() {
+    Map.Entry<Long, HostedGroup> next = groups.leadingAfter(lastMeasured);
+    if (next != null) {
+      lastMeasured = next.getKey();
+      next.getValue().measureStore();
     }
   }
 

@@ -17,4 +17,7 @@ public interface HostedGroup {
 
   /** Compacts most of the group's entries, because the host's log is large. */
   void shrinkLog();
+
+  /** Measures the store of a durable state machine if it may have grown. Wakes no group. */
+  void measureStore();
 }

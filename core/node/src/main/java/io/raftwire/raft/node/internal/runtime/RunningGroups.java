@@ -21,7 +21,7 @@ public final class RunningGroups {
   private final NavigableMap<Long, HostedGroup> leading = new ConcurrentSkipListMap<>();
   private final NavigableSet<Long> stopped = new ConcurrentSkipListSet<>();
   private final Set<Long> stalled = new ConcurrentSkipListSet<>();
-  private final Map<Long, Long> ownSizes = new ConcurrentHashMap<>();
+  private final Map<Long, ReplicaSize> ownSizes = new ConcurrentHashMap<>();
   private final ApplyPace pace = new ApplyPace();
   private volatile boolean started;
   private volatile boolean stopping;
@@ -59,14 +59,13 @@ public final class RunningGroups {
     return Collections.unmodifiableSet(stalled);
   }
 
-  /** Records the bytes of a running replica's snapshots and store. */
-  public void setBytes(long group, long bytes) {
-    ownSizes.put(group, bytes);
+  public void setSize(long group, ReplicaSize size) {
+    ownSizes.put(group, size);
   }
 
-  /** Returns those bytes, or -1 if they are not measured. */
-  public long bytes(long group) {
-    return ownSizes.getOrDefault(group, -1L);
+  /** Returns the size of a running replica, as it was last measured. */
+  public ReplicaSize sizeOf(long group) {
+    return ownSizes.getOrDefault(group, ReplicaSize.UNKNOWN);
   }
 
   public ApplyPace pace() {

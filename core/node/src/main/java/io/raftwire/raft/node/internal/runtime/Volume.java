@@ -196,7 +196,10 @@ public final class Volume {
 
   /** Returns what snapshots and stores may take before the log would be short of space. */
   long spareForReplicas() {
-    return freeAndLogBytes - reserveBytes - 2 * Math.max(logLimit(), logBytes.getAsLong());
+    // The log's share shrinks as replicas arrive, and compaction begins at half of it. Reserving
+    // all of it would keep replicas from a volume like the one on which they have run.
+    long expected = Math.min(logLimit(), logShare() / 2);
+    return freeAndLogBytes - reserveBytes - 2 * Math.max(expected, logBytes.getAsLong());
   }
 
   /** Returns whether this host may propose commands of a total size. */

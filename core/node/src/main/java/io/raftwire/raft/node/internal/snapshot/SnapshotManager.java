@@ -23,8 +23,10 @@ import io.raftwire.raft.node.internal.log.LogAppender;
 import io.raftwire.raft.node.internal.proto.Notice;
 import io.raftwire.raft.node.internal.raft.Peers;
 import io.raftwire.raft.node.internal.raft.RaftState;
+import io.raftwire.raft.node.internal.runtime.ReplicaSize;
 import io.raftwire.raft.node.internal.runtime.RunningGroups;
 import io.raftwire.raft.node.internal.runtime.Volume;
+import io.raftwire.raft.node.internal.snapshot.SnapshotReplicator.Turn;
 import io.raftwire.raft.node.internal.startup.Recovery;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.NodeRecorder;
@@ -41,6 +43,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -96,12 +99,21 @@ public final class SnapshotManager {
   private boolean compacting;
   // When to warn next of the snapshot in progress.
   private long warnAt;
+  private boolean overdue;
   private Snapshot latest;
   // Each other entry counts as one command.
   private long commandsSince;
   private long bytesSince;
   private final AtomicBoolean listing = new AtomicBoolean();
   private final AtomicBoolean deleting = new AtomicBoolean();
+
+  // The snapshot of a store that only a transfer has needed, or -1.
+  private long copyIndex = -1;
+  private boolean deletingCopy;
+
+  private final AtomicInteger measuring = new AtomicInteger();
+  private long measuredIndex;
+  private long measuredAt;
 
   // Whether the host needs log space.
   private boolean shrinks;
@@ -145,21 +157,39 @@ public final class SnapshotManager {
     measure();
   }
 
-  /** Measures what a new replica would need, for the planner. A store counts as of this call. */
+  /** Measures a store between snapshots, at most once per election timeout. */
+  public void measureStore() {
+    if (applier.appliedIndex() != measuredIndex
+        && measuring.get() == 0
+        && node.now() - measuredAt >= node.electionNanos()) {
+      measure();
+    }
+  }
+
+  /** Measures what a new replica would need, for the planner. */
   private void measure() {
     if (node.settings().addressing() != Addressing.BY_HOST) {
       return;
     }
+    measuredIndex = applier.appliedIndex();
+    measuredAt = node.now();
+    measuring.incrementAndGet();
     Path store = node.stateDirectory().apply(node.id());
     node.scheduler(Environment.Pool.IO)
         .schedule(
             () -> {
               try {
-                groups.setBytes(node.group(), directory.bytes() + DurableFiles.bytes(store));
+                long stored = DurableFiles.bytes(store);
+                groups.setSize(
+                    node.group(), new ReplicaSize(Math.max(stored, directory.bytes()), stored));
               } catch (IOException | RuntimeException e) {
                 log.debug("{}: cannot measure the replica: {}", node, e.toString());
                 // Without any size, the group would never be repaired.
-                groups.setBytes(node.group(), Math.max(0, groups.bytes(node.group())));
+                if (!groups.sizeOf(node.group()).isKnown()) {
+                  groups.setSize(node.group(), ReplicaSize.EMPTY);
+                }
+              } finally {
+                measuring.decrementAndGet();
               }
             });
   }
@@ -171,6 +201,7 @@ public final class SnapshotManager {
   /** Returns whether no snapshot is in progress or waits for a retry. */
   public boolean isIdle() {
     return !inProgress
+        && !deletingCopy
         && retries.failures == 0
         && wanted.isEmpty()
         && sender.isIdle()
@@ -235,13 +266,17 @@ public final class SnapshotManager {
 
   /** Uses the latest snapshot for whatever waits for one, and starts a new one if necessary. */
   public void serve() {
+    // A caller or a transfer would get files that are about to vanish.
+    if (deletingCopy) {
+      return;
+    }
     if (!wanted.isEmpty()) {
       serveFromLatest();
     }
     deleteReusable();
     // A transfer that started during a compaction would lose the log after its snapshot.
     boolean needsData =
-        (!compacting && sender.serve(latest))
+        (!compacting && sender.serve(latest, this::turn))
             || !wanted.isEmpty()
             || (directory.hasDamage() && !directory.hasData(latestIndex()));
     // While a durable state machine is ahead of the replay, its state matches no dispatched index.
@@ -251,6 +286,7 @@ public final class SnapshotManager {
     if (inProgress) {
       if (node.now() - warnAt >= 0) {
         warnLater();
+        overdue = true;
         // A writer that hangs must not keep all other groups from compacting the shared log.
         if (takePermit != null) {
           takePermit.endExclusion();
@@ -280,15 +316,60 @@ public final class SnapshotManager {
       return;
     }
     releaseTakePermit();
+    deleteCopy();
   }
 
   // Each snapshot is written beside the one that it replaces. On a tight volume, several large ones
   // at a time would make the host short of space, so that its groups refused commands.
+  private boolean isVolumeTight() {
+    long each = 2 * groups.sizeOf(node.group()).snapshotBytes();
+    return each * node.settings().maxConcurrentSnapshots()
+        > Math.max(0, volume.freeBytes() - volume.requiredBytes());
+  }
+
   private Permits.Permit requestPermit() {
-    long bytes = 2 * groups.bytes(node.group()) * node.settings().maxConcurrentSnapshots();
-    return bytes > Math.max(0, volume.freeBytes() - volume.requiredBytes())
-        ? permits.requestExclusive(this::permitted)
+    return isVolumeTight()
+        ? permits.requestExclusive(false, this::permitted)
         : permits.request(this::permitted);
+  }
+
+  /** Returns whether a snapshot only copies a store, on a volume that other groups need too. */
+  private boolean copiesStore() {
+    return applier.isDurable() && node.settings().addressing() == Addressing.BY_HOST;
+  }
+
+  private Turn turn() {
+    // A writer that fails or hangs must not hold a permit against the transfers of other groups.
+    if (!copiesStore() || retries.failures > 0 || (inProgress && overdue)) {
+      return Turn.AFTER_SNAPSHOT;
+    }
+    return isVolumeTight() ? Turn.EXCLUSIVE : Turn.BEFORE_SNAPSHOT;
+  }
+
+  // An idle group would otherwise take twice its size for good, on both hosts of each transfer.
+  private void deleteCopy() {
+    if (copyIndex != latestIndex() || isInstalling() || sender.hasPermit()) {
+      return;
+    }
+    boolean tight = isVolumeTight();
+    // The copy lets a broken transfer resume, which is worth its space unless that is scarce.
+    if (tight || sender.inTransfer().isEmpty()) {
+      node.probe("STORE_COPY_DELETED", true);
+      long index = copyIndex;
+      copyIndex = -1;
+      deletingCopy = true;
+      onIoThread(
+          () -> raftThread.execute(this::copyDeleted),
+          () -> {
+            directory.deleteData(index);
+            directory.deleteReusable(0, tight);
+          });
+    }
+  }
+
+  private void copyDeleted() {
+    deletingCopy = false;
+    serve();
   }
 
   private void warnLater() {
@@ -301,6 +382,8 @@ public final class SnapshotManager {
     wanted.removeIf(
         one -> {
           if (hasData && one.index() <= latestIndex()) {
+            // The caller may use the files until a later snapshot.
+            copyIndex = copyIndex == latestIndex() ? -1 : copyIndex;
             one.request()
                 .complete(
                     new SnapshotInfo(
@@ -324,6 +407,8 @@ public final class SnapshotManager {
     node.probe("JOINT_SNAPSHOT_TAKEN", peers.members().isJoint());
     node.probe("DAMAGED_SNAPSHOT_REPLACED", directory.hasDamage());
     inProgress = true;
+    overdue = false;
+    copyIndex = withData && copiesStore() ? state.dispatchedIndex : -1;
     warnLater();
     commandsSince = 0;
     bytesSince = 0;
@@ -479,7 +564,7 @@ public final class SnapshotManager {
     // The directory may be busy with a download, and each request would block a further thread.
     if (listing.compareAndSet(false, true)) {
       onIoThread(
-          listing,
+          () -> listing.set(false),
           () -> {
             Notice.Builder response = Notice.newBuilder().setInventory(directory.inventory(limit));
             raftThread.execute(() -> peers.send(leader, state.term, response));
@@ -491,11 +576,11 @@ public final class SnapshotManager {
     long reached = state.dispatchedIndex;
     boolean all = volume.isShort();
     if (directory.hasReusable(reached, all) && deleting.compareAndSet(false, true)) {
-      onIoThread(deleting, () -> directory.deleteReusable(reached, all));
+      onIoThread(() -> deleting.set(false), () -> directory.deleteReusable(reached, all));
     }
   }
 
-  private void onIoThread(AtomicBoolean running, SerialTasks.Step step) {
+  private void onIoThread(Runnable onDone, SerialTasks.Step step) {
     node.scheduler(Environment.Pool.IO)
         .schedule(
             () -> {
@@ -510,7 +595,7 @@ public final class SnapshotManager {
                             node,
                             e.toString()));
               } finally {
-                running.set(false);
+                onDone.run();
               }
             });
   }
@@ -557,6 +642,7 @@ public final class SnapshotManager {
     // No retry follows that would clear this count, and the replica could never sleep.
     retries.failures = 0;
     installing.add(index);
+    copyIndex = copiesStore() ? index : -1;
     applier.install(
         directory,
         index,
@@ -570,6 +656,7 @@ public final class SnapshotManager {
                   deleteUnused();
                   measure();
                   onApplied.run();
+                  serve();
                 }));
   }
 }

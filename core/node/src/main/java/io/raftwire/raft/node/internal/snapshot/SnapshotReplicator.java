@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +50,17 @@ public final class SnapshotReplicator {
   // In election timeouts: the longest delay after a failed transfer.
   private static final int MAX_BACKOFF = 16;
 
+  /**
+   * When a transfer asks for its permit. The snapshot of a store is a copy beside that store, so a
+   * host would fill its volume if each group took one and then waited for its turn.
+   */
+  enum Turn {
+    AFTER_SNAPSHOT,
+    BEFORE_SNAPSHOT,
+    /** Also before the snapshot, and only one such transfer of a host runs at a time. */
+    EXCLUSIVE
+  }
+
   private record Transfer(long index, AtomicLong bytes, long startedAt) {}
 
   /** Keeps the log for a member, from the start of a transfer until the member has caught up. */
@@ -65,7 +77,7 @@ public final class SnapshotReplicator {
   private static final class Recipient {
     // The MsgSnap that waits to be sent.
     @Nullable Message waiting;
-    // The permit is held from when there is a suitable snapshot to the end of its transfer.
+    // The permit is held until the end of the transfer.
     Permits.@Nullable Permit permit;
     @Nullable Transfer transfer;
     @Nullable Hold hold;
@@ -130,11 +142,11 @@ public final class SnapshotReplicator {
   }
 
   /** Sends the latest snapshot to those that it suits, and returns whether one needs a new one. */
-  boolean serve(Snapshot latest) {
+  boolean serve(Snapshot latest, Supplier<Turn> turn) {
     boolean needsNew = false;
     for (Map.Entry<Long, Recipient> entry : recipients.entrySet()) {
       follow(entry.getKey(), entry.getValue());
-      needsNew |= !serve(entry.getKey(), entry.getValue(), latest);
+      needsNew |= !serve(entry.getKey(), entry.getValue(), latest, turn.get());
     }
     if (!recipients.isEmpty()) {
       recipients
@@ -164,7 +176,7 @@ public final class SnapshotReplicator {
     return peers.members().all().containsKey(MemberId.of(id));
   }
 
-  private boolean serve(long to, Recipient recipient, Snapshot latest) {
+  private boolean serve(long to, Recipient recipient, Snapshot latest, Turn turn) {
     Message message = recipient.waiting;
     if (message == null) {
       return true;
@@ -194,19 +206,28 @@ public final class SnapshotReplicator {
     // A broken transfer can only be resumed with the same snapshot.
     Snapshot unfinished = unfinished(recipient);
     Snapshot snapshot = unfinished != null && suits(unfinished, to) ? unfinished : latest;
-    if (!suits(snapshot, to)) {
-      node.probe("SNAPSHOT_PREDATES_MEMBER", directory.hasData(snapshot.getMetadata().getIndex()));
+    boolean suits = suits(snapshot, to);
+    node.probe(
+        "SNAPSHOT_PREDATES_MEMBER", !suits && directory.hasData(snapshot.getMetadata().getIndex()));
+    if (!suits && turn == Turn.AFTER_SNAPSHOT) {
       recipient.releasePermit();
       return false;
     }
     if (recipient.permit == null) {
-      MemberId host = node.settings().addressing().hostOf(MemberId.of(to));
-      recipient.permit = permits.request(host, isRepair(MemberId.of(to)), onPermit);
+      MemberId member = MemberId.of(to);
+      recipient.permit =
+          turn == Turn.EXCLUSIVE
+              ? permits.requestExclusive(isRepair(member), onPermit)
+              : permits.request(
+                  node.settings().addressing().hostOf(member), isRepair(member), onPermit);
     }
-    if (recipient.permit.isGranted()) {
+    if (!recipient.permit.isGranted()) {
+      return true;
+    }
+    if (suits) {
       transfer(recipient, message, snapshot);
     }
-    return true;
+    return suits;
   }
 
   /** Returns whether the group lacks a working voter until a member has its snapshot. */
@@ -412,6 +433,11 @@ public final class SnapshotReplicator {
       }
     }
     return indexes;
+  }
+
+  /** Returns whether a transfer is running, or waits for its permit or its snapshot. */
+  boolean hasPermit() {
+    return recipients.values().stream().anyMatch(one -> one.permit != null);
   }
 
   boolean isIdle() {

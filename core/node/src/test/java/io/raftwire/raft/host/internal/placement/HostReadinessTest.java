@@ -123,7 +123,7 @@ class HostReadinessTest {
   private static GroupRecord.Builder group(String voters, String joining, String leaving) {
     return GroupRecord.newBuilder()
         .addAllVoters(ids(voters))
-        .addAllJoining(ids(joining))
+        .addAllJoining(ids(joining).stream().map(host -> 1L << 48 | host).toList())
         .addAllLeaving(ids(leaving));
   }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftwire.MemberId;
 import io.raftwire.raft.host.internal.placement.HostFacts.State;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
+import io.raftwire.raft.node.internal.runtime.ReplicaSize;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.Arrays;
@@ -56,7 +57,9 @@ class PlannerScaleTest {
 
     for (int run = 0; run < nanos.length; run++) {
       long start = threads.getCurrentThreadCpuTime();
-      assertThat(Planner.plan(groups.values(), id -> 1 << 20, facts, true).starts())
+      assertThat(
+              Planner.plan(groups.values(), id -> new ReplicaSize(1 << 20, 0), facts, true)
+                  .starts())
           .hasSizeBetween(starts * 9 / 10, starts);
       nanos[run] = threads.getCurrentThreadCpuTime() - start;
     }

@@ -9,6 +9,7 @@ import io.raftwire.raft.admin.Move;
 import io.raftwire.raft.host.internal.placement.HostFacts.State;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.HostRemoval;
+import io.raftwire.raft.node.internal.runtime.ReplicaSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,7 +42,9 @@ import org.junit.jupiter.params.provider.CsvSource;
  *
  * <p>A host may also be suspect ({@code ~}), have an old version ({@code v}), or have only 45 bytes
  * to spare ({@code %}). A group has 10 bytes, 50 with {@code L}, or an unknown size with {@code u}.
- * A host with {@code &} waits to restore a group. The digits after {@code s} have stalled.
+ * A host with {@code &} waits to restore a group. The digits after {@code s} have stalled, and
+ * those after {@code x} were joining and now leave. With {@code D}, a group also has a store. A
+ * host with {@code ^} has reported a cut link to host 1.
  */
 class PlannerTest {
 
@@ -78,10 +81,10 @@ class PlannerTest {
           1! 2$ 3 4 5         | 12+4-3         | 0:3>4* BALANCE
           1 2 3! 4# 5         | 12+4-3         | 0:3>4* REPAIR (the new replica), 0:4>5 REPAIR
           1! 2 3 4#           | 12+4-3         | 0:3>4* BALANCE (the new replica), 0:4>3 REPAIR
-          1 2 3! 4# 5#        | 12+5-34        | 0:3>5* REPAIR (the new replica), 0:4>* BALANCE, 0:5>... REPAIR (no live host)
+          1 2 3! 4# 5#        | 12+5-3x4       | 0:3>5* REPAIR (the new replica), 0:4>* BALANCE, 0:5>... REPAIR (no live host)
           1 2 3# 4<           | 12+4-3         | 0:3>4* BALANCE, 0:4>3 REMOVAL
-          1 2 3! 4! 5         | 12+5-34        | 0:3>5* REPAIR, 0:4>* REPAIR
-          1 2 3! 4! 5! 6      | 12+5-34        | 0:3>5* REPAIR (host 5 is), 0:4>* REPAIR, 0:5>6 REPAIR
+          1 2 3! 4! 5         | 12+5-3x4       | 0:3>5* REPAIR, 0:4>* REPAIR
+          1 2 3! 4! 5! 6      | 12+5-3x4       | 0:3>5* REPAIR (host 5 is), 0:4>* REPAIR, 0:5>6 REPAIR
           1 2 3< 4            | 123            | 0:3>4 REMOVAL
           1 2 3< 4            | 123p           | 0:3>4 REMOVAL
           1 2! 3< 4           | 123            | 0:2>4 REPAIR
@@ -141,13 +144,26 @@ class PlannerTest {
           1 2 3! 4 5          | 12+4-3s4       | 0:3>4* REPAIR (no progress: it), 0:4>5 REPAIR
           1 2 3! 4? 5         | 12+4-3s4       | 0:3>4* REPAIR (host 4 is), 0:4>5 REPAIR
           1 2 3! 4? 5         | 12+4-3         | 0:3>4* REPAIR (host 4 is)
-          1 2 3! 4 5          | 12+5-34s45     | 0:3>5* REPAIR (no progress: it), 0:4>* BALANCE, 0:5>... REPAIR (no live host)
-          1 2 3! 4 5!         | 12+5-34s4      | 0:3>5* REPAIR (host 5 is), 0:4>* BALANCE, 0:5>4 REPAIR
-          1 2 3! 4 5$         | 12+5-34s4      | 0:3>5* REPAIR (host 5 is), 0:4>* BALANCE, 0:5>4 REPAIR
+          1 2 3! 4 5          | 12+5-3x4s45    | 0:3>5* REPAIR (no progress: it), 0:4>* BALANCE, 0:5>... REPAIR (no live host)
+          1 2 3! 4 5!         | 12+5-3x4s4     | 0:3>5* REPAIR (host 5 is), 0:4>* BALANCE, 0:5>4 REPAIR
+          1 2 3! 4 5$         | 12+5-3x4s4     | 0:3>5* REPAIR (host 5 is), 0:4>* BALANCE, 0:5>4 REPAIR
           1 2 3 4             | 12+3s3         | 0:>3* REPAIR (no progress: it), 0:3>4 REPAIR
           1 2 3 4             | 12+3s3p        | 0:>3* REPAIR (no progress: it)
           1 2 3< 4 5          | 12+4-3s4       | 0:3>4* REMOVAL (no progress: it), 0:4>5 REMOVAL
           1 2 3<4 4 5         | 12+4-3s4       | 0:3>4* REMOVAL (no progress: it)
+          1 2 3$ 4 5          | 12+4-3s4       | 0:3>4* BALANCE (no progress: it), 0:4>5 BALANCE
+          1 2 3 4 5 6<        | 12+4-3s4 126 135p 235p | 0:3>4* BALANCE (no progress: it), 1:6>3 REMOVAL
+          1 2 3? 4 5!         | 12+4-3s4 125   | 0:3>4* BALANCE (no progress: it), 1:5>4 REPAIR
+          1 2 3 4^            | 123 123        |
+          1 2 3! 4^ 5         | 123 125p       | 0:3>5 REPAIR
+          1 2 3! 4^           | 123            | 0:3>4 REPAIR
+          1 2 3< 4^           | 123            | 0:3>... REMOVAL (no live host)
+          1a 2b 3c< 4a 5c~    | 123            | 0:3>... REMOVAL (no live host)
+          1a 2b 3c< 4a 5c!    | 123            | 0:3>4 REMOVAL
+          1a 2b 3c$ 4c% 5a    | 12+4-3L        | 0:3>4* BALANCE (host 4 has), 0:4>3 BALANCE
+          1a 2b 3c~ 4c! 5a    | 12+4-3         | 0:3>4* BALANCE (host 4 is), 0:4>3 REPAIR
+          1 2 3! 4% 5%        | 12+5-3x4L      | 0:3>5* REPAIR (host 5 has), 0:4>* BALANCE, 0:5>... REPAIR (no live host)
+          1 2 3! 4%           | 123D 123D      | 0:3>4 REPAIR, 1:3>... REPAIR (no live host)
           """)
   void aPlan(String hosts, String groups, @Nullable String expected) {
     assertThat(describe(plan(groups(groups), hosts(hosts), true)))
@@ -227,6 +243,9 @@ class PlannerTest {
           1a< 2a 3a 4b 5c            | 145      | 245
           1 2 3!                     | 123      | 123
           1 2 3 4!                   | 1234     | 123
+          1a 2a 3b 4b 5c 6c~         | 12345    | 12345
+          1a 2a 3b 4b 5c 6c~         | 123456   | 123456
+          1 2 3~                     | 12       | 123
           """)
   void theCatalogKeepsAQuorumWithoutAnyZone(String hosts, String current, String expected) {
     assertThat(CatalogVoters.choose(hosts(hosts), ids(current).collect(Collectors.toSet())))
@@ -284,7 +303,6 @@ class PlannerTest {
                 + " of disk space, host 8 is down");
   }
 
-  /** A host with {@code ^} has reported a cut link to host 1. */
   @ParameterizedTest(name = "{0}; {1}")
   @CsvSource(
       delimiter = '|',
@@ -306,6 +324,7 @@ class PlannerTest {
           1a 2a 3b 4b 5c    | 12345/5 |
           1a 2a 3b 4b 5c?   | 12345/5 | zone a
           1a 2b 3c 4c       | 12+4-3  |
+          1 2 3! 4 5        | 12+5-3x4 | host 1
           """)
   void theSingleFailureThatWouldStopAGroup(String hosts, String group, @Nullable String expected) {
     assertThat(new SingleFailures(hosts(hosts)).fatalFor(group(0, group).build()))
@@ -332,7 +351,8 @@ class PlannerTest {
       bytes.put((long) bytes.size(), Long.valueOf(size));
     }
 
-    assertThat(Planner.admit(groups, id -> 50, hosts(host), MemberId.of(1), bytes))
+    assertThat(
+            Planner.admit(groups, id -> new ReplicaSize(50, 0), hosts(host), MemberId.of(1), bytes))
         .isEqualTo(
             new Planner.Admission(
                 ids(ids).map(MemberId::value).toList(), Optional.ofNullable(obstacle)));
@@ -347,10 +367,11 @@ class PlannerTest {
     "ddddd, false, false",
     "dddddd, true, true",
     "ddduuddd, true, true",
-    "ddduuuddd, false, false",
+    "ddduuuuuuuuuuuuddd, false, false",
     "duddduuudd, true, true",
     "dudu, false, true",
     "duduuu, false, false",
+    "dduuuudduuuudd, true, true",
     "dddddduu, true, true",
     "dddddduuud, false, true",
     "dddddddduuu, false, false",
@@ -368,13 +389,17 @@ class PlannerTest {
     }
 
     assertThat(history.isDead(timeout)).isEqualTo(dead);
-    assertThat(history.isSuspect(timeout)).isEqualTo(suspect);
+    assertThat(history.isSuspect(minSteady, timeout)).isEqualTo(suspect);
   }
 
   private static Planner.Plan plan(
       List<GroupRecord> groups, List<HostFacts> hosts, boolean balances) {
-    // The tables keep a group's size in its revision.
-    return Planner.plan(groups, id -> groups.get((int) id).getRevision(), hosts, balances);
+    return Planner.plan(groups, id -> size(groups.get((int) id)), hosts, balances);
+  }
+
+  // The tables keep a group's sizes in two fields that do not affect a plan.
+  private static ReplicaSize size(GroupRecord group) {
+    return new ReplicaSize(group.getRevision(), group.getReplaces());
   }
 
   private static boolean completeMoves(List<GroupRecord> groups, List<HostFacts> hosts) {
@@ -475,7 +500,7 @@ class PlannerTest {
     GroupRecord.Builder group =
         GroupRecord.newBuilder().setGroup(id).setClusterId(1).setReplicas(3);
     char list = ' ';
-    for (char next : text.replaceAll("[pLu]", "").toCharArray()) {
+    for (char next : text.replaceAll("[pLuD]", "").toCharArray()) {
       if (!Character.isDigit(next)) {
         list = next;
         continue;
@@ -483,12 +508,14 @@ class PlannerTest {
       switch (list) {
         case '+' -> group.addJoining(1L << 48 | (next - '0')).setVersion(1);
         case '-' -> group.addLeaving(next - '0').setVersion(1);
+        case 'x' -> group.addLeaving(1L << 48 | (next - '0'));
         case 's' -> group.addStalled(next - '0').setObstacle("it hangs");
         case '/' -> group.setReplicas(next - '0');
         default -> group.addVoters(next - '0');
       }
     }
     group.setRevision(text.contains("L") ? 50 : text.contains("u") ? -1 : 10);
+    group.setReplaces(text.contains("D") ? group.getRevision() : 0);
     return group.setPinned(text.contains("p"));
   }
 

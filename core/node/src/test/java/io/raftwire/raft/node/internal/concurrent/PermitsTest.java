@@ -37,7 +37,7 @@ class PermitsTest {
       } else if (step.startsWith("+")) {
         requested.get(step.substring(1)).endExclusion();
       } else if (step.startsWith("x")) {
-        requested.put(step, permits.requestExclusive(() -> {}));
+        requested.put(step, permits.requestExclusive(false, () -> {}));
       } else {
         requested.put(step, permits.request(step.charAt(0), step.endsWith("!"), () -> {}));
       }
