@@ -297,8 +297,9 @@ public final class RaftFiles {
       Inspection.StoredReplica replica = requireMember(directory, verify(directory));
       if (!replica.cluster().equals(ended)) {
         throw new IOException(
-            "%s belongs to cluster %s (expected: %s, the one to end)"
-                .formatted(directory, replica.cluster(), ended));
+            "%s belongs to cluster %s (expected: %s, the one %s)"
+                .formatted(
+                    directory, replica.cluster(), ended, isCopy ? "that was copied" : "to end"));
       }
       ClusterId next = ClusterId.of(random.nextLong(1, Long.MAX_VALUE));
       DataDirectory data = DataDirectory.open(directory, () -> {}, SEGMENT_BYTES, 0);

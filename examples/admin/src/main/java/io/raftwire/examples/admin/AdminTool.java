@@ -253,7 +253,7 @@ public final class AdminTool {
       throw new IOException(
           e.getMessage()
               + (e.reason() == RequestException.Reason.NO_LEADER
-                  ? "; without a quorum, stop the member and copy its directory"
+                  ? "; without a quorum, stop the member and copy its directory, but never start the copy without \"force-new-cluster --copy\""
                   : ""),
           e);
     }
@@ -407,7 +407,8 @@ public final class AdminTool {
               names = "--cluster",
               required = true,
               paramLabel = "ID",
-              description = "The cluster that this ends, as \"inspect\" shows it.")
+              description =
+                  "The directory's cluster, as \"inspect\" shows it. Without --copy, this ends it.")
           ClusterId ended,
       @Option(
               names = "--copy",
@@ -447,8 +448,11 @@ public final class AdminTool {
               ? RaftFiles.forceCopy(directory, ended)
               : RaftFiles.forceNewCluster(directory, ended);
       terminal.done(
-          "Start the member to form cluster %s. The others join it with empty directories."
-              .formatted(next),
+          copy
+              ? "Start the copy at a spare URL, as its only initial member, to form cluster %s. Leave the other members as they are."
+                  .formatted(next)
+              : "Start the member to form cluster %s. The others join it with empty directories."
+                  .formatted(next),
           Terminal.object().put("cluster", next.toString()));
     }
   }
@@ -468,7 +472,7 @@ public final class AdminTool {
             .blockOptional();
     if (led.isPresent()) {
       throw new IOException(
-          "a majority of cluster %s is running, with the leader %s (expected: that it is lost for good; to replace this member, start it with an empty directory; to run a copy beside it, add --copy)"
+          "a majority of cluster %s is running, with the leader %s (expected: that it is lost for good; to replace this member, start it with an empty directory; to run a copy beside it, repeat this with --copy on a copy of the directory)"
               .formatted(replica.cluster(), led.get().leader().orElseThrow()));
     }
   }

@@ -94,8 +94,10 @@ class HostTwinsTest {
                   "--cluster",
                   lab.admin(1).cluster(),
                   root.resolve("host-3")))
-          .contains("a majority of cluster", "is running", "--copy");
-      lab.forceCopy(root.resolve("host-3"), root.resolve("copy"));
+          .contains("a majority of cluster", "is running", "--copy on a copy of the directory");
+      assertThat(lab.forceCopy(root.resolve("host-3"), root.resolve("copy")))
+          .contains("spare URL", "Leave the other members")
+          .doesNotContain("empty directories");
       RaftHost<Long, Long, Lab.Sum> copy = lab.host(3, 4, "copy", 1, 2, 3);
       Lab.await(copy::isReady);
       assertThat(node(copy).propose(1L).block(Lab.PATIENCE)).isEqualTo(101);

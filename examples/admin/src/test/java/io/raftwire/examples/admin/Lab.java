@@ -307,14 +307,14 @@ final class Lab implements AutoCloseable {
         .block(PATIENCE);
   }
 
-  /** Copies a stopped member's directory, and forces the copy. */
-  void forceCopy(Path directory, Path copy) throws IOException {
+  /** Copies a stopped member's directory, and forces the copy. Returns the output. */
+  String forceCopy(Path directory, Path copy) throws IOException {
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.toList()) {
         Files.copy(file, copy.resolve(directory.relativize(file)));
       }
     }
-    ok(
+    return ok(
         "force-new-cluster",
         "--copy",
         "-y",

@@ -60,7 +60,7 @@ public final class Fence {
   public static RaftwireException refusal(HostConfig config, ClusterId ended, ClusterId successor) {
     boolean needsId = config.addressing() != Addressing.BY_HOST && config.ownId().isGiven();
     return new RaftwireException(
-        "a force has ended cluster %s, which continues as cluster %s; to join that, move %s away, and start this %s with an empty directory%s (to read the old data, run \"raftwire-admin force-new-cluster --copy\" on it, and start it at a spare URL)"
+        "a force has ended cluster %s, which continues as cluster %s; to join that, move %s away, and start this %s with an empty directory%s (to read the old data, run \"raftwire-admin force-new-cluster --copy\" on a copy of the directory, and start the copy at a spare URL)"
             .formatted(
                 ended,
                 successor,
