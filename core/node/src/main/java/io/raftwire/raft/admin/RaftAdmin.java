@@ -42,11 +42,12 @@ import reactor.core.publisher.Mono;
  * through {@link #moveReplica} and its like.
  *
  * <p>Instances are immutable and hold no resources. Methods do not block. Publishers are cold, and
- * signal on the transport's or Reactor's threads. They fail with an {@link
- * IllegalArgumentException} if they name an unknown group or host, and otherwise with a {@link
- * RaftwireException}; for a change, a {@link RequestException} states whether it may still take
- * effect. Changes may be repeated. A node abandons one when the subscriber cancels or the
- * connection closes. Hosts complete the moves that their catalog has recorded.
+ * those of a connected instance signal on the transport's or Reactor's threads; {@link
+ * RaftHost#admin} names its own. They fail with an {@link IllegalArgumentException} if they name an
+ * unknown group or host, and otherwise with a {@link RaftwireException}; for a change, a {@link
+ * RequestException} states whether it may still take effect. Changes may be repeated. A node
+ * abandons one when the subscriber cancels or the connection closes. Hosts complete the moves that
+ * their catalog has recorded.
  */
 public interface RaftAdmin {
 
@@ -65,15 +66,19 @@ public interface RaftAdmin {
     return DefaultRaftAdmin.connect(transport, urls, timeout);
   }
 
-  /** Returns an instance for a group that has a replica on this host. */
+  /**
+   * Returns an instance for a group that has a replica on this host. It is bound to the group's
+   * cluster id, so call this again after the group is forced or restored.
+   */
   Mono<RaftAdmin> group(long group);
 
   /** Returns the id of the cluster or the selected group; 0 if the member was waiting for one. */
   ClusterId cluster();
 
   /**
-   * Founds the cluster of nodes or hosts unless it exists, like {@link RaftNode#found}. An instance
-   * stays bound to the cluster id that it has found, so {@link #connect} again for further changes.
+   * Founds the cluster of nodes or hosts unless it exists, like {@link RaftNode#found}. A connected
+   * instance stays bound to the cluster id that it has found, so {@link #connect} again for further
+   * changes.
    */
   Mono<Void> found();
 
@@ -143,8 +148,9 @@ public interface RaftAdmin {
 
   /**
    * Downloads a {@linkplain RaftNode#backup backup}, in constant memory on both sides. The member
-   * streams its snapshots, and serves two backups at a time. The file gets its name once it is
-   * durable and verified; after a failure nothing remains, and an earlier file is unchanged.
+   * streams its snapshots, and serves two backups at a time to connected instances. The file gets
+   * its name once it is durable and verified; after a failure nothing remains, and an earlier file
+   * is unchanged.
    *
    * @param groups those of a host to include; empty for the selected group, or else for all groups
    *     of all hosts, which needs the catalog's quorum and no {@link #omittedGroups}. Each group is
@@ -316,7 +322,8 @@ public interface RaftAdmin {
   /**
    * Makes the running hosts a new cluster, after the catalog has lost its majority for good. They
    * continue from the most advanced catalog, keep their replicas, and remove all other hosts. No
-   * group is forced, so {@link #connect} again and call {@link #forceGroups}.
+   * group is forced, so call {@link #forceGroups} next. A remote caller must first {@link #connect}
+   * again.
    *
    * <p>The new cluster keeps contacting the other hosts. Each one that learns of the force stops
    * its groups, keeps its data, terminates, and does not start again. Hosts that are partitioned

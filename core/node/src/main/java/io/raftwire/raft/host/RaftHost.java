@@ -174,8 +174,9 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
 
   /**
    * Returns the operations of an operator, such as moving a replica or removing a host. They run on
-   * this host without a connection, and signal on its results threads. The instance may be kept,
-   * also across a force.
+   * this host without a connection, and signal on its results threads; {@link RaftAdmin#backup}
+   * writes its file and signals on the transport's worker threads. The instance may be kept, also
+   * across a force.
    */
   RaftAdmin admin();
 

@@ -202,6 +202,40 @@ class RaftHostForceTest extends HostFixture {
   }
 
   @Test
+  void theAdminOfAHostReadsTheClusterIdAtSubscription() {
+    start(1, 2, 3);
+    place(0, 1, 2, 3);
+    RaftAdmin admin = host(1).admin();
+    IntStream.of(2, 3).forEach(id -> get(host(id).kill()));
+
+    assertThat(get(admin.forceHosts(admin.cluster()).then(admin.forceGroups())))
+        .containsEntry(0L, "");
+  }
+
+  @Test
+  void theAdminOfAHostMayAssembleARequestBeforeTheStart() {
+    RaftHost<Long, Long, Sum> host = builder(1).build();
+    try {
+      get(host.start().then(host.found()).then(host.createGroup(0)).then(host.admin().resetTime()));
+    } finally {
+      get(host.kill());
+    }
+  }
+
+  @Test
+  void theAdminOfAGroupDoesNotActOnItsSuccessor() {
+    start(1);
+    create(1, 1);
+    RaftAdmin admin = host(1).admin();
+    RaftAdmin kept = get(admin.group(0));
+    get(kept.snapshot());
+    get(host(1).backup(root.resolve("backup")));
+    get(admin.deleteGroup(0).then(admin.restoreGroup(0, root.resolve("backup"))));
+
+    assertFails(kept.snapshot()).hasMessageContaining("cluster id: " + kept.cluster());
+  }
+
+  @Test
   void hostsThatReturnAfterAForceTerminateAndKeepTheirData() throws IOException {
     start(1, 2, 3, 4, 5);
     place(0, 1, 4, 5);

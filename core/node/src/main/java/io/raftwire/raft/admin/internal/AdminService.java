@@ -335,8 +335,16 @@ public final class AdminService {
     return Flux.using(() -> acquire(permits, backup), held -> stream(work), Semaphore::release);
   }
 
-  /** Returns the events of a task, for a remote caller or one in this process. */
-  public Flux<AdminEvent> task(AdminRequest request) {
+  /** Returns the events of a task for a caller in this process. */
+  public Flux<AdminEvent> localTask(AdminRequest request) {
+    // The group may have been forced or restored since the caller selected it.
+    if (request.hasGroup()) {
+      checkCluster(request);
+    }
+    return task(request);
+  }
+
+  private Flux<AdminEvent> task(AdminRequest request) {
     return switch (request.getKind()) {
       case MOVES -> moveEvents();
       case BACKUP -> backupOf.apply(new TreeSet<>(request.getSelectedList()));

@@ -57,7 +57,8 @@ public final class DefaultRaftAdmin implements RaftAdmin {
   private final AdminCalls calls;
   private final PeerUrl url;
   private final boolean host;
-  // The responder, the selected group if any, and the cluster id.
+  // The responder, the selected group if any, and the cluster id. A host's own ids change at
+  // its start and at a force, so each request reads them when it is subscribed.
   private final Supplier<AdminRequest> target;
   // Runs the tasks of a host in this process, without the limits and timeouts of a connection.
   private final @Nullable Function<AdminRequest, Flux<AdminEvent>> local;
@@ -125,7 +126,7 @@ public final class DefaultRaftAdmin implements RaftAdmin {
   public Mono<Void> found() {
     // A node reopens its port when it enters a cluster, and would refuse the caller's next request.
     Mono<?> reopened =
-        Mono.defer(this::members)
+        members()
             .filter(status -> !status.members().isEmpty() || status.cluster().value() == 0)
             .onErrorComplete()
             .repeatWhenEmpty(attempts -> attempts.delayElements(POLL_INTERVAL, calls.timers()))
@@ -145,7 +146,8 @@ public final class DefaultRaftAdmin implements RaftAdmin {
 
   @Override
   public Mono<GroupStatus> members() {
-    return calls.ask(url, target.get()).map(response -> toStatus(response.getGroups(0)));
+    return Mono.defer(() -> calls.ask(url, target.get()))
+        .map(response -> toStatus(response.getGroups(0)));
   }
 
   @Override
@@ -189,7 +191,7 @@ public final class DefaultRaftAdmin implements RaftAdmin {
     return calls
         .askAny(
             AdminCalls.followable(url, member.urls()),
-            request(AdminRequest.Kind.STATUS).setLocal(true).build())
+            target.get().toBuilder().setLocal(true).build())
         .filter(
             found ->
                 found.getValue().getGroups(0).getMember() == member.id().value()
@@ -277,10 +279,10 @@ public final class DefaultRaftAdmin implements RaftAdmin {
 
   /** Runs a task that removes a node or host, on another one if this is that one. */
   private Mono<Void> runWithout(MemberId removed, AdminRequest.Builder request) {
-    if (!removed.equals(id()) || local != null) {
+    if (local != null || !removed.equals(id())) {
       return run(request);
     }
-    AdminRequest task = request.build();
+    AdminRequest task = addressed(request.build());
     String problem =
         id()
             + " cannot remove itself, and no other member responds (expected: the URL of another member)";
@@ -368,7 +370,7 @@ public final class DefaultRaftAdmin implements RaftAdmin {
     return calls
         .runAtAny(
             other.equals(id()) ? List.of(url) : AdminCalls.followable(url, urls),
-            task.toBuilder().setResponder(other.value()).build())
+            addressed(task).toBuilder().setResponder(other.value()).build())
         .onErrorComplete();
   }
 
@@ -500,8 +502,12 @@ public final class DefaultRaftAdmin implements RaftAdmin {
     return run(request(kind).setMember(member.value()).setUrls(urls));
   }
 
-  private AdminRequest.Builder request(AdminRequest.Kind kind) {
-    return target.get().toBuilder().setKind(kind);
+  private static AdminRequest.Builder request(AdminRequest.Kind kind) {
+    return AdminRequest.newBuilder().setKind(kind);
+  }
+
+  private AdminRequest addressed(AdminRequest request) {
+    return request.toBuilder().mergeFrom(target.get()).build();
   }
 
   private Mono<Void> run(AdminRequest.Builder request) {
@@ -513,7 +519,9 @@ public final class DefaultRaftAdmin implements RaftAdmin {
   }
 
   private Flux<AdminEvent> events(AdminRequest.Builder request) {
-    return local != null ? local.apply(request.build()) : calls.run(url, request.build());
+    AdminRequest task = request.build();
+    return Flux.defer(
+        () -> local != null ? local.apply(addressed(task)) : calls.run(url, addressed(task)));
   }
 
   private static Placement toPlacement(Places places) {

@@ -405,7 +405,7 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
             config.requestTimeout(),
             config.scheduler(Environment.Pool.RESULTS, 0));
     return new DefaultRaftAdmin(
-        calls, own, true, this::target, request -> toCaller(() -> adminService.task(request)));
+        calls, own, true, this::target, request -> toCaller(() -> adminService.localTask(request)));
   }
 
   // An application may get the instance before the start, and keep it across a force.
