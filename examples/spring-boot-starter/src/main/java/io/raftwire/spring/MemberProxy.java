@@ -76,8 +76,9 @@ final class MemberProxy implements SmartLifecycle {
       // An application keeps these across restarts of the host.
       case "admin", "catalog" -> proxy(method.getReturnType(), call);
       case "group" -> {
-        var unused = call.get(); // Checks the arguments.
-        yield proxy(RaftGroup.class, new Handle(call));
+        // The call checks the arguments. RaftAdmin has a method of the same name.
+        Object result = call.get();
+        yield result instanceof RaftGroup ? proxy(RaftGroup.class, new Handle(call)) : result;
       }
       default ->
           method.getDeclaringClass() == RaftHost.class

@@ -317,6 +317,7 @@ class RaftwireAutoConfigurationTest {
                 ApplicationAvailability state = started(context);
                 eventually().until(() -> isReady(state));
                 assertThat(host.replica(1).orElseThrow().propose(5L).block()).isEqualTo(sum);
+                assertThat(host.admin().group(1).block().members().block().group()).isEqualTo(1);
                 host.stopGroup(0).block();
                 assertThat(isReady(state)).isTrue();
                 assertThat(context.getBean(LocalMember.class).report().get())
