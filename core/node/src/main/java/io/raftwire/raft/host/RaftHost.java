@@ -246,9 +246,10 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
    * }</pre>
    *
    * @param job returns the job for a group id. It is called on a results thread whenever this host
-   *     begins to lead that group, and the job is cancelled when the host stops leading it.
-   * @return the elements of all jobs; fails if one job fails, so a job should retry by itself, and
-   *     completes when the host terminates
+   *     begins to lead that group, and the job is cancelled when the host stops leading it. If a
+   *     job fails, the host logs the error, and calls this again after an election timeout if it
+   *     still leads the group. The other groups' jobs continue.
+   * @return the elements of all jobs; completes when the host terminates
    */
   <T> Flux<T> whileLeader(LongFunction<? extends Publisher<T>> job);
 

@@ -69,6 +69,23 @@ class RaftHostTest extends HostFixture {
   }
 
   @Test
+  void aFailingJobIsSubscribedAgainAndSparesTheOtherGroups() {
+    start(1);
+    create(2, 1);
+    AtomicInteger attempts = new AtomicInteger();
+    Mono<Long> failsTwice =
+        Mono.defer(
+            () ->
+                attempts.incrementAndGet() < 3
+                    ? Mono.error(new IOException("injected failure"))
+                    : Mono.just(0L));
+
+    Flux<Long> jobs = host(1).whileLeader(group -> group == 0 ? failsTwice : Mono.just(group));
+
+    assertThat(get(jobs.take(2).collectList())).containsExactlyInAnyOrder(0L, 1L);
+  }
+
+  @Test
   void onlyACallerInTheProcessMayNameTheFileOfARestore() {
     start(1);
     create(1, 1);

@@ -8,6 +8,7 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupResponse;
+import io.raftwire.internal.LogLimiter;
 import io.raftwire.multiplex.MultiplexTransport;
 import io.raftwire.raft.admin.CatalogView;
 import io.raftwire.raft.admin.RaftAdmin;
@@ -76,6 +77,7 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
+import reactor.util.retry.Retry;
 
 /** A host of many groups: assembles its parts, and starts the catalog and the stored groups. */
 public final class DefaultRaftHost<C, R extends @Nullable Object, S extends StateMachine<C, R>>
@@ -494,14 +496,26 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
   @Override
   public <T> Flux<T> whileLeader(LongFunction<? extends Publisher<T>> job) {
     Objects.requireNonNull(job, "job");
+    LogLimiter failures = new LogLimiter(5, LogLimiter.INTERVAL, config.environment()::nanoTime);
     return groups
         .nodes()
         .filter(node -> typed(node.spec.node().group(), node) != null)
         .takeUntilOther(host.onTermination().onErrorComplete())
         .flatMap(
-            node -> node.whileLeader(Flux.defer(() -> job.apply(node.spec.node().group()))),
+            node -> node.whileLeader(retried(node.spec.node().group(), job, failures)),
             Integer.MAX_VALUE,
             1);
+  }
+
+  // One group's failure must not cancel the jobs of the others.
+  private <T> Flux<T> retried(
+      long group, LongFunction<? extends Publisher<T>> job, LogLimiter failures) {
+    String line = "{}: the job of group {} failed; it restarts after an election timeout";
+    Mono<Long> delay =
+        Mono.delay(config.electionTimeout(), config.scheduler(Environment.Pool.RESULTS, group));
+    return Flux.<T>defer(() -> job.apply(group))
+        .doOnError(e -> failures.warn(log, line, config, group, e))
+        .retryWhen(Retry.from(signals -> signals.concatMap(signal -> delay)));
   }
 
   @Override
