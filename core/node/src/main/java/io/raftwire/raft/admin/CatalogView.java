@@ -35,9 +35,10 @@ public interface CatalogView {
   List<Move> moves();
 
   /**
-   * Returns the groups that a restored backup has omitted, in order, according to this host's copy
-   * of the catalog. Each needs an operator, who restores it from another backup or deletes it.
-   * Until then it cannot be created, and a backup of all groups fails.
+   * Returns the groups that a restored backup has omitted, or that an unfinished restore has not
+   * reached, in order, according to this host's copy of the catalog. Unless a restore is running,
+   * each needs an operator, who restores it, or deletes it if no backup has it. Until then it
+   * cannot be created, and a backup of all groups fails.
    */
   Set<Long> omittedGroups();
 

@@ -264,7 +264,7 @@ class RaftHostBackupTest extends HostFixture {
           assertThat(host.catalog().omittedGroups()).containsExactly(1L, 2L, 3L);
           assertFails(host.createGroup(1)).hasMessageContaining("backup omits it");
           assertFails(host.createGroup(4)).hasMessageContaining("was deleted");
-          assertFails(host.backup(all)).hasMessageContaining("omitted: [1, 2, 3]");
+          assertFails(host.backup(all)).hasMessageContaining("to be restored: [1, 2, 3]");
           get(host.admin().deleteGroup(3).then(host.admin().backup(some, Set.of(0L), bytes -> {})));
         });
     restored(

@@ -105,12 +105,15 @@ final class Verdict {
     return problems;
   }
 
-  /** Returns the problem of the groups that a restored backup has omitted, if there are any. */
+  /**
+   * Returns the problem of the groups that have yet to be restored, if there are any. They include
+   * those that an unfinished restore has not reached, which the operator must not delete.
+   */
   static List<String> ofOmitted(List<Long> groups) {
     return groups.isEmpty()
         ? List.of()
         : List.of(
-            "groups that the restored backup omits: %s; run \"group restore\" with another backup, or \"group delete\""
+            "groups that have yet to be restored: %s; if a restore is running, wait, and enlarge the volume if it lacks space; otherwise run \"group restore\" with a backup that has them; use \"group delete\" only for groups that no backup has"
                 .formatted(Terminal.shorten(groups)));
   }
 

@@ -330,7 +330,7 @@ class AdminHostTest {
       }
       lab.awaitProblems(
           2,
-          "groups that the restored backup omits: 1, 2, 3, 5; run \"group restore\" with another backup, or \"group delete\"");
+          "groups that have yet to be restored: 1, 2, 3, 5; if a restore is running, wait, and enlarge the volume if it lacks space; otherwise run \"group restore\" with a backup that has them; use \"group delete\" only for groups that no backup has");
       lab.fails(4, "status", "@2", "--check");
       lab.ok("group", "delete", "@2", "1,2", "-y");
       assertThat(lab.json("status", "@2").get("omitted")).hasToString("[3,5]");

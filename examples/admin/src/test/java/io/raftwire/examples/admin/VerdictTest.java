@@ -36,6 +36,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class VerdictTest {
 
   @Test
+  void theRemedyForOmittedGroupsSparesThoseThatAwaitTheirRestore() {
+    assertThat(Verdict.ofOmitted(List.of(7L)).get(0))
+        .contains(
+            "wait", "enlarge the volume", "group restore", "only for groups that no backup has");
+  }
+
+  @Test
   void anExceptionWithoutAMessageIsShownWithItsPlace() {
     assertThat(
             List.of(new NullPointerException(), new RuntimeException(new IllegalStateException())))

@@ -117,9 +117,9 @@ record HostBackup(Host host, Reconciler reconciler, GroupRegistry groups, AdminC
       Set<Long> omitted = selected.isEmpty() ? catalog.omitted() : Set.of();
       Arguments.check(
           omitted.isEmpty(),
-          "groups that a restored backup has omitted",
+          "groups that have yet to be restored",
           name(omitted),
-          "none; restore or delete them, or select the others");
+          "none; wait for a running restore, restore them from a backup that has them, or select the others");
       // An empty backup must not replace a good one.
       Arguments.check(pending.stream().anyMatch(this::exists), "groups", "none", "at least one");
       return Flux.defer(this::round)
