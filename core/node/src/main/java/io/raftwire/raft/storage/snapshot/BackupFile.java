@@ -73,7 +73,7 @@ public record BackupFile(
       if (!DurableFiles.read(file, prefix, 0) || !Envelope.BACKUP.matches(prefix)) {
         throw new IOException(
             path
-                + " is not a backup (expected: a file that starts with RWBK; for an archive of a directory, restore it first, and back up that member)");
+                + " is not a backup (expected: a file that starts with RWBK; the ZIP archives of earlier builds are not read)");
       }
       int frameBytes = Envelope.BACKUP.frameBytes(path, prefix);
       requireSize(path, file, frameBytes);
