@@ -65,6 +65,8 @@
                 <param>io.raftwire.raft.node.internal.apply.Watches*</param>
                 <param>io.raftwire.raft.node.internal.time.QuorumClock</param>
                 <param>io.raftwire.raft.node.internal.leadership.Decision*</param>
+                <param>io.raftwire.raft.node.internal.leadership.LeaderContact*</param>
+                <param>io.raftwire.raft.node.internal.leadership.Quiescence*</param>
                 <param>io.raftwire.raft.node.internal.time.Timekeeper</param>
                 <param>io.raftwire.raft.host.internal.placement.Catalog*</param>
                 <param>io.raftwire.raft.host.internal.placement.GroupRecords</param>

@@ -111,7 +111,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
     return group == null || (group.getClusterId() == 0 && group.getOmitted());
   }
 
-  /** Returns the groups that a restored backup omits, and that await a restore, in order. */
+  /** Returns the groups that a restored backup omits, and those that await a restore, in order. */
   public Set<Long> omitted() {
     Set<Long> omitted = new TreeSet<>();
     groups.values().stream()
@@ -320,7 +320,7 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
       leave(group, from);
       require(
           wanted(group).findAny().isPresent(),
-          "host %s has the only replica of group %d (expected: deleteGroup)",
+          "host %s has the only replica of group %d (expected: admin().deleteGroup)",
           from,
           group.getGroup());
     }

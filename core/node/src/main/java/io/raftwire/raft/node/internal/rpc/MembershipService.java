@@ -57,7 +57,7 @@ public final class MembershipService implements Membership {
   private static final int MAX_REQUEST_BYTES = 64 * 1024;
   private static final int MAX_REPLACED_MEMBERS = 256;
   private static final String PLACED =
-      "the hosts' catalog decides the members of a host's group (expected: addReplica, removeReplica or moveReplica, or the admin tool's \"group\" commands)";
+      "the hosts' catalog decides the members of a host's group (expected: admin().addReplica, removeReplica or moveReplica, or the admin tool's \"group\" commands)";
   private static final Parser<ControlRequest> PARSER =
       DiscardUnknownFieldsParser.wrap(ControlRequest.parser());
 

@@ -79,7 +79,7 @@ class CatalogTest {
       create 0; move 0 0 4; settle 0               | 0: 1 2 3 4.1 pinned
       create 0; move 0 3 0; settle 0               | 0: 1 2 pinned
       create 0; move 0 9 0                         | host: 9 (expected: one of [1, 2, 3, 4])
-      create 0 1; move 0 1 0                       | host 1 has the only replica of group 0 (expected: deleteGroup)
+      create 0 1; move 0 1 0                       | host 1 has the only replica of group 0 (expected: admin().deleteGroup)
       move 0 1 2                                   | group: 0 (expected: one that was created, and not deleted)
       create 0 1; move 0 0 2; move 0 0 3; settle 0 1 | 0: 1 +2.1 +3.2 pinned *
       create 0; plan 0; start_move 0 1 4           | 0: 2 3 +4.1 -1 *
