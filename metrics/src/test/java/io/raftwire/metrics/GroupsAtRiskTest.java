@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftwire.MemberId;
+import io.raftwire.raft.admin.GroupHealth;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -52,6 +54,40 @@ class GroupsAtRiskTest {
 
       two.kill();
       awaitMeters(one, "stopped_groups 2.0", "at_risk_groups 0.0");
+    }
+  }
+
+  @Test
+  void aHealthyGroupIsAtRiskIfTheLossOfAZoneWouldStopIt() throws IOException {
+    List<String> urls = new ArrayList<>(MeteredHost.freeUrls());
+    urls.add(MeteredHost.freeUrls().get(0));
+    try (MeteredHost one = new MeteredHost(1, urls, directory, "a");
+        MeteredHost two = new MeteredHost(2, urls, directory, "b");
+        MeteredHost three = new MeteredHost(3, urls, directory, "c");
+        MeteredHost four = new MeteredHost(4, urls, directory, "a")) {
+      Mono.when(one.raft.start(), two.raft.start(), three.raft.start(), four.raft.start())
+          .then(one.raft.found().retryWhen(AFTER_PAUSE))
+          .block(WAIT);
+      for (MeteredHost host : List.of(one, two, three, four)) {
+        await().atMost(WAIT).until(host.raft::isReady);
+      }
+
+      // Group 3 is in three zones, and group 4 has two replicas in zone a.
+      for (int group : List.of(3, 4)) {
+        Set<MemberId> hosts = Set.of(MemberId.of(1), MemberId.of(2), MemberId.of(group));
+        one.raft.createGroup(group, hosts).retryWhen(AFTER_PAUSE).block(WAIT);
+      }
+
+      await()
+          .atMost(WAIT)
+          .untilAsserted(
+              () -> {
+                assertThat(one.raft.catalog().placements().values())
+                    .allMatch(group -> group.health() == GroupHealth.HEALTHY)
+                    .map(group -> group.fatalFailure().orElse(""))
+                    .containsExactly("", "zone a");
+                assertThat(one.registry.scrape()).contains("raftwire_host_at_risk_groups 1.0");
+              });
     }
   }
 

@@ -32,6 +32,11 @@ final class MeteredHost implements AutoCloseable {
   }
 
   MeteredHost(int id, List<String> urls, Path directory) throws IOException {
+    this(id, urls, directory, "");
+  }
+
+  /** Creates a host in a zone, or in none if that is empty. */
+  MeteredHost(int id, List<String> urls, Path directory, String zone) throws IOException {
     Clock clock =
         new Clock() {
           @Override
@@ -46,14 +51,14 @@ final class MeteredHost implements AutoCloseable {
         };
     this.registry =
         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT, new PrometheusRegistry(), clock);
-    this.raft =
+    var builder =
         RaftHost.builder(MemberId.of(id), group -> new Discard(id), Codec.STRING, Codec.STRING)
             .directory(directory.resolve("host-" + id))
             .url(urls.get(id - 1))
             .initialMembers(String.join(",", urls))
             .transport(RaftHttpTransport::multiplex)
-            .recorder(RaftwireMetrics.ofHost(registry))
-            .build();
+            .recorder(RaftwireMetrics.ofHost(registry));
+    this.raft = (zone.isEmpty() ? builder : builder.zone(zone)).build();
     this.endpoint = new MetricsEndpoint(registry::scrape);
   }
 
