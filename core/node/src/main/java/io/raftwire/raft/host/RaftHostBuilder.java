@@ -147,8 +147,8 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
    * Sets for how long a host may be down before its replicas are rebuilt on other hosts. Default 10
    * minutes; choose more than a restart takes. Time without a leader of the catalog does not count.
    * The setting of that leader counts, so give all hosts the same. The down times of a host add up
-   * until it has run for as long as it was down and for 30 election timeouts, or else for twice
-   * this time.
+   * until it has run for as long as it was down and for 600 election timeouts, or else for twice
+   * this time. A stall of its disk counts too. Rare short outages do not add up.
    *
    * @param timeout positive; it starts once all hosts have missed the reports for an election
    *     timeout

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A snapshot may hard-link the files that the store never changes. The node computes their
  * checksums when it takes the snapshot, so the writer should verify them with the store's own. If a
  * snapshot is a directory, the node keeps the last one until the volume is short of space, so that
- * its files need not be received again.
+ * its files need not be received again. A host keeps the files of a transfer only while half of its
+ * volume is free.
  *
  * <p>A crash loses this member's results of the commands that the store made durable by itself. If
  * no other member has them, a repeated request id fails with {@link

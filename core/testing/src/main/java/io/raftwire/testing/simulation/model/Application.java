@@ -42,22 +42,21 @@ public record Application<C, R extends @Nullable Object, S extends StateMachine<
 
   /** Picks a built-in application whose state has at least a number of bytes. */
   public static Application<?, ?, ?> builtIn(RandomGenerator random, int bytes) {
-    return ofKind(random.nextInt(4), bytes);
+    int kind = random.nextInt(4);
+    return of(
+        () ->
+            kind < 2
+                ? new HashChain(kind == 1, bytes)
+                : new HashChain.Durable(kind == 3, false, bytes));
   }
 
   /** Returns a built-in application with a store of at least a number of bytes. */
-  public static Application<?, ?, ?> durable(int bytes) {
-    return ofKind(3, bytes);
+  public static Application<?, ?, ?> durable(boolean directorySnapshot, int bytes) {
+    return of(() -> new HashChain.Durable(true, directorySnapshot, bytes));
   }
 
-  private static Application<?, ?, ?> ofKind(int kind, int bytes) {
+  private static Application<?, ?, ?> of(Supplier<HashChain> stateMachines) {
     return new Application<ByteString, @Nullable ByteString, HashChain>(
-        () -> kind < 2 ? new HashChain(kind == 1, bytes) : new HashChain.Durable(kind == 3, bytes),
-        Codec.BYTES,
-        Codec.BYTES,
-        HashChain::command,
-        HashChain::state,
-        false,
-        true);
+        stateMachines, Codec.BYTES, Codec.BYTES, HashChain::command, HashChain::state, false, true);
   }
 }

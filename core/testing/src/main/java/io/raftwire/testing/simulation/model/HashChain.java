@@ -123,7 +123,11 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
       throw new IOException("the snapshot has changed");
     }
     // The state machine has no checksum of its own, so the node must have verified the snapshot.
-    state = decode(Files.readAllBytes(file(snapshot)));
+    load(file(snapshot));
+  }
+
+  final void load(Path file) throws IOException {
+    state = decode(Files.readAllBytes(file));
   }
 
   private Path file(Path snapshot) {
@@ -160,8 +164,8 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
     private final boolean commitsOnItsOwn;
     private @Nullable Path directory;
 
-    Durable(boolean commitsOnItsOwn, int padding) {
-      super(false, padding);
+    Durable(boolean commitsOnItsOwn, boolean directorySnapshot, int padding) {
+      super(directorySnapshot, padding);
       this.commitsOnItsOwn = commitsOnItsOwn;
     }
 
@@ -169,7 +173,7 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
     public long open(Path directory) throws IOException {
       this.directory = directory;
       if (Files.exists(directory.resolve("store"))) {
-        super.restore(directory.resolve("store"));
+        load(directory.resolve("store"));
       }
       return state().position;
     }

@@ -245,8 +245,9 @@ final class ConditionRun {
 
   private void fill(Machine host) {
     Disk disk = host.disk;
-    disk.capacity = Math.min(disk.capacity, 4 * disk.used() + 1000 * KIB);
-    // Less than the reserve remains.
+    // Less than the reserve remains. That must hold a few stores, because each sync of the built-in
+    // state machine writes its store anew, and a failed sync rightly stops the replica.
+    disk.capacity = 4 * disk.used() + 2000 * KIB;
     disk.foreignBytes = disk.free() - disk.capacity / 11;
     filled.add(host);
     long replicas = replicasOn(host);

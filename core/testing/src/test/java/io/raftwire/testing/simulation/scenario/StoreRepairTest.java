@@ -64,7 +64,7 @@ class StoreRepairTest {
     cluster.heal();
     cluster.await(() -> "the hosts are not founded", cluster::isReady);
     for (int id = 0; id < GROUPS; id++) {
-      hosts.create(id, List.of(), Application.durable(STORE_BYTES));
+      hosts.create(id, List.of(), Application.durable(id % 2 == 0, STORE_BYTES));
     }
     hosts.awaitConvergence();
     for (int writes = 0; writes < 30; writes++) {

@@ -352,7 +352,6 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
       put(
           before.toBuilder()
               .addAllVoters(before.getJoiningList())
-              .setSettledIncarnation(before.getIncarnation())
               .clearJoining()
               .clearLeaving()
               .clearSuccessors()
@@ -598,6 +597,10 @@ public final class Catalog implements StateMachine<CatalogCommand, ByteString>, 
 
   private void put(GroupRecord.Builder changed) {
     GroupRecord before = groups.get(changed.getGroup());
+    if (before != null && before.getVersion() == 0 && changed.getVersion() != 0) {
+      changed.setSettledIncarnation(
+          Math.max(changed.getSettledIncarnation(), before.getIncarnation()));
+    }
     if (before == null || !changed.setRevision(before.getRevision()).build().equals(before)) {
       store(changed.setRevision(position).build());
     }

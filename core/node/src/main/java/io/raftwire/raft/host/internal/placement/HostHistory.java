@@ -3,6 +3,8 @@
 package io.raftwire.raft.host.internal.placement;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * A host's recent failures, like the liveness of a store in CockroachDB's store pool.
@@ -42,11 +44,16 @@ public record HostHistory(Duration downTime, int failures, Duration upTime) {
     if (failures == 0 || steady) {
       return STEADY;
     }
+    if (total.compareTo(minSteady) < 0) {
+      return new HostHistory(downTime, failures, total);
+    }
+    // Rare short outages must never add up to a death.
+    Duration decay = total.compareTo(downTime) >= 0 ? time.dividedBy(MEMORY) : Duration.ZERO;
+    Duration rest = Collections.max(List.of(Duration.ZERO, downTime.minus(decay)));
     // After one long outage, the groups may lack a zone, and a restart must not count as a death.
     Duration half = timeout.dividedBy(2);
-    boolean forgiven = failures == 1 && total.compareTo(minSteady) >= 0;
     return new HostHistory(
-        forgiven && downTime.compareTo(half) > 0 ? half : downTime, failures, total);
+        failures == 1 && rest.compareTo(half) > 0 ? half : rest, failures, total);
   }
 
   /** Returns whether the host counts as dead while it is down. */

@@ -62,6 +62,7 @@ public final class Planner {
   public static final int MAX_WAITING = 100;
 
   private static final int MAX_REFUSALS = 10;
+  private static final int ANY_CROWD = Integer.MAX_VALUE;
 
   /**
    * How many large snapshots a tight volume holds beside those that they replace: one that is being
@@ -95,6 +96,8 @@ public final class Planner {
   /** What a group accepts once no host without a refusal is left for it. */
   private enum Urgency {
     ORDINARY,
+    /** Another group's stalled replica may be that group's own fault. */
+    REMOVAL,
     /** A replica with a poor link is better than none. */
     REPAIR,
     /** A replica on a suspect or restoring host is also better than no group. */
@@ -155,6 +158,10 @@ public final class Planner {
 
     /** Returns why this host may not take a replica of a group, or null if it may. */
     @Nullable Refusal refusal(Group group) {
+      return refusal(group, Urgency.ORDINARY);
+    }
+
+    @Nullable Refusal refusal(Group group, Urgency urgency) {
       if (!facts.isUp()) {
         return Refusal.DOWN;
       } else if (facts.removal() != null) {
@@ -172,17 +179,17 @@ public final class Planner {
       if (incomingBytes + group.bytes + snapshots > facts.spareBytes()) {
         return Refusal.TOO_SMALL;
       }
-      if (facts.state() != State.LIVE && group.urgency != Urgency.CREATION) {
+      if (facts.state() != State.LIVE && urgency != Urgency.CREATION) {
         return facts.state() == State.SUSPECT ? Refusal.SUSPECT : Refusal.RESTORING;
-      } else if (group.urgency != Urgency.ORDINARY) {
+      } else if (urgency.compareTo(Urgency.REPAIR) >= 0) {
         return null;
       }
       for (Host other : group.hosts) {
-        if (!facts.isLinkedTo(other.facts)) {
+        if (other.facts.stays() && !facts.isLinkedTo(other.facts)) {
           return Refusal.CUT_OFF;
         }
       }
-      return hasStalledReplica ? Refusal.STALLED : null;
+      return hasStalledReplica && urgency == Urgency.ORDINARY ? Refusal.STALLED : null;
     }
   }
 
@@ -199,7 +206,6 @@ public final class Planner {
     final boolean hasSize;
     // The highest application version that its commands may have.
     int version = Integer.MAX_VALUE;
-    Urgency urgency = Urgency.ORDINARY;
     boolean planned;
 
     Group(GroupRecord stored, ReplicaSize size) {
@@ -267,8 +273,6 @@ public final class Planner {
     int rank = Math.min(versions.length - count, (versions.length - 1) / 2);
     group.version = rank < 0 ? 0 : versions[rank];
     planner.fill(group, count);
-    group.urgency = Urgency.CREATION;
-    planner.fill(group, count);
     return new Choice(
         group.hosts.stream().map(host -> host.facts.id()).toList(), planner.refusals(group));
   }
@@ -318,8 +322,7 @@ public final class Planner {
           new Group(
               GroupRecord.getDefaultInstance(), new ReplicaSize(size.getValue(), size.getValue()));
       group.version = 0;
-      group.urgency = Urgency.CREATION;
-      Refusal refusal = host.refusal(group);
+      Refusal refusal = host.refusal(group, Urgency.CREATION);
       if (refusal == null) {
         admitted.add(size.getKey());
         host.add(group, true);
@@ -330,7 +333,9 @@ public final class Planner {
   }
 
   private void fill(Group group, int count) {
-    for (Host next; group.hosts.size() < count && (next = target(group, null)) != null; ) {
+    for (Host next;
+        group.hosts.size() < count
+            && (next = target(group, null, ANY_CROWD, Urgency.CREATION)) != null; ) {
       group.hosts.add(next);
     }
   }
@@ -400,7 +405,7 @@ public final class Planner {
       String obstacle = noQuorum;
       // Groups that have stopped would otherwise keep all others from moving to this host.
       if (to != null && noQuorum == null) {
-        to.incoming++;
+        to.incoming += group.hasStalledOn(to) ? 0 : 1;
         to.hasStalledReplica |= group.hasStalledOn(to);
         obstacle = cannotCatchUp(group, to);
       }
@@ -511,7 +516,7 @@ public final class Planner {
         crowd = others;
       }
     }
-    Host to = crowd == 0 ? null : target(group, from, crowd - 1);
+    Host to = crowd == 0 ? null : target(group, from, crowd - 1, Urgency.ORDINARY);
     if (to != null) {
       schedule(group, from, to);
       return true;
@@ -530,7 +535,8 @@ public final class Planner {
     from.movable.sort(Comparator.comparingLong(group -> -group.bytes));
     for (Group group : from.movable) {
       boolean frees = !group.planned && group.bytes > 0;
-      Host to = frees ? target(group, from, group.countIn(from.zone, from)) : null;
+      Host to =
+          frees ? target(group, from, group.countIn(from.zone, from), Urgency.ORDINARY) : null;
       if (to != null) {
         group.planned = true;
         schedule(group, from, to);
@@ -633,7 +639,8 @@ public final class Planner {
     Host to = removal == null ? null : hosts.get(removal.getSuccessor());
     String obstacle = noQuorum(group);
     if (to != null && to.facts.stays() && !group.hosts.contains(to)) {
-      Refusal refusal = to.refusal(group);
+      // The operator has chosen this host, so there is no other.
+      Refusal refusal = to.refusal(group, Urgency.REPAIR);
       obstacle = obstacle != null || refusal == null ? obstacle : refusal.of(to);
     } else if (obstacle == null) {
       to = successor(group, from);
@@ -665,25 +672,19 @@ public final class Planner {
     Host former = formerHost(group);
     if (from != null && former != null) {
       // The replica that was to leave is better than one in a more crowded zone.
-      Host to = target(group, from, group.countIn(former.zone, from));
+      Host to = target(group, from, group.countIn(former.zone, from), Urgency.ORDINARY);
       return to == null && (cause != Cause.BALANCE || isTooSmall(group, from)) ? former : to;
     } else if (from != null && cause != Cause.REPAIR) {
       // A group that has all its replicas waits for a host that keeps them spread, if there is one.
-      int best =
+      int min =
           hosts.values().stream()
               .filter(host -> host.facts.stays() && !group.hosts.contains(host))
               .mapToInt(host -> group.countIn(host.zone, from))
               .min()
               .orElse(0);
-      return target(group, from, Math.max(best, group.countIn(from.zone, from)));
+      return target(group, from, Math.max(min, group.countIn(from.zone, from)), Urgency.REMOVAL);
     }
-    Host to = target(group, from);
-    if (to == null) {
-      group.urgency = Urgency.REPAIR;
-      to = target(group, from);
-      group.urgency = Urgency.ORDINARY;
-    }
-    return to;
+    return target(group, from, ANY_CROWD, Urgency.REPAIR);
   }
 
   /** Returns a host that still runs the replica that a joining one was to replace, or null. */
@@ -701,12 +702,16 @@ public final class Planner {
     return !staying.isEmpty() && group.hosts.containsAll(staying);
   }
 
-  private @Nullable Host target(Group group, @Nullable Host from) {
-    return target(group, from, Integer.MAX_VALUE);
+  /** Returns the best host without any refusal, or else the best one that the urgency accepts. */
+  private @Nullable Host target(Group group, @Nullable Host from, int maxCrowd, Urgency urgency) {
+    Host good = best(group, from, maxCrowd, Urgency.ORDINARY);
+    return good != null || urgency == Urgency.ORDINARY
+        ? good
+        : best(group, from, maxCrowd, urgency);
   }
 
   /** Returns the best host for a replica, in a zone that has at most a number of the others. */
-  private @Nullable Host target(Group group, @Nullable Host from, int maxCrowd) {
+  private @Nullable Host best(Group group, @Nullable Host from, int maxCrowd, Urgency urgency) {
     Host best = null;
     int bestCrowd = maxCrowd;
     // Two hosts whose new replicas make no progress would otherwise take turns for ever.
@@ -724,7 +729,7 @@ public final class Planner {
         Host host = zone.hosts.get(i);
         if ((best == null || crowd < bestCrowd || host.replicas < best.replicas)
             && !group.hosts.contains(host)
-            && host.refusal(group) == null
+            && host.refusal(group, urgency) == null
             && (!mustRun || host.facts.runs(id))
             && !(avoidsStalled && group.hasStalledOn(host))) {
           best = host;

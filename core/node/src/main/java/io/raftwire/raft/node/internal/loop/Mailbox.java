@@ -404,8 +404,17 @@ public final class Mailbox
 
   @Override
   public void measureStore() {
+    ifDurable(running -> running.snapshots.measureStore());
+  }
+
+  @Override
+  public void deleteReusable() {
+    ifDurable(running -> running.snapshots.deleteReusable(true));
+  }
+
+  private void ifDurable(Consumer<ReadyLoop> task) {
     if (get(running -> running.applier.isDurable(), false)) {
-      inspect(running -> running.snapshots.measureStore());
+      inspect(task);
     }
   }
 

@@ -106,6 +106,7 @@ public final class HostMonitor {
   private long generations;
   private long lastSized = -1;
   private long lastMeasured = -1;
+  private boolean wasHalfFull;
   private int periodTicks;
 
   /** Creates a monitor that is not started. */
@@ -509,7 +510,7 @@ public final class HostMonitor {
       report.setSpareBytes(writer.volume().spareForReplicas());
       report.setAwaitsSpace(awaitsSpace);
       describeSizes(report);
-      measureNextStore();
+      visitStores();
     }
     describePace(report);
     ledAt = groups.leaders() > 0 ? config.environment().nanoTime() : ledAt;
@@ -571,8 +572,14 @@ public final class HostMonitor {
     }
   }
 
-  // Each tick visits one group, so that the cost does not grow with their number.
-  private void measureNextStore() {
+  /** Keeps the reported sizes and the spare bytes true, also while the groups sleep. */
+  private void visitStores() {
+    boolean halfFull = groups.isStarted() && writer.volume().isHalfFull();
+    if (halfFull && !wasHalfFull) {
+      groups.all().forEach(HostedGroup::deleteReusable);
+    }
+    wasHalfFull = halfFull;
+    // Each tick measures one group, so that the cost does not grow with their number.
     Map.Entry<Long, HostedGroup> next = groups.leadingAfter(lastMeasured);
     if (next != null) {
       lastMeasured = next.getKey();

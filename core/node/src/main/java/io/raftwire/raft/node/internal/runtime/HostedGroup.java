@@ -20,4 +20,7 @@ public interface HostedGroup {
 
   /** Measures the store of a durable state machine if it may have grown. Wakes no group. */
   void measureStore();
+
+  /** Deletes the files that a store's replica only keeps to shorten a transfer. Wakes no group. */
+  void deleteReusable();
 }

@@ -58,6 +58,7 @@ public final class Volume {
   // writes count at once. A volume that reports no size keeps the initial values.
   private volatile long freeAndLogBytes = Long.MAX_VALUE / 2;
   private volatile long reserveBytes;
+  private volatile long totalBytes;
 
   // Accessed on the log's thread, and before that by the thread that opens the directory.
   private long ballastBytes;
@@ -132,6 +133,7 @@ public final class Volume {
     FreeSpace.Measurement now = FreeSpace.measure(config.directory());
     if (now.totalBytes() > 0) {
       reserveBytes = now.reserveBytes();
+      totalBytes = now.totalBytes();
       freeAndLogBytes = now.freeBytes() + logBytes.getAsLong();
     }
   }
@@ -188,6 +190,11 @@ public final class Volume {
   /** Returns how many bytes of new commands fit. A command adds to the required space, too. */
   private long spareBytes() {
     return (freeBytes() - requiredBytes()) / 2;
+  }
+
+  /** Returns whether the space is better used for replicas than for files that might be reused. */
+  public boolean isHalfFull() {
+    return freeBytes() < totalBytes / 2;
   }
 
   public boolean isShort() {

@@ -99,7 +99,6 @@ public final class SnapshotManager {
   private boolean compacting;
   // When to warn next of the snapshot in progress.
   private long warnAt;
-  private boolean overdue;
   private Snapshot latest;
   // Each other entry counts as one command.
   private long commandsSince;
@@ -114,6 +113,9 @@ public final class SnapshotManager {
   private final AtomicInteger measuring = new AtomicInteger();
   private long measuredIndex;
   private long measuredAt;
+  // By how much the last snapshot with data exceeded the store. The planner needs that after the
+  // snapshot is deleted too, or it would repeat a move that has not fitted.
+  private volatile long excessBytes;
 
   // Whether the host needs log space.
   private boolean shrinks;
@@ -180,8 +182,11 @@ public final class SnapshotManager {
             () -> {
               try {
                 long stored = DurableFiles.bytes(store);
-                groups.setSize(
-                    node.group(), new ReplicaSize(Math.max(stored, directory.bytes()), stored));
+                long snapshot = directory.bytes();
+                if (snapshot > 0) {
+                  excessBytes = Math.max(0, snapshot - stored);
+                }
+                groups.setSize(node.group(), new ReplicaSize(stored + excessBytes, stored));
               } catch (IOException | RuntimeException e) {
                 log.debug("{}: cannot measure the replica: {}", node, e.toString());
                 // Without any size, the group would never be repaired.
@@ -273,7 +278,7 @@ public final class SnapshotManager {
     if (!wanted.isEmpty()) {
       serveFromLatest();
     }
-    deleteReusable();
+    deleteReusable(volume.isShort());
     // A transfer that started during a compaction would lose the log after its snapshot.
     boolean needsData =
         (!compacting && sender.serve(latest, this::turn))
@@ -286,7 +291,6 @@ public final class SnapshotManager {
     if (inProgress) {
       if (node.now() - warnAt >= 0) {
         warnLater();
-        overdue = true;
         // A writer that hangs must not keep all other groups from compacting the shared log.
         if (takePermit != null) {
           takePermit.endExclusion();
@@ -322,9 +326,12 @@ public final class SnapshotManager {
   // Each snapshot is written beside the one that it replaces. On a tight volume, several large ones
   // at a time would make the host short of space, so that its groups refused commands.
   private boolean isVolumeTight() {
-    long each = 2 * groups.sizeOf(node.group()).snapshotBytes();
-    return each * node.settings().maxConcurrentSnapshots()
-        > Math.max(0, volume.freeBytes() - volume.requiredBytes());
+    return !hasSpaceFor(2L * node.settings().maxConcurrentSnapshots());
+  }
+
+  private boolean hasSpaceFor(long snapshots) {
+    long spare = Math.max(0, volume.freeBytes() - volume.requiredBytes());
+    return snapshots * groups.sizeOf(node.group()).snapshotBytes() <= spare;
   }
 
   private Permits.Permit requestPermit() {
@@ -339,8 +346,8 @@ public final class SnapshotManager {
   }
 
   private Turn turn() {
-    // A writer that fails or hangs must not hold a permit against the transfers of other groups.
-    if (!copiesStore() || retries.failures > 0 || (inProgress && overdue)) {
+    // A writer that keeps failing must not hold a permit against the transfers of other groups.
+    if (!copiesStore() || retries.failures > 0) {
       return Turn.AFTER_SNAPSHOT;
     }
     return isVolumeTight() ? Turn.EXCLUSIVE : Turn.BEFORE_SNAPSHOT;
@@ -351,9 +358,9 @@ public final class SnapshotManager {
     if (copyIndex != latestIndex() || isInstalling() || sender.hasPermit()) {
       return;
     }
-    boolean tight = isVolumeTight();
+    boolean keepsFiles = !isVolumeTight() && !volume.isHalfFull();
     // The copy lets a broken transfer resume, which is worth its space unless that is scarce.
-    if (tight || sender.inTransfer().isEmpty()) {
+    if (!hasSpaceFor(2) || sender.inTransfer().isEmpty()) {
       node.probe("STORE_COPY_DELETED", true);
       long index = copyIndex;
       copyIndex = -1;
@@ -362,7 +369,7 @@ public final class SnapshotManager {
           () -> raftThread.execute(this::copyDeleted),
           () -> {
             directory.deleteData(index);
-            directory.deleteReusable(0, tight);
+            directory.deleteReusable(0, !keepsFiles);
           });
     }
   }
@@ -407,7 +414,6 @@ public final class SnapshotManager {
     node.probe("JOINT_SNAPSHOT_TAKEN", peers.members().isJoint());
     node.probe("DAMAGED_SNAPSHOT_REPLACED", directory.hasDamage());
     inProgress = true;
-    overdue = false;
     copyIndex = withData && copiesStore() ? state.dispatchedIndex : -1;
     warnLater();
     commandsSince = 0;
@@ -572,9 +578,9 @@ public final class SnapshotManager {
     }
   }
 
-  private void deleteReusable() {
+  /** Deletes a download that is obsolete, or all files that are only kept to shorten a transfer. */
+  public void deleteReusable(boolean all) {
     long reached = state.dispatchedIndex;
-    boolean all = volume.isShort();
     if (directory.hasReusable(reached, all) && deleting.compareAndSet(false, true)) {
       onIoThread(() -> deleting.set(false), () -> directory.deleteReusable(reached, all));
     }

@@ -158,6 +158,9 @@ class PlannerTest {
           1 2 3! 4^ 5         | 123 125p       | 0:3>5 REPAIR
           1 2 3! 4^           | 123            | 0:3>4 REPAIR
           1 2 3< 4^           | 123            | 0:3>... REMOVAL (no live host)
+          1< 2 3 4^           | 123            | 0:1>4 REMOVAL
+          1 2 3<4 4^          | 123            | 0:3>4 REMOVAL
+          1 2 3 4 5<          | 12+4-3s4 1235/4 | 0:3>4* BALANCE (no progress: it), 1:5>4 REMOVAL
           1a 2b 3c< 4a 5c~    | 123            | 0:3>... REMOVAL (no live host)
           1a 2b 3c< 4a 5c!    | 123            | 0:3>4 REMOVAL
           1a 2b 3c$ 4c% 5a    | 12+4-3L        | 0:3>4* BALANCE (host 4 has), 0:4>3 BALANCE
@@ -371,7 +374,7 @@ class PlannerTest {
     "duddduuudd, true, true",
     "dudu, false, true",
     "duduuu, false, false",
-    "dduuuudduuuudd, true, true",
+    "dduuuudduuuuddd, true, true",
     "dddddduu, true, true",
     "dddddduuud, false, true",
     "dddddddduuu, false, false",
@@ -390,6 +393,19 @@ class PlannerTest {
 
     assertThat(history.isDead(timeout)).isEqualTo(dead);
     assertThat(history.isSuspect(minSteady, timeout)).isEqualTo(suspect);
+  }
+
+  @Test
+  void rareShortOutagesNeverAddUpToADeath() {
+    Duration minSteady = Duration.ofSeconds(30);
+    Duration timeout = Duration.ofMinutes(5);
+    HostHistory history = HostHistory.STEADY;
+    for (int outage = 0; outage < 1000; outage++) {
+      history = history.down(Duration.ofSeconds(2));
+      assertThat(history.isDead(timeout)).isFalse();
+      history = history.up(Duration.ofMinutes(5), minSteady, timeout);
+      assertThat(history.isSuspect(minSteady, timeout)).isFalse();
+    }
   }
 
   private static Planner.Plan plan(
