@@ -24,7 +24,8 @@ final class SegmentWriter implements Closeable {
   private static final int MAX_BUFFER_BYTES = 4 << 20;
   private static final int MIN_EXTENSION_BYTES = 64 << 10;
   private static final int USUAL_EXTENSION_BYTES = 256 << 10;
-  private static final int MAX_EXTENSION_BYTES = 2 << 20;
+  private static final int LARGE_BATCH_BYTES = 48 << 10;
+  private static final int HOLE_BYTES = 4 << 20;
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(256 << 10).asReadOnlyBuffer();
 
   private final Segment segment;
@@ -77,9 +78,14 @@ final class SegmentWriter implements Closeable {
             channel, copy.clear().limit(Math.min(copy.capacity(), tail.end() - at)), at);
         DurableFiles.write(channel, copy.flip(), at);
       }
-      writer.size = channel.size();
+      // Filling a whole hole could fail the start on a full volume.
+      writer.size = Math.min(channel.size(), (long) tail.end() + USUAL_EXTENSION_BYTES);
       writer.zero(tail.end(), writer.size);
       channel.force(true);
+      // The zeros are durable first, or a torn record would seem to end in a truncated file.
+      if (writer.size < channel.size()) {
+        channel.truncate(writer.size).force(true);
+      }
       writer.written = tail.end();
       writer.synced = tail.end();
       writer.checksum = tail.checksum();
@@ -176,16 +182,17 @@ final class SegmentWriter implements Closeable {
     synced = written;
   }
 
-  // The step grows with the log, so that a small one stays small. Writing the zeros delays a batch,
-  // so a step is large only if the batches are, which would otherwise need a second fsync each.
+  // The step grows with the log, so that a small one stays small. Written zeros spare each small
+  // batch an allocation in its fsync. For large batches they would only double the bytes on the
+  // disk, so those get a hole, which reads as zeros too.
   private void extend() throws IOException {
+    boolean sparse = buffer.position() >= LARGE_BATCH_BYTES;
     long needed = (long) offset() + Segment.HEADER_BYTES;
     long history = (segment.number() - 1L) * segmentBytes + written;
-    long wanted =
-        Math.max(USUAL_EXTENSION_BYTES, Math.min(8L * buffer.position(), MAX_EXTENSION_BYTES));
+    long wanted = sparse ? HOLE_BYTES : USUAL_EXTENSION_BYTES;
     long step = Math.max(MIN_EXTENSION_BYTES, Math.min(history, wanted));
     long target = Math.max(needed, Math.min(needed + step, segmentBytes));
-    zero(size, target);
+    zero(sparse ? target - 1 : size, target);
     size = target;
   }
 

@@ -62,6 +62,27 @@ class StorageCrashTest {
     }
   }
 
+  /** A large batch extends its segment with a hole, which the recovery then truncates. */
+  @Test
+  @Tag("long")
+  void recoversFromACrashInALargeBatchAndAnotherInTheRecovery() throws Exception {
+    for (int seed = 0; seed < 120; seed++) {
+      Machine machine = new Machine(seed, 1, 4 << 20);
+      machine.live(
+          0,
+          () -> {
+            machine.create(0);
+            machine.append(0, 1, 1, 300_000);
+            machine.sync();
+            machine.files.crashAt(1 + machine.random.nextInt(6), machine.process::kill);
+            machine.append(0, 2, 1, 400_000);
+            machine.sync();
+          });
+      machine.live(1 + seed % 20, () -> {});
+      machine.live(0, () -> assertThat(machine.read(0).entries()).isNotEmpty());
+    }
+  }
+
   /** tikv/raft-engine#288. */
   @Test
   @Tag("long")
