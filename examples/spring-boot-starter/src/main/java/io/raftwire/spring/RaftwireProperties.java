@@ -37,7 +37,7 @@ import org.springframework.util.unit.DataSize;
  * @param maxCommandSize Maximum size of an encoded command that this member proposes. By default it
  *     is 4 MB.
  * @param snapshotCount Number of applied commands that triggers a snapshot. By default it is
- *     100,000.
+ *     100,000, or those of 10 seconds if they are more.
  * @param maxLogSize Size above which the write-ahead log is compacted regardless of slow followers.
  *     The volume should have three times this size free, and 256 MB. By default it is 2 GB, and for
  *     a host at most the maximum heap.

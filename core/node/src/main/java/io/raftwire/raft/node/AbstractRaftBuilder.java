@@ -51,6 +51,7 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
   private long memoryBytes;
   private int retainedRequestIds = 100_000;
   private long snapshotCount = 100_000;
+  private Duration minSnapshotInterval = Duration.ofSeconds(10);
   private long snapshotCatchUpEntries = 5_000;
   private long maxLogBytes;
   private @Nullable Environment environment;
@@ -214,11 +215,13 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
   }
 
   /**
-   * Sets the number of applied commands and other entries that triggers a snapshot. Default
-   * 100,000.
+   * Sets the number of applied commands and other entries that triggers a snapshot. The default is
+   * 100,000, or those of the last 10 seconds if they are more, so that a fast group does not write
+   * snapshots all the time. The size of the log also triggers snapshots.
    */
   public B snapshotCount(long commands) {
     this.snapshotCount = atLeast(1, "snapshotCount", commands);
+    this.minSnapshotInterval = Duration.ZERO;
     return self();
   }
 
@@ -326,6 +329,7 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
         memoryBytes / profile.memoryParts(),
         retainedRequestIds,
         snapshotCount,
+        minSnapshotInterval,
         snapshotCatchUpEntries,
         maxLogBytes,
         snapshots,

@@ -6,14 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 class NodeSnapshotTest extends ClusterFixture {
@@ -67,6 +70,18 @@ class NodeSnapshotTest extends ClusterFixture {
     SnapshotInfo second = get(node(1).log().snapshotCovering(first.index() + 1));
     assertThat(second.index()).isEqualTo(Positions.entryIndex(cluster.stateMachine(1).position));
     assertThat(second.path()).content().startsWith("13 ");
+  }
+
+  @Test
+  @Tag("long")
+  void theDefaultCountTriggersAtMostOneSnapshotInTenSeconds() {
+    cluster.start(1);
+    long start = System.nanoTime();
+
+    Flux.range(0, 210_000).flatMap(each -> node(1).propose(1L), 512).blockLast();
+    await(() -> count(1, NodeRecorder.Event.SNAPSHOT_TAKEN) >= 2);
+
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(10));
   }
 
   @Test

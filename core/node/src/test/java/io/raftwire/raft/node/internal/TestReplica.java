@@ -130,6 +130,7 @@ public final class TestReplica implements Environment, NodeRecorder {
             4 << 20,
             1000,
             1000,
+            Duration.ZERO,
             100,
             64 << 20,
             1,

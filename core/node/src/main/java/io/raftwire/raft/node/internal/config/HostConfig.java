@@ -27,6 +27,7 @@ import reactor.core.scheduler.Scheduler;
  * @param routine the log level of what all groups may log at the same time
  * @param routineLines limits those lines, where their level is not DEBUG
  * @param groupBytes the maximum of one group for each use of the memory
+ * @param minSnapshotInterval for how long after a snapshot the count triggers no further one
  * @param piggyback whether the commit index may wait for the next heartbeat, and not only briefly
  * @param clock the source of the replicated time, or null for the environment's clocks
  */
@@ -49,6 +50,7 @@ public record HostConfig(
     long groupBytes,
     int retainedRequestIds,
     long snapshotCount,
+    Duration minSnapshotInterval,
     long snapshotCatchUpEntries,
     long maxLogBytes,
     int maxConcurrentSnapshots,

@@ -103,6 +103,8 @@ public final class SnapshotManager {
   // Each other entry counts as one command.
   private long commandsSince;
   private long bytesSince;
+  // When the count may trigger the next snapshot.
+  private long countsFrom;
   private final AtomicBoolean listing = new AtomicBoolean();
   private final AtomicBoolean deleting = new AtomicBoolean();
 
@@ -156,6 +158,7 @@ public final class SnapshotManager {
     this.skippedIndex = recovered.skippedIndex();
     this.latest = recovered.log().snapshot().orElseThrow();
     retries.notBefore = node.now();
+    countsFrom = node.now();
     measure();
   }
 
@@ -307,8 +310,11 @@ public final class SnapshotManager {
       onFinalCheckpoint.run();
       return;
     }
-    boolean due =
+    boolean counted =
         Math.max(entriesSince, commandsSince) >= node.settings().snapshotCount()
+            && node.now() - countsFrom >= 0;
+    boolean due =
+        counted
             || (entriesSince > 0 && (shrinks || retries.due || bytesSince >= volume.logLimit() / 8))
             || (latestIndex() < skippedIndex && skippedIndex <= state.dispatchedIndex)
             || onFinalCheckpoint != null;
@@ -416,6 +422,7 @@ public final class SnapshotManager {
     inProgress = true;
     copyIndex = withData && copiesStore() ? state.dispatchedIndex : -1;
     warnLater();
+    countsFrom = node.now() + node.settings().minSnapshotInterval().toNanos();
     commandsSince = 0;
     bytesSince = 0;
     retries.due = false;
