@@ -26,6 +26,7 @@ final class SegmentWriter implements Closeable {
   private static final int USUAL_EXTENSION_BYTES = 256 << 10;
   private static final int LARGE_BATCH_BYTES = 48 << 10;
   private static final int HOLE_BYTES = 4 << 20;
+  private static final long PAGE_BYTES = 4 << 10;
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(256 << 10).asReadOnlyBuffer();
 
   private final Segment segment;
@@ -78,8 +79,10 @@ final class SegmentWriter implements Closeable {
             channel, copy.clear().limit(Math.min(copy.capacity(), tail.end() - at)), at);
         DurableFiles.write(channel, copy.flip(), at);
       }
-      // Filling a whole hole could fail the start on a full volume.
-      writer.size = Math.min(channel.size(), (long) tail.end() + USUAL_EXTENSION_BYTES);
+      // Filling a whole hole could fail the start on a full volume. The zeros end with a page,
+      // because after a further crash, a sector that is only partly erased would look damaged.
+      long erased = ((long) tail.end() + USUAL_EXTENSION_BYTES) & -PAGE_BYTES;
+      writer.size = Math.min(channel.size(), erased);
       writer.zero(tail.end(), writer.size);
       channel.force(true);
       // The zeros are durable first, or a torn record would seem to end in a truncated file.

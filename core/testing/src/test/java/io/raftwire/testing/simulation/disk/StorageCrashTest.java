@@ -83,6 +83,22 @@ class StorageCrashTest {
     }
   }
 
+  @Test
+  void theRecoveryErasesWholeSectorsOfALongTail() throws Exception {
+    Machine machine = new Machine(1, 1, 4 << 20);
+    machine.live(
+        0,
+        () -> {
+          machine.create(0);
+          for (int index = 1; index <= 2; index++) {
+            machine.append(0, index, 1, 300_000);
+            machine.sync();
+          }
+        });
+
+    machine.live(0, () -> assertThat(machine.data.log().bytes() % Inode.SECTOR).isZero());
+  }
+
   /** tikv/raft-engine#288. */
   @Test
   @Tag("long")

@@ -55,7 +55,8 @@ public final class Volume {
   private volatile LongSupplier logBytes = () -> 0;
   private volatile LongSupplier indexableBytes = () -> Long.MAX_VALUE;
   // The sum of the free space and the log's size, which only other files change. So the log's own
-  // writes count at once. A volume that reports no size keeps the initial values.
+  // writes count at once. A hole in the last segment counts twice, which the reserve covers.
+  // A volume that reports no size keeps the initial values.
   private volatile long freeAndLogBytes = Long.MAX_VALUE / 2;
   private volatile long reserveBytes;
   private volatile long totalBytes;
