@@ -33,6 +33,7 @@ class ArchitectureTest {
               "io.raftwire.internal..",
               "io.raftwire.raft.admin",
               "io.raftwire.raft.client",
+              "io.raftwire.raft.host",
               "io.raftwire.raft.node",
               "io.raftwire.raft.node.spi",
               "io.raftwire.metrics",

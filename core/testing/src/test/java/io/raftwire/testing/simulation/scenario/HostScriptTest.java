@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.node.spi.Environment.Pool;
+import io.raftwire.testing.simulation.kernel.RunSettings;
 import io.raftwire.testing.simulation.model.Group;
 import io.raftwire.testing.simulation.model.HostIncarnation;
 import io.raftwire.testing.simulation.model.Incarnation;
@@ -24,6 +25,8 @@ class HostScriptTest {
   @Test
   void aStateMachineThatHangsDelaysNoOtherGroupOnItsHost() {
     simulate(
+        // A small log would make another group take a snapshot, and that task would hang instead.
+        settings -> settings.maxLogBytes = 1 << 20,
         hosts -> {
           // The next task hangs, so the other groups must have no work left.
           hosts.awaitService();
@@ -135,6 +138,10 @@ class HostScriptTest {
   }
 
   private static void simulate(Consumer<HostDriver> script) {
+    simulate(settings -> {}, script);
+  }
+
+  private static void simulate(Consumer<RunSettings> overrides, Consumer<HostDriver> script) {
     Runner.ofHosts(
             settings -> {
               settings.size = 4;
@@ -142,6 +149,7 @@ class HostScriptTest {
               settings.memoryBytes = 16_384;
               settings.maxConcurrentSnapshots = 1;
               settings.balanceLeaders = false;
+              overrides.accept(settings);
             },
             hosts -> {
               hosts.cluster.heal();
