@@ -136,8 +136,13 @@ class RaftHostPlacementTest extends HostFixture {
 
     await(() -> host(3).catalog().placements().get(0L).joining().equals(on(4)));
     await(() -> host(3).replica(0).isPresent());
-    assertThat(host(3).isReady()).isFalse();
+    // The replica that was moved away has never voted, so it gives the group no quorum.
+    awaitHealth(3, 0, GroupHealth.STOPPED);
+    get(host(4).stop());
     get(host(2).startGroup(0));
+    awaitHealth(3, 0, GroupHealth.AT_RISK);
+    assertThat(host(3).isReady()).isFalse();
+    start(4);
     get(Mono.fromFuture(move));
     awaitReady(3);
   }
