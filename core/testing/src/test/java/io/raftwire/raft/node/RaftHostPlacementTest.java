@@ -138,6 +138,7 @@ class RaftHostPlacementTest extends HostFixture {
     await(() -> host(3).replica(0).isPresent());
     // The replica that was moved away has never voted, so it gives the group no quorum.
     awaitHealth(3, 0, GroupHealth.STOPPED);
+    awaitReady(3);
     get(host(4).stop());
     get(host(2).startGroup(0));
     awaitHealth(3, 0, GroupHealth.AT_RISK);

@@ -4,9 +4,11 @@ package io.raftwire.testing.simulation.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.testing.simulation.disk.Disk;
 import io.raftwire.testing.simulation.kernel.RunSettings;
 import io.raftwire.testing.simulation.model.Application;
 import io.raftwire.testing.simulation.model.Cluster;
+import io.raftwire.testing.simulation.model.HostIncarnation;
 import io.raftwire.testing.simulation.model.Machine;
 import java.util.List;
 import java.util.function.Consumer;
@@ -59,7 +61,41 @@ class StoreRepairTest {
         });
   }
 
+  @Test
+  void aBackupLeavesNoCopiesOfTheStores() {
+    run(
+        5,
+        hosts -> {
+          write(hosts, 19, 100);
+          Command backup =
+              new Command(
+                      hosts.cluster,
+                      "backup",
+                      via ->
+                          ((HostIncarnation) via)
+                              .raft.backup(
+                                  hosts
+                                      .cluster
+                                      .directory(new Disk(hosts.loop))
+                                      .resolveSibling("backup")))
+                  .start();
+          hosts.cluster.await(() -> "the backup does not complete", backup::isDone);
+          hosts.loop.run(hosts.cluster.timeouts(2));
+
+          assertThat(hosts.cluster.hosts)
+              .allMatch(host -> host.disk.used() < (GROUPS + 1L) * STORE_BYTES);
+        });
+  }
+
   private static Machine killAfterWrites(HostDriver hosts, int survivors, int newHost) {
+    write(hosts, survivors, newHost);
+    Machine dead = hosts.host(3);
+    dead.retired = true;
+    dead.crash(false);
+    return dead;
+  }
+
+  private static void write(HostDriver hosts, int survivors, int newHost) {
     Cluster cluster = hosts.cluster;
     cluster.heal();
     cluster.await(() -> "the hosts are not founded", cluster::isReady);
@@ -78,10 +114,6 @@ class StoreRepairTest {
         cluster.timeouts(1) / 10,
         () -> true,
         () -> cluster.hosts.forEach(host -> requireSpace(hosts, host)));
-    Machine dead = hosts.host(3);
-    dead.retired = true;
-    dead.crash(false);
-    return dead;
   }
 
   private static void requireSpace(HostDriver hosts, Machine host) {

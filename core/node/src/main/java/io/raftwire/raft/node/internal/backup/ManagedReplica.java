@@ -47,6 +47,7 @@ public record ManagedReplica(
                 snapshots
                     .get()
                     .readVerified(snapshot.index(), io)
+                    .doFinally(signal -> raft.releaseSnapshot(snapshot.index()))
                     .map(chunk -> copyAndRelease(chunk, crc))
                     .concatWith(Mono.fromSupplier(() -> taken(snapshot, (int) crc.getValue())))
                     .switchOnFirst(

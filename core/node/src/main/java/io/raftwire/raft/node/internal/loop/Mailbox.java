@@ -387,6 +387,11 @@ public final class Mailbox
         .then(untimedRequest((running, request) -> running.snapshots.request(request, index)));
   }
 
+  /** Lets the replica delete a result of {@link #snapshotCovering} if that only copies a store. */
+  public void releaseSnapshot(long index) {
+    execute(running -> running.snapshots.unused(index));
+  }
+
   @Override
   public Mono<Map<MemberId, PeerProgress>> progress() {
     return query(ReadyLoop::progress);

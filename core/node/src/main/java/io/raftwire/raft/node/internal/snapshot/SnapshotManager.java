@@ -108,8 +108,10 @@ public final class SnapshotManager {
   private final AtomicBoolean listing = new AtomicBoolean();
   private final AtomicBoolean deleting = new AtomicBoolean();
 
-  // The snapshot of a store that only a transfer has needed, or -1.
+  // The snapshot of a store that is deleted once it is unused, or -1.
   private long copyIndex = -1;
+  // The callers that have got it. A backup releases it, and the application never does.
+  private int copyUsers;
   private boolean deletingCopy;
 
   private final AtomicInteger measuring = new AtomicInteger();
@@ -224,6 +226,14 @@ public final class SnapshotManager {
     node.probe("SNAPSHOT_DURING_REPLAY", state.dispatchedIndex < storedIndex);
     wanted.add(new Wanted(request, Math.max(1, Math.min(index, reached)), node.now()));
     serve();
+  }
+
+  /** Notes that a caller of {@link #request} no longer needs the snapshot at an index. */
+  public void unused(long index) {
+    if (index == copyIndex && copyUsers > 0) {
+      copyUsers--;
+      serve();
+    }
   }
 
   /** Saves the sessions of a durable state machine, whose results a replay cannot reproduce. */
@@ -361,7 +371,7 @@ public final class SnapshotManager {
 
   // An idle group would otherwise take twice its size for good, on both hosts of each transfer.
   private void deleteCopy() {
-    if (copyIndex != latestIndex() || isInstalling() || sender.hasPermit()) {
+    if (copyIndex != latestIndex() || copyUsers > 0 || isInstalling() || sender.hasPermit()) {
       return;
     }
     boolean keepsFiles = !isVolumeTight() && !volume.isHalfFull();
@@ -395,8 +405,7 @@ public final class SnapshotManager {
     wanted.removeIf(
         one -> {
           if (hasData && one.index() <= latestIndex()) {
-            // The caller may use the files until a later snapshot.
-            copyIndex = copyIndex == latestIndex() ? -1 : copyIndex;
+            copyUsers += copyIndex == latestIndex() ? 1 : 0;
             one.request()
                 .complete(
                     new SnapshotInfo(
@@ -421,6 +430,7 @@ public final class SnapshotManager {
     node.probe("DAMAGED_SNAPSHOT_REPLACED", directory.hasDamage());
     inProgress = true;
     copyIndex = withData && copiesStore() ? state.dispatchedIndex : -1;
+    copyUsers = 0;
     warnLater();
     countsFrom = node.now() + node.settings().minSnapshotInterval().toNanos();
     commandsSince = 0;
@@ -656,6 +666,7 @@ public final class SnapshotManager {
     retries.failures = 0;
     installing.add(index);
     copyIndex = copiesStore() ? index : -1;
+    copyUsers = 0;
     applier.install(
         directory,
         index,
