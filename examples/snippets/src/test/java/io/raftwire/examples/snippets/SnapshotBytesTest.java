@@ -15,6 +15,7 @@ import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.testkit.TcpProxy;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -27,6 +28,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -98,7 +101,7 @@ class SnapshotBytesTest {
   void aNodeGetsOneLargeFileOverConnectionsThatBreak() {
     RaftNode<String, Long, LargeSum> founder = found(new LargeSum());
     founder.propose("5").then(founder.snapshot()).block();
-    proxy(2).breakAfter(FILE_BYTES / 4, SNAPSHOTS);
+    breakEachQuarter(proxy(2));
 
     assertThat(join(2, new LargeSum()).read(state -> state.sum).block()).isEqualTo(5);
     assertResumed(proxy(2));
@@ -112,12 +115,36 @@ class SnapshotBytesTest {
     first.createGroup(7, Set.of(first.id())).block();
     RaftNode<String, Long, LargeSum> leader = first.replica(7).orElseThrow();
     leader.propose("5").then(leader.snapshot()).block();
-    proxy(2).breakAfter(FILE_BYTES / 4, SNAPSHOTS);
+    breakEachQuarter(proxy(2));
 
     first.admin().addReplica(7, second.id()).block();
 
     assertThat(second.replica(7).orElseThrow().read(state -> state.sum).block()).isEqualTo(5);
     assertResumed(proxy(2));
+  }
+
+  // A socket's buffers may hold a whole quarter, which a slow receiver would lose at each break.
+  private void breakEachQuarter(TcpProxy proxy) {
+    proxy.breakAfter(
+        FILE_BYTES / 4,
+        SNAPSHOTS.and(
+            head -> {
+              long expected = (proxy.broken() + 1L) * FILE_BYTES / 5;
+              Awaitility.await()
+                  .atMost(Duration.ofMinutes(1))
+                  .ignoreException(UncheckedIOException.class)
+                  .until(() -> downloadedBytes() >= expected);
+              return true;
+            }));
+  }
+
+  private long downloadedBytes() throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      return files
+          .filter(file -> String.valueOf(file.getParent()).endsWith(".partial"))
+          .mapToLong(file -> file.toFile().length())
+          .sum();
+    }
   }
 
   // What was in the receiver's buffers at a break is sent again.
