@@ -115,6 +115,10 @@ public abstract class BodyWriter extends BaseSubscriber<ByteBuf> {
       return;
     }
     try {
+      // A cancellation may have released an earlier buffer. The gap would spoil a resumed file.
+      if (aborted) {
+        return;
+      }
       bytes += buffer.readableBytes();
       for (ByteBuffer part : buffer.nioBuffers()) {
         write(part);
