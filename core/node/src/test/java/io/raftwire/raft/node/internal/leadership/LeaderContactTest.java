@@ -88,20 +88,20 @@ class LeaderContactTest {
     assertThat(play(true, script)).isEqualTo(expected);
   }
 
-  /** "tell 2" gives the read index in a heartbeat for member 2, and "!" if there is no quorum. */
+  /** "send 2" gives the read index in a heartbeat for member 2, and "!" if there is no quorum. */
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
       textBlock =
           """
-          it needs a quorum                | lead, committed 2, ?, tell 2                             | none 0!
-          and an entry of its own term     | lead, hear 2, ?, tell 2, committed 2, tell 2             | lags 0 2
-          which it has applied             | lead, hear 2, committed 2, ?, apply 2, ?                 | lags ready
-          contact lasts for a timeout      | lead, hear 2, committed 2, apply 2, 1000, ?, 1, ?, tell 2 | ready none 0!
-          a silent member gets no index    | lead, hear 2, committed 2, tell 3, hear 3, tell 3        | 0 2
-          the election is noted once       | lead, hear 2, committed 2, changed, tell 2               | 2
-          in each term                     | lead, hear 2, committed 2, lead, tell 2                  | 0
-          a follower leads no quorum       | follow, hear 2, hear 3, tell 2                           | 0!
+          it needs a quorum                | lead, committed 2, ?, send 2                             | none 0!
+          and an entry of its own term     | lead, recv 2, ?, send 2, committed 2, send 2             | lags 0 2
+          which it has applied             | lead, recv 2, committed 2, ?, apply 2, ?                 | lags ready
+          contact lasts for a timeout      | lead, recv 2, committed 2, apply 2, 1000, ?, 1, ?, send 2 | ready none 0!
+          a silent member gets no index    | lead, recv 2, committed 2, send 3, recv 3, send 3        | 0 2
+          the election is noted once       | lead, recv 2, committed 2, changed, send 2               | 2
+          in each term                     | lead, recv 2, committed 2, lead, send 2                  | 0
+          a follower leads no quorum       | follow, recv 2, recv 3, send 2                           | 0!
           """)
   void aLeaderHearsItsFollowers(String name, String script, String expected) {
     assertThat(play(true, script)).isEqualTo(expected);
@@ -116,7 +116,7 @@ class LeaderContactTest {
           for a timeout after waking       | follow, heartbeat 1, sleep, 9000, wake, 1000, ?, 1, ?    | ready none
           not in a later term              | follow, sleep, wake, lead, ?                             | none
           not for a leader without quorum  | follow, alone, sleep, ?                                  | none
-          while a quorum's hosts are live  | lead, committed 2, apply 2, sleep, 9000, stall 3, ?, tell 2, tell 3, stall 2, ? | ready 2 0 none
+          while a quorum's hosts are live  | lead, committed 2, apply 2, sleep, 9000, stall 3, ?, send 2, send 3, stall 2, ? | ready 2 0 none
           """)
   void theHostsStandInDuringSleep(String name, String script, String expected) {
     assertThat(play(true, script)).isEqualTo(expected);
@@ -177,10 +177,10 @@ class LeaderContactTest {
         snapshot.getSnapshotBuilder().getMetadataBuilder().setIndex(number);
         receive(snapshot, extension);
       }
-      case "hear" -> others.peers.contact(number, replica.nanoTime());
+      case "recv" -> others.peers.contact(number, replica.nanoTime());
       case "stall" -> others.stall(number);
       case "sleep", "wake" -> contact.setAsleep(action.equals("sleep"));
-      case "tell" -> {
+      case "send" -> {
         contact.describe(number, extension);
         events.add(extension.getReadIndex() + (extension.getNoQuorum() ? "!" : ""));
       }
