@@ -179,6 +179,12 @@
       </dependency>
       <dependency>
         <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-transport</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
         <artifactId>raftwire-raft</artifactId>
         <version>${project.version}</version>
       </dependency>

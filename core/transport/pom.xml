@@ -50,6 +50,22 @@
           </execution>
         </executions>
       </plugin>
+      <!-- The test of FaultyTransport in core/testing decorates this test double. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>io/raftwire/MemoryTransport*</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>

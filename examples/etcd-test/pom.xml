@@ -65,6 +65,7 @@
                   <artifact>*:*</artifact>
                   <excludes>
                     <exclude>io/raftwire/examples/etcd/cli/**</exclude>
+                    <exclude>io/raftwire/testing/**</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
                     <exclude>META-INF/*.kotlin_module</exclude>
                     <exclude>META-INF/micrometer-*</exclude>

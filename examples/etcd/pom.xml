@@ -30,6 +30,11 @@
       <groupId>io.raftwire</groupId>
       <artifactId>raftwire-metrics</artifactId>
     </dependency>
+    <!-- Only for FaultyTransport, with which EtcdCluster and the status page partition members. -->
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-testing</artifactId>
+    </dependency>
     <!-- Declared here, so that users get the registry's version and not that of raftwire-metrics. -->
     <dependency>
       <groupId>io.micrometer</groupId>

@@ -2,7 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import org.jspecify.annotations.NullMarked;
 
-/** A test cluster and a deterministic simulation; see {@link io.raftwire.testing}. */
+/**
+ * A test cluster, a deterministic simulation and fault injection; see {@link io.raftwire.testing}
+ * and {@link io.raftwire.faults}.
+ */
 @NullMarked
 module io.raftwire.testing {
   requires transitive io.raftwire.node;
@@ -10,5 +13,6 @@ module io.raftwire.testing {
   requires io.netty.common;
   requires org.slf4j;
 
+  exports io.raftwire.faults;
   exports io.raftwire.testing;
 }

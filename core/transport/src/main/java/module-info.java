@@ -15,7 +15,6 @@ module io.raftwire.transport {
   requires io.netty.common;
 
   exports io.raftwire;
-  exports io.raftwire.faults;
   exports io.raftwire.group;
   exports io.raftwire.multiplex;
   exports io.raftwire.raftpb;

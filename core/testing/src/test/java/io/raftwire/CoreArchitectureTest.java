@@ -349,17 +349,14 @@ class CoreArchitectureTest {
   void theModulesExportOnlyTheirApi() {
     assertThat(exportsOf(RaftTransport.class))
         .containsExactlyInAnyOrder(
-            "io.raftwire",
-            "io.raftwire.faults",
-            "io.raftwire.group",
-            "io.raftwire.multiplex",
-            "io.raftwire.raftpb");
+            "io.raftwire", "io.raftwire.group", "io.raftwire.multiplex", "io.raftwire.raftpb");
     assertThat(exportsOf(RawNode.class)).containsExactly("io.raftwire.raft");
     assertThat(exportsOf(RaftNodeBuilder.class))
         .containsExactlyInAnyOrder(
             "io.raftwire.raft.node", "io.raftwire.raft.host", ADMIN, "io.raftwire.raft.node.spi");
     assertThat(exportsOf(RaftClient.class)).containsExactly("io.raftwire.raft.client");
-    assertThat(exportsOf(TestCluster.class)).containsExactly("io.raftwire.testing");
+    assertThat(exportsOf(TestCluster.class))
+        .containsExactlyInAnyOrder("io.raftwire.faults", "io.raftwire.testing");
   }
 
   private static List<String> exportsOf(Class<?> member) {

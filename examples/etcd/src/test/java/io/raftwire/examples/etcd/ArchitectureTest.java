@@ -95,7 +95,7 @@ class ArchitectureTest {
 
   @Test
   void usesOnlyThePublicApiOfTheLibraries() {
-    forbid(List.of(".."), "io.raftwire..internal..", "io.raftwire.testing.simulation..");
+    forbid(List.of(".."), "io.raftwire..internal..", "io.raftwire.testing..");
     noClasses()
         .should()
         .dependOnClassesThat(
