@@ -25,10 +25,7 @@ module io.raftwire.transport {
       io.raftwire.node,
       io.raftwire.testing;
   exports io.raftwire.internal.file to
-      io.raftwire.http,
-      io.raftwire.metrics,
-      io.raftwire.node,
-      io.raftwire.testing;
+      io.raftwire.node;
   exports io.raftwire.internal.linkage to
       io.raftwire.http,
       io.raftwire.metrics,

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.storage;
 
-import io.raftwire.internal.file.CorruptedDataException;
+import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.identity.IdentityFile;
 import io.raftwire.raft.storage.identity.Owner;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;

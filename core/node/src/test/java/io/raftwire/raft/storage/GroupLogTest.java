@@ -12,8 +12,8 @@ import static io.raftwire.raft.storage.Fixtures.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftwire.internal.file.CorruptedDataException;
 import io.raftwire.raft.CompactedException;
+import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.wal.GroupLog;
 import io.raftwire.raftpb.Entry;
 import java.io.IOException;

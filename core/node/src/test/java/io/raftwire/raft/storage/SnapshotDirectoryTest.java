@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.internal.file.CorruptedDataException;
 import io.raftwire.internal.file.DurableFiles;
+import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,8 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.raftwire.internal.file.CorruptedDataException;
 import io.raftwire.internal.file.DurableFiles;
+import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.file.Envelope;
 import io.raftwire.raft.storage.snapshot.Manifest;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;

@@ -4,7 +4,6 @@ package io.raftwire.raft.storage.file;
 
 import static java.nio.file.StandardOpenOption.READ;
 
-import io.raftwire.internal.file.CorruptedDataException;
 import io.raftwire.internal.file.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -6,8 +6,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
-import io.raftwire.internal.file.CorruptedDataException;
 import io.raftwire.internal.file.DurableFiles;
+import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.file.Envelope;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -11,8 +11,8 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.raftwire.internal.file.CorruptedDataException;
 import io.raftwire.internal.file.DurableFiles;
+import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.file.Envelope;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -4,8 +4,8 @@ package io.raftwire.raft.storage.snapshot;
 
 import static java.nio.file.StandardOpenOption.READ;
 
-import io.raftwire.internal.file.CorruptedDataException;
 import io.raftwire.internal.file.DurableFiles;
+import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.file.Envelope;
 import java.io.Closeable;
 import java.io.IOException;

@@ -6,9 +6,9 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static java.util.Objects.requireNonNull;
 
-import io.raftwire.internal.file.CorruptedDataException;
 import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.internal.file.FreeSpace;
+import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.file.Envelope;
 import java.io.Closeable;
 import java.io.IOException;

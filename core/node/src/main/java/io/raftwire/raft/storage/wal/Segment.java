@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.storage.wal;
 
-import io.raftwire.internal.file.CorruptedDataException;
+import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.file.Envelope;
 import java.io.IOException;
 import java.nio.ByteBuffer;

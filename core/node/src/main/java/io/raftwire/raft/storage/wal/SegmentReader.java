@@ -5,8 +5,8 @@ package io.raftwire.raft.storage.wal;
 import static java.nio.file.StandardOpenOption.READ;
 
 import com.google.protobuf.CodedInputStream;
-import io.raftwire.internal.file.CorruptedDataException;
 import io.raftwire.internal.file.DurableFiles;
+import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.file.Envelope;
 import java.io.Closeable;
 import java.io.IOException;

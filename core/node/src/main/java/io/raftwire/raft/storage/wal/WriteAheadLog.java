@@ -5,8 +5,8 @@ package io.raftwire.raft.storage.wal;
 import static java.util.Objects.requireNonNull;
 
 import io.raftwire.MemberId;
-import io.raftwire.internal.file.CorruptedDataException;
 import io.raftwire.internal.file.DurableFiles;
+import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.identity.Identity;
 import io.raftwire.raft.storage.identity.IdentityFile;
 import io.raftwire.raft.storage.identity.LogExtent;

@@ -4,7 +4,6 @@ package io.raftwire.raft.node.internal.backup;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
-import io.raftwire.internal.file.CorruptedDataException;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.SnapshotInfo;
@@ -16,6 +15,7 @@ import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.GroupReport;
 import io.raftwire.raft.node.internal.rpc.MembershipService;
 import io.raftwire.raft.node.spi.Environment;
+import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;

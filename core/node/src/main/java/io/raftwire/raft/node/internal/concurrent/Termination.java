@@ -4,9 +4,9 @@ package io.raftwire.raft.node.internal.concurrent;
 
 import io.raftwire.MemberRemovedException;
 import io.raftwire.RaftwireException;
-import io.raftwire.internal.file.CorruptedDataException;
 import io.raftwire.internal.linkage.Linkage;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.storage.file.CorruptedDataException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.internal.file;
+package io.raftwire.raft.storage.file;
 
 import java.io.StreamCorruptedException;
 import java.nio.file.Path;
