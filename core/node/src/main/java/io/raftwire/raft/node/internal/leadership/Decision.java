@@ -3,6 +3,7 @@
 package io.raftwire.raft.node.internal.leadership;
 
 import io.raftwire.MemberId;
+import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.internal.proto.MemberReport;
 import java.util.Comparator;
@@ -400,6 +401,35 @@ record Decision(
     return facts.leader != null
         && !facts.canServe(facts.leader)
         && facts.members.stream().anyMatch(Replica::shortOfSpace);
+  }
+
+  /**
+   * Returns whether this member keeps up with a leader that has a quorum.
+   *
+   * @param hungLeader whether this member is the leader, and its disk hangs
+   */
+  static Condition progress(
+      boolean hasLeader, boolean caughtUp, boolean applyDelayed, boolean hungLeader) {
+    if (!hasLeader) {
+      return Condition.NO_LEADER;
+    }
+    // A query that hangs blocks all reads, even if no entry waits. A sole voter keeps leading while
+    // its disk hangs, and has applied all that it has committed.
+    return caughtUp && !applyDelayed && !hungLeader ? Condition.READY : Condition.LAGGING;
+  }
+
+  /**
+   * Returns {@code READY} if this member has the role that it is meant to have.
+   *
+   * @param own null if the configuration lacks this member
+   * @param mustVote whether the group has no permanent learners
+   */
+  static Condition membership(@Nullable Member own, boolean mustVote) {
+    if (own == null || own.promoting() || (mustVote && !own.voter() && !own.leaving())) {
+      return Condition.AWAITING_PROMOTION;
+    }
+    // An abandoned removal would otherwise look like a cluster with all of its voters.
+    return own.leaving() ? Condition.LEAVING : Condition.READY;
   }
 
   private static Condition condition(Facts facts, boolean leaderRefuses) {

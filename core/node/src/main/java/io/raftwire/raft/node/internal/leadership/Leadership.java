@@ -8,6 +8,7 @@ import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.internal.concurrent.Request;
+import io.raftwire.raft.node.internal.config.Addressing;
 import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.internal.leadership.Decision.Cause;
 import io.raftwire.raft.node.internal.leadership.Decision.Facts;
@@ -194,6 +195,8 @@ public final class Leadership implements Reconfiguration.Succession {
         knowsPriorities
             && node.priority() == 0
             && (blockingTicks > node.electionTicks() || !hasAlternative());
+    // A host has no replica that stays a learner, except that of the catalog.
+    boolean mustVote = node.settings().addressing() == Addressing.BY_HOST && node.group() >= 0;
     long now = node.now();
     return new Facts(
         now,
@@ -202,7 +205,7 @@ public final class Leadership implements Reconfiguration.Succession {
         peers.members().outgoing(),
         leader,
         progress(),
-        peers.condition(),
+        Decision.membership(own, mustVote),
         lastResort,
         writer.allowanceNanos(),
         transfers.isEmpty() ? now - calmSince : 0,
@@ -212,13 +215,8 @@ public final class Leadership implements Reconfiguration.Succession {
   private Condition progress() {
     boolean hasLeader = contact.hasLeader();
     contact.update(hasLeader, appliedIndex.getAsLong());
-    // A query that hangs blocks all reads, even if no entry waits. A sole voter keeps leading while
-    // its disk hangs, and has applied all that it has committed.
-    boolean delayed = health.isApplyDelayed() || (state.isLeader() && monitor.own().getHung());
-    if (!hasLeader) {
-      return Condition.NO_LEADER;
-    }
-    return contact.isCaughtUp() && !delayed ? Condition.READY : Condition.LAGGING;
+    boolean hungLeader = state.isLeader() && monitor.own().getHung();
+    return Decision.progress(hasLeader, contact.isCaughtUp(), health.isApplyDelayed(), hungLeader);
   }
 
   // This member's own facts are newer than its report.

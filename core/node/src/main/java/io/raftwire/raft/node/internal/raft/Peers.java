@@ -7,8 +7,6 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
-import io.raftwire.raft.node.NodeStatus.Condition;
-import io.raftwire.raft.node.internal.config.Addressing;
 import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.internal.proto.Notice;
 import io.raftwire.raft.node.internal.runtime.PeerMessages;
@@ -52,7 +50,6 @@ public final class Peers implements Roster {
   private List<MemberId> allVoters = List.of();
   private long configIndex;
   private boolean knownIsNewer;
-  private Condition condition = Condition.AWAITING_PROMOTION;
   private volatile Set<MemberId> banned = Set.of();
 
   public Peers(NodeContext node, HostTransport transport, ReplicaEndpoint self, KnownUrls known) {
@@ -105,15 +102,6 @@ public final class Peers implements Roster {
         next.isJoint()
             ? Stream.concat(voters.stream(), next.outgoing().stream()).distinct().toList()
             : voters;
-    Member own = next.all().get(node.id());
-    // A host has no replica that stays a learner, except that of the catalog.
-    boolean placed = node.settings().addressing() == Addressing.BY_HOST && node.group() >= 0;
-    if (own == null || own.promoting() || (placed && !own.voter() && !own.leaving())) {
-      condition = Condition.AWAITING_PROMOTION;
-    } else {
-      // An abandoned removal would otherwise look like a cluster with all of its voters.
-      condition = own.leaving() ? Condition.LEAVING : Condition.READY;
-    }
     configIndex = index;
     knownIsNewer = index < known.index();
     updateTransport();
@@ -269,11 +257,6 @@ public final class Peers implements Roster {
     Long last = lastContact.get(id);
     return id.equals(node.id())
         || (last != null && last - since >= 0 && node.now() - last <= node.electionNanos());
-  }
-
-  /** Returns {@code READY} if this member has the role that it is meant to have. */
-  public Condition condition() {
-    return condition;
   }
 
   /** Returns whether the transport would accept an append of a size. From any thread. */

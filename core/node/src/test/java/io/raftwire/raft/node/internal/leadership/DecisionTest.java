@@ -132,6 +132,8 @@ class DecisionTest {
           healthy                          | . / leader / .                           | READY              | false
           no leader                        | short / . / .                            | NO_LEADER          | false
           lagging                          | lagging learner / leader / .             | LAGGING            | false
+          a query hangs                    | delayed / leader / .                     | LAGGING            | false
+          the disk of a sole voter hangs   | leader hung                              | LAGGING            | false
           not promoted                     | learner / leader / .                     | AWAITING_PROMOTION | false
           its commands are lost            | broken=2 short / leader / .              | COMMANDS_LOST      | false
           the leader's commands are lost   | . / leader broken=1 / .                  | COMMANDS_LOST      | false
@@ -167,14 +169,17 @@ class DecisionTest {
     Set<MemberId> leaving =
         ids(own, "leaving").stream().map(MemberId::of).collect(Collectors.toSet());
     MemberId offered = ids(own, "offered").stream().map(MemberId::of).findAny().orElse(null);
-    Condition progress = own.contains("lagging") ? Condition.LAGGING : Condition.READY;
     return new Facts(
         (time + 100) * TENTH,
         members.get(0),
         members,
         ids(own, "outgoing").stream().map(MemberId::of).toList(),
         leader,
-        leader == null ? Condition.NO_LEADER : progress,
+        Decision.progress(
+            leader != null,
+            !own.contains("lagging"),
+            own.contains("delayed"),
+            own.contains("hung")),
         own.contains("learner") ? Condition.AWAITING_PROMOTION : Condition.READY,
         own.contains("needed"),
         own.contains("slow") ? 11 * TENTH : 0,
