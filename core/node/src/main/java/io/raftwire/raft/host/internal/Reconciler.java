@@ -222,7 +222,7 @@ final class Reconciler implements Ticker.Target {
             phase,
             phase != Phase.STARTING && host.log.volume().isShort(),
             host.isLogHung(),
-            awaited.stream().filter(group -> place(group) != Place.DEFERRED).findFirst(),
+            HostReadiness.firstAwaited(awaited, this::place),
             own,
             own == NodeStatus.Condition.READY || groups.isAnyReady())
         .condition();
@@ -259,15 +259,9 @@ final class Reconciler implements Ticker.Target {
   }
 
   private void updateAwaited() {
-    awaited.removeIf(group -> place(group) == Place.TAKEN);
-    if (!awaited.isEmpty()
-        && awaited.stream().noneMatch(group -> place(group) == Place.AWAITED)
-        && reachesMostHosts()) {
-      awaited.removeIf(group -> place(group) == Place.EXCUSED);
-    }
+    HostReadiness.release(awaited, this::place, this::reachesMostHosts);
   }
 
-  // To a host that is cut off, all groups seem to have stopped.
   private boolean reachesMostHosts() {
     List<MemberId> all = node().status().members().voters();
     return all.stream().filter(id -> host.runs(RaftHost.hostOf(id), Catalog.GROUP)).count()

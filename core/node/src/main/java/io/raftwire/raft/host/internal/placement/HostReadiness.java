@@ -7,11 +7,14 @@ import io.raftwire.raft.admin.GroupHealth;
 import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
 
 /**
- * Decides whether a host is ready, as pure functions. After its start, a host awaits each place
- * that the catalog has for it. Places that it gets later, and failures of single groups, do not
- * concern its readiness.
+ * Decides whether a host is ready, from facts alone. After its start, a host awaits each place that
+ * the catalog has for it. Places that it gets later, and failures of single groups, do not concern
+ * its readiness.
  *
  * @param phase how far the host is
  * @param shortOfSpace whether its volume is short of space
@@ -72,6 +75,23 @@ public record HostReadiness(
     return group.getVotersList().contains(GroupRecords.wantedOn(group, host))
         ? Place.EXCUSED
         : Place.DEFERRED;
+  }
+
+  /** Returns the first of the awaited groups whose place holds the host back. */
+  public static Optional<Long> firstAwaited(Set<Long> groups, LongFunction<Place> places) {
+    return groups.stream().filter(group -> places.apply(group) != Place.DEFERRED).findFirst();
+  }
+
+  /** Removes from the awaited groups those that the host need never await again. */
+  public static void release(
+      Set<Long> groups, LongFunction<Place> places, BooleanSupplier reachesMostHosts) {
+    groups.removeIf(group -> places.apply(group) == Place.TAKEN);
+    // To a host that is cut off, all groups seem to have stopped.
+    if (!groups.isEmpty()
+        && groups.stream().noneMatch(group -> places.apply(group) == Place.AWAITED)
+        && reachesMostHosts.getAsBoolean()) {
+      groups.removeIf(group -> places.apply(group) == Place.EXCUSED);
+    }
   }
 
   /** Returns "ready", or else the reason why the host is not. */

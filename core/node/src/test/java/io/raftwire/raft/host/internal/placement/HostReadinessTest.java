@@ -12,6 +12,9 @@ import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -118,6 +121,31 @@ class HostReadinessTest {
         new HostReadiness(phase, shortOfSpace, hung, Optional.ofNullable(awaited), catalog, serves);
 
     assertThat(facts.condition()).isEqualTo(condition);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          # group 1, group 2, reaches most hosts, still awaited, holds the host back
+          TAKEN,    TAKEN,   false, '',
+          TAKEN,    AWAITED, true,  2,  2
+          EXCUSED,  TAKEN,   true,  '',
+          EXCUSED,  TAKEN,   false, 1,  1
+          EXCUSED,  AWAITED, true,  12, 1
+          DEFERRED, EXCUSED, true,  1,
+          DEFERRED, AWAITED, true,  12, 2
+          """)
+  void aHostAwaitsItsPlacesUntilTheyAreTakenOrExcused(
+      Place first, Place second, boolean reaches, String remaining, @Nullable Long blocking) {
+    Set<Long> awaited = new TreeSet<>(ids("12"));
+    LongFunction<Place> places = group -> group == 1 ? first : second;
+
+    HostReadiness.release(awaited, places, () -> reaches);
+
+    assertThat(awaited).containsExactlyElementsOf(ids(remaining));
+    assertThat(HostReadiness.firstAwaited(awaited, places))
+        .isEqualTo(Optional.ofNullable(blocking));
   }
 
   private static GroupRecord.Builder group(String voters, String joining, String leaving) {
