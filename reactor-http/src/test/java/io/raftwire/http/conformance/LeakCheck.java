@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Fails the run when Netty has found a leak. Registered for all tests by the service file; it
- * checks once, when the last of Jupiter's tests is done.
+ * checks when Jupiter's tests are done, which with several JVMs is after each class.
  */
 public final class LeakCheck implements BeforeAllCallback {
 
@@ -27,7 +27,8 @@ public final class LeakCheck implements BeforeAllCallback {
 
     @Override
     public void close() {
-      List<String> leaks = LeakCollector.leaks();
+      // A later check, at the latest that at the JVM's exit, finds what one collection misses.
+      List<String> leaks = LeakCollector.leaks(1);
       if (!leaks.isEmpty()) {
         throw new AssertionError(leaks.size() + " LEAK(S) found by Netty: " + leaks);
       }

@@ -14,8 +14,7 @@ import reactor.blockhound.integration.BlockHoundIntegration;
 
 /**
  * Collects every leak that Netty finds while tests run. {@link LeakCheck} fails the run for them;
- * for leaks that other engines' tests reveal after that check, the process exits with a failure
- * code.
+ * for leaks that appear after its last check, the process exits with a failure code.
  *
  * <p>It is a BlockHound integration because those are loaded before the first test of any engine,
  * and thus before Netty creates its detectors.
@@ -30,7 +29,12 @@ public final class LeakCollector implements BlockHoundIntegration {
 
   /** Returns the leaks so far, after all unreachable objects have been collected. */
   static List<String> leaks() {
-    for (int round = 0; round < 3; round++) {
+    return leaks(3);
+  }
+
+  /** Returns the leaks that some garbage collections reveal. The next one may reveal more. */
+  static List<String> leaks(int collections) {
+    for (int round = 0; round < collections; round++) {
       collectGarbage();
       // A detector looks for leaks when it begins to track something.
       for (int i = 0; i < 200; i++) {
