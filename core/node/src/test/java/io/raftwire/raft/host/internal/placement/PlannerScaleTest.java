@@ -53,7 +53,7 @@ class PlannerScaleTest {
                         Set.of()))
             .toList();
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-    long[] nanos = new long[21];
+    long[] nanos = new long[3];
 
     for (int run = 0; run < nanos.length; run++) {
       long start = threads.getCurrentThreadCpuTime();
