@@ -95,8 +95,9 @@
     <nullaway.jspecifyMode>false</nullaway.jspecifyMode>
 
     <lint.exclusions />
-    <!-- Error Prone needs minutes for the tests, so it checks them only in the profile "extended". -->
-    <test.errorProne>-XepDisableAllChecks</test.errorProne>
+    <!-- Error Prone needs minutes for the tests, so it checks them only in the profile "extended".
+         Otherwise it is not even loaded; the repeated -Werror only avoids an empty argument. -->
+    <test.errorProne>-Werror</test.errorProne>
 
     <surefire.version>3.6.1</surefire.version>
 
@@ -564,7 +565,7 @@
                     <arg>-Xlint:all,-processing</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-Xplugin:ErrorProne ${test.errorProne}</arg>
+                    <arg>${test.errorProne}</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -844,7 +845,7 @@
       <properties>
         <test.excluded.extended>none</test.excluded.extended>
         <test.timeoutSeconds>10800</test.timeoutSeconds>
-        <test.errorProne>-Xep:FutureReturnValueIgnored:OFF -Xep:UnnecessaryLambda:OFF -Xep:ArgumentSelectionDefectChecker:OFF -Xep:LoopOverCharArray:OFF -Xep:NullAway:OFF</test.errorProne>
+        <test.errorProne>-Xplugin:ErrorProne -Xep:FutureReturnValueIgnored:OFF -Xep:UnnecessaryLambda:OFF -Xep:ArgumentSelectionDefectChecker:OFF -Xep:LoopOverCharArray:OFF -Xep:NullAway:OFF</test.errorProne>
       </properties>
     </profile>
     <!-- Etcd's own end-to-end tests, against ours. They take half an hour, and want a quiet machine. -->
