@@ -13,6 +13,7 @@
 
   <properties>
     <release.skip>false</release.skip>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>
@@ -53,6 +54,8 @@
                 <configuration>
                   <excludes>
                     <exclude>**/*SimulationTest.java</exclude>
+                    <exclude>**/SimulatedTimeTest.java</exclude>
+                    <exclude>**/simulation/scenario/*Test.java</exclude>
                   </excludes>
                 </configuration>
               </execution>
@@ -64,6 +67,8 @@
                 <configuration>
                   <includes combine.self="override">
                     <include>**/*SimulationTest.java</include>
+                    <include>**/SimulatedTimeTest.java</include>
+                    <include>**/simulation/scenario/*Test.java</include>
                   </includes>
                   <forkCount>1</forkCount>
                   <argLine>${argLine} -XX:TieredStopAtLevel=4 -Xms768m</argLine>
