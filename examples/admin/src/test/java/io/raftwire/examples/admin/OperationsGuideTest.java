@@ -231,7 +231,9 @@ class OperationsGuideTest {
 
   // The jars do not exist before the package phase, so the same classes run from the class path.
   private static String main(Class<?> type) {
-    return "\"$JAVA\" -Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC " + type.getName();
+    return "\"$JAVA\" -Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-PrintWarnings"
+        + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote "
+        + type.getName();
   }
 
   private String logs() {
