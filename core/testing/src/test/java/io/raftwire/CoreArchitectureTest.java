@@ -52,12 +52,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("long")
 class CoreArchitectureTest {
 
   private static final String STORAGE = "io.raftwire.raft.storage..";

@@ -17,8 +17,10 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.raftwire.raft.node.internal.raft.RaftState;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class NodeArchitectureTest {
   private static final String INTERNAL = "io.raftwire.raft.node.internal";
   private static final String HOST = "io.raftwire.raft.host..";

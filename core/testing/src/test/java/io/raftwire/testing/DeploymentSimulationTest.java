@@ -13,13 +13,13 @@ class DeploymentSimulationTest {
 
   @Test
   void deploymentsPassSomeSeeds() {
-    Simulation.builtInDeployments().threads(2).run(1, 5).assertNoViolations();
+    Simulation.builtInDeployments().threads(2).run(1, 3).assertNoViolations();
   }
 
   @Test
   @Tag("long")
   void deploymentsPassManySeeds() {
-    Simulation.builtInDeployments().threads(2).run(6, 30).assertNoViolations();
+    Simulation.builtInDeployments().threads(2).run(4, 32).assertNoViolations();
   }
 
   @Test

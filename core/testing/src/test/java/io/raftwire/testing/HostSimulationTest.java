@@ -13,13 +13,13 @@ class HostSimulationTest {
 
   @Test
   void theHostPassesSomeSeeds() {
-    Simulation.builtInHosts().threads(2).run(1, 6).assertNoViolations();
+    Simulation.builtInHosts().threads(2).run(1, 2).assertNoViolations();
   }
 
   @Test
   @Tag("long")
   void theHostPassesManySeeds() {
-    Simulation.builtInHosts().threads(2).run(7, 25).assertNoViolations();
+    Simulation.builtInHosts().threads(2).run(3, 29).assertNoViolations();
   }
 
   @Test

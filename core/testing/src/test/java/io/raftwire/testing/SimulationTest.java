@@ -28,13 +28,13 @@ class SimulationTest {
 
   @Test
   void theNodePassesSomeSeeds() {
-    Simulation.builtIn().run(1, 21).assertNoViolations();
+    Simulation.builtIn().run(1, 4).assertNoViolations();
   }
 
   @Test
   @Tag("long")
   void theNodePassesManySeeds() {
-    Simulation.builtIn().threads(2).run(22, 80).assertNoViolations();
+    Simulation.builtIn().threads(2).run(5, 97).assertNoViolations();
   }
 
   @Test
@@ -78,6 +78,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("long")
   void aSeedAlwaysGivesTheSameRun() {
     List<String> first = new ArrayList<>();
     List<String> second = new ArrayList<>();

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -110,6 +111,7 @@ class ApplicationErrorTest {
 
   @ParameterizedTest
   @MethodSource("table")
+  @Tag("long")
   void anErrorIsIsolatedOrTerminatesTheNode(Place place, Throwable error) {
     this.error = error;
     node = build();

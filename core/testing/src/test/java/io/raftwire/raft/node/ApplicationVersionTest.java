@@ -119,6 +119,7 @@ class ApplicationVersionTest extends ClusterFixture {
   }
 
   @Test
+  @Tag("long")
   void aForcedOrRestoredClusterHasOnlyItsOwnVersions(@TempDir Path files) {
     version = 1;
     startWithoutElections(1, 0);

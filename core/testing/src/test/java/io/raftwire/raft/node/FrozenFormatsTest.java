@@ -66,6 +66,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -241,6 +242,7 @@ class FrozenFormatsTest extends HostFixture {
   }
 
   @Test
+  @Tag("long")
   void restoresABackup() throws IOException {
     Path backup = unpack("backup", root).resolve("raft.backup");
     RaftFiles.restore(backup, root.resolve("new"));

@@ -15,6 +15,7 @@ import io.raftwire.testing.MemoryNetwork;
 import java.util.Collections;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
@@ -37,6 +38,7 @@ class HostileControlTest extends ClusterFixture {
   }
 
   @Test
+  @Tag("long")
   void aRequestThatWouldExpandIsRefusedBeforeItWaitsForTheLeader() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> send(join(2000)))

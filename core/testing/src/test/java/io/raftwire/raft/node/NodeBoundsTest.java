@@ -115,6 +115,7 @@ class NodeBoundsTest extends ClusterFixture {
   }
 
   @Test
+  @Tag("long")
   void anAppendThatIsDroppedForLackOfMemoryIsRecorded() {
     TestEnvironment follower = new TestEnvironment(id(3), System::nanoTime);
     startWithoutElections(1, 0, 0);

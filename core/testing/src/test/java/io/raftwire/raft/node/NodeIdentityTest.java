@@ -105,6 +105,7 @@ class NodeIdentityTest {
   }
 
   @Test
+  @Tag("long")
   void aSurvivorThatJoinedLaterIsForcedAndTheEmptiedMembersJoinIt() throws IOException {
     found("abc", 100);
     start("de");
@@ -130,6 +131,7 @@ class NodeIdentityTest {
   }
 
   @Test
+  @Tag("long")
   void wipedInitialMembersCannotBeFoundedBesideLaterMembers() throws IOException {
     found("abc", 100);
     start("de");
@@ -146,6 +148,7 @@ class NodeIdentityTest {
   }
 
   @Test
+  @Tag("long")
   void aRestoredFounderThatLosesItsVolumeDoesNotRestoreAgain() throws IOException {
     initial = urls("a");
     found("a", 100);
@@ -175,6 +178,7 @@ class NodeIdentityTest {
 
   @ParameterizedTest(name = "from a copy: {0}")
   @ValueSource(booleans = {false, true})
+  @Tag("long")
   void aRestoreWaitsWhileALivingClusterMissesThisMember(boolean copied) throws IOException {
     initial = urls("a");
     found("a", 100);
@@ -202,6 +206,7 @@ class NodeIdentityTest {
   }
 
   @Test
+  @Tag("long")
   void aForcedMemberAtANewUrlEndsItsRunningClusterForGood() throws IOException {
     found("abc", 100);
     assertThat(read("a")).isEqualTo(100);
@@ -322,6 +327,7 @@ class NodeIdentityTest {
   }
 
   @Test
+  @Tag("long")
   void aProcessThatOnlyClaimsAUrlDoesNotReplaceItsMember() {
     found("abc", 100);
     MemberId claimed = node("c").id();
@@ -409,6 +415,7 @@ class NodeIdentityTest {
   }
 
   @Test
+  @Tag("long")
   void twoEmptyMembersDoNotFoundBesideOneWithData() throws IOException {
     found("abc", 5);
     stop("abc");
@@ -433,6 +440,7 @@ class NodeIdentityTest {
 
   @ParameterizedTest
   @EnumSource(names = {"MEMORY", "EAGER"})
+  @Tag("long")
   void aRemovedMemberReturnsWithItsOldDirectory(Sum.Kind stored) {
     kind = stored;
     found("abc", 5);
@@ -495,6 +503,7 @@ class NodeIdentityTest {
   }
 
   @Test
+  @Tag("long")
   void aMemberAtTheUrlOfARemovedOneIsReplacedAfterTheLossOfItsVolume() throws IOException {
     found("abc", 5);
     start("d");
@@ -542,6 +551,7 @@ class NodeIdentityTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"xyz", "bca", "abz"})
+  @Tag("long")
   void theStoredAddressesFollowTheConfiguration(String places) {
     found("abc", 5);
     stop("abc");

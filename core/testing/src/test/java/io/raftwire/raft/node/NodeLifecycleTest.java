@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -132,6 +133,7 @@ class NodeLifecycleTest extends ClusterFixture {
   /** The steps are two transports, and the control requests between them. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
+  @Tag("long")
   void aKillDuringTheJoinLeavesNothingOpen(int step) {
     MemoryNetwork network = new MemoryNetwork();
     cluster.configure((id, builder) -> builder.transport(network)).start(1);

@@ -199,6 +199,7 @@ class NodeProposalTest extends ClusterFixture {
 
   @ParameterizedTest
   @ValueSource(ints = {64, 4 << 20, 5 << 20})
+  @Tag("long")
   void acceptsACommandUpToTheLimit(int limit) {
     cluster.configure(
         (id, builder) -> {

@@ -356,6 +356,7 @@ class NodeRetryTest extends ClusterFixture {
 
   // The results thread reports the termination while the caller is still subscribing.
   @Test
+  @Tag("long")
   void everyStreamOfAStoppedNodeFails() {
     cluster.start(1);
     RaftNode<Long, Long, Sum> stopped = node(1);

@@ -43,6 +43,7 @@ import reactor.core.publisher.Flux;
 
 /** Hosts with generated ids, which all run the same code and configuration apart from their URL. */
 @Timeout(180)
+@Tag("long")
 class RaftHostIdentityTest {
 
   private static final int GROUPS = 3;
@@ -108,7 +109,6 @@ class RaftHostIdentityTest {
   }
 
   @Test
-  @Tag("long")
   void aRemovedHostStaysOutWithAnEmptyDirectoryAndEachAdmissionCountsOnce() throws IOException {
     found();
     for (int round = 0; round < 2; round++) {
@@ -132,7 +132,6 @@ class RaftHostIdentityTest {
   }
 
   @Test
-  @Tag("long")
   void aGroupIsNotFoundedAgainWhenItsFirstHostsLoseTheirDirectories() throws IOException {
     found();
     start(4, 5, 6);

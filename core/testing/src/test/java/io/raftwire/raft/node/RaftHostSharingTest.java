@@ -22,6 +22,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** How the groups of a host share its threads, memory, log and snapshot permits. */
+@Tag("long")
 class RaftHostSharingTest extends HostFixture {
 
   @Test
@@ -39,7 +40,6 @@ class RaftHostSharingTest extends HostFixture {
   }
 
   @Test
-  @Tag("long")
   void startsThatWaitForTheirStateMachinesDoNotHoldUpOthers() {
     AtomicInteger opening = new AtomicInteger();
     CompletableFuture<Void> released = new CompletableFuture<>();
@@ -81,7 +81,6 @@ class RaftHostSharingTest extends HostFixture {
   }
 
   @Test
-  @Tag("long")
   void tikv4200AHotGroupDoesNotStarveTheOthers() {
     settings = builder -> builder.threads(1);
     start(1);
@@ -100,7 +99,6 @@ class RaftHostSharingTest extends HostFixture {
   }
 
   @Test
-  @Tag("long")
   void blockedStateMachinesOnAllThreadsDoNotStallTheOthers() {
     // Half an election timeout for each would take twice the request timeout.
     settings = builder -> builder.threads(1).electionTimeout(Duration.ofMillis(600));
@@ -115,7 +113,6 @@ class RaftHostSharingTest extends HostFixture {
   }
 
   @Test
-  @Tag("long")
   void aBlockedStateMachineCostsOnlyItsOwnLeadership() {
     // An fsync that takes two election timeouts would count as a stall too.
     settings = builder -> builder.threads(1).electionTimeout(Duration.ofSeconds(1));
@@ -200,7 +197,6 @@ class RaftHostSharingTest extends HostFixture {
   }
 
   @Test
-  @Tag("long")
   void tikv17392AStuckFollowerNeitherStopsWritesNorKeepsTheLogs() {
     settings = builder -> builder.memoryBytes(256 << 10).maxLogBytes(256 << 10);
     padding = 4000;
@@ -218,7 +214,6 @@ class RaftHostSharingTest extends HostFixture {
   }
 
   @Test
-  @Tag("long")
   void theLogIsCompactedBeforeItsIndexExceedsTheMemoryForIt() {
     // The budget has space for 500 positions. Each command takes one, as it fills a span of 64 KiB.
     settings = builder -> builder.memoryBytes(60_000).maxLogBytes(2L << 30);
@@ -288,7 +283,6 @@ class RaftHostSharingTest extends HostFixture {
   }
 
   @Test
-  @Tag("long")
   void queuedSnapshotsAreSentInTurn() {
     settings =
         LONG_TIMEOUTS.andThen(

@@ -31,6 +31,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,6 +126,7 @@ class TerminationTest {
 
   @ParameterizedTest
   @MethodSource("onHost")
+  @Tag("long")
   void aFailureToCloseTheLogIsReported(boolean onHost) throws IOException {
     start(onHost, new Sum(), Duration.ofSeconds(30));
     Files.move(root.resolve("data"), root.resolve("moved"));

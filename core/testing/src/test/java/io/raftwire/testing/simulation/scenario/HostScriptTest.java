@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Single faults on four simulated hosts, the first three of which have four groups. */
+@Tag("long")
 class HostScriptTest {
 
   @Test

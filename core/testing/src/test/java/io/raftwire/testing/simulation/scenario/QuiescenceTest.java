@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Scripts on three simulated hosts with the default timeouts, some named after the bugs of other
  * systems. Their time limits expire before the first sweep, which would hide a missing wake-up.
  */
+@Tag("long")
 class QuiescenceTest {
 
   private static final long MILLISECOND = 1_000_000;
@@ -529,7 +530,6 @@ class QuiescenceTest {
   }
 
   @Test
-  @Tag("long")
   void wakeUpsArePacedAndElectionsDoNotTie() {
     simulate(
         settings -> settings.threads = 1,
