@@ -534,6 +534,7 @@ class GroupProtocolTest {
   // ---- the exchange
 
   @Test
+  @Tag("long")
   void responsesComeInAnyOrderOnOneConnectionAndPendingRequestsAreBounded() {
     Sinks.One<GroupResponse> release = Sinks.one();
     service = r -> r.kind() == Kind.COMMAND ? release.asMono().flux() : Flux.just(ok("v"));
@@ -729,6 +730,7 @@ class GroupProtocolTest {
   }
 
   @Test
+  @Tag("long")
   void aQuietWatchHasKeepalives() throws IOException {
     // The port waits for the request for twice this time.
     bind(RaftHttpClientPort.builder(ANY_PORT).timeout(Member.MAX_DELAY.dividedBy(2)));

@@ -230,6 +230,7 @@ class HostileInputTest {
   }
 
   @Test
+  @Tag("long")
   void garbageIsCorruptOrIncomplete() {
     Rounds.run(
         2000,

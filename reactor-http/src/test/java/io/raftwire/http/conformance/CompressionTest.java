@@ -38,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -148,6 +149,7 @@ class CompressionTest {
 
   /** 200 MiB of zeros are about 1 MB on the wire, which the sockets' buffers can hold. */
   @Test
+  @Tag("long")
   void aReceiverWithoutDemandDoesNotExpandWhatItHasRead() {
     try (RaftwirePeer a = new RaftwirePeer(1, c -> c.compression(true).linkTimeout(BOUND));
         RaftwirePeer b = new RaftwirePeer(2, c -> c.linkTimeout(BOUND))) {

@@ -23,12 +23,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import reactor.netty.resources.LoopResources;
 
 /** Several peers that never stop sending, and one subscriber that is slower than they are. */
 @Timeout(60)
+@Tag("long")
 class InboundTurnsTest {
 
   private static final Duration BOUND = Duration.ofSeconds(15);

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.security.Provider;
 import java.security.Security;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import reactor.netty.http.server.HttpServer;
 
 /** Without TLS settings, peers are verified with the trust store that a JVM reads once. */
 @Timeout(120)
+@Tag("long")
 class PlatformTrustTest {
 
   @Test

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -389,6 +390,7 @@ class StreamWriteTest {
 
   /** Its lane is never empty, and it reads so fast that its connection is never full. */
   @Test
+  @Tag("long")
   void aBusyPeerDoesNotStarveOthersOnItsEventLoop() throws Exception {
     start();
     RawHttp greedy = open("message");

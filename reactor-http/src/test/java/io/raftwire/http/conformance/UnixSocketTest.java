@@ -81,6 +81,7 @@ class UnixSocketTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"unix", "unixs"})
+  @Tag("long")
   void everyChannelWorksOnNioEventLoops(String scheme) throws Exception {
     EventLoopGroup group = Sockets.nioEventLoop(new DefaultThreadFactory("nio"));
     closeables.push(() -> group.shutdownGracefully(0, 5, TimeUnit.SECONDS).sync());

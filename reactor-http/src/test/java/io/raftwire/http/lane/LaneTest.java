@@ -23,6 +23,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -374,6 +375,7 @@ class LaneTest {
    * the bounds hold.
    */
   @RepeatedTest(5)
+  @Tag("long")
   void manyProducersAndOneConsumer() throws Exception {
     long seed = new Random().nextLong();
     int producers = 3;

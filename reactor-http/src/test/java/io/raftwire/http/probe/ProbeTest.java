@@ -113,6 +113,7 @@ class ProbeTest {
   }
 
   @Test
+  @Tag("long")
   void theRoundTripExcludesTheHandshake(@TempDir Path directory) throws Exception {
     X509Bundle own =
         new CertificateBuilder()

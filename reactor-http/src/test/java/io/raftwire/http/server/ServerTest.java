@@ -125,6 +125,7 @@ class ServerTest {
   }
 
   @Test
+  @Tag("long")
   void aStopLeavesNoConnectionThatLingers() throws Exception {
     LoopResources loops = LoopResources.create("given", 1, true);
     Member member = Member.start(1, config -> config.loopResources(loops));

@@ -86,6 +86,7 @@ class SnapshotReceiveTest {
    * back never exceed the limit of four.
    */
   @Test
+  @Tag("long")
   void backToBackTransfersStayWithinTheLimit() {
     SnapshotStore elsewhere =
         (snapshot, body) ->

@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,12 +64,14 @@ class AllowedNamesTest {
         "127.0.0.1",
         "fd00:0:0::1"
       })
+  @Tag("long")
   void acceptsAnAllowedHostName(String name) {
     assertAccepted(tls -> tls.allowedHostNames("elsewhere.example", name));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"peer-west", "Peer-East", "peer-eas", "peer.east.example", "raft"})
+  @Tag("long")
   void rejectsAnotherCommonName(String name) {
     assertThat(refused(tls -> tls.allowedCommonNames(name)))
         .isEqualTo(
@@ -90,6 +93,7 @@ class AllowedNamesTest {
         "fd00::2",
         "peer-east"
       })
+  @Tag("long")
   void rejectsAnotherHostName(String name) {
     assertThat(refused(tls -> tls.allowedHostNames(name)))
         .isEqualTo(

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import reactor.netty.http.server.HttpServer;
  * A client connects from 127.0.0.1 with a trusted certificate for some subject alternative name.
  */
 @Timeout(60)
+@Tag("long")
 class ClientAddressTest {
 
   private final AtomicInteger requestsServed = new AtomicInteger();

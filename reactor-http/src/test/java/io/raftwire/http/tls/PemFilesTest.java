@@ -27,6 +27,7 @@ import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +54,7 @@ class PemFilesTest {
 
   @ParameterizedTest
   @EnumSource(names = {"ecp256", "ecp384", "rsa2048", "ed25519"})
+  @Tag("long")
   void acceptsPkcs8Keys(CertificateBuilder.Algorithm algorithm) throws Exception {
     X509Bundle leaf = leaf().algorithm(algorithm).buildIssuedBy(ca);
     PeerTls tls = new PemDirectory(directory).identity(leaf).trust(ca).tls().build();

@@ -36,6 +36,7 @@ import reactor.netty.resources.ConnectionProvider;
 
 /** Tests peer authorization on an application's server that accepts every client. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("long")
 class RefuseTest {
 
   private static final Duration WAIT = Duration.ofSeconds(30);
@@ -118,7 +119,6 @@ class RefuseTest {
   }
 
   @Test
-  @Tag("long")
   void changedFilesApplyToOpenConnections() throws Exception {
     HttpClient client = clientWith(member);
     assertThat(responseBody(client)).isEqualTo("welcome");

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -63,6 +64,7 @@ class ReloadTest {
   }
 
   @Test
+  @Tag("long")
   void supportsRollingCaRotation() throws Exception {
     PemDirectory others =
         new PemDirectory(directory).identity(leaf().ecp256().buildIssuedBy(ca)).trust(ca);
@@ -91,6 +93,7 @@ class ReloadTest {
   }
 
   @Test
+  @Tag("long")
   void rejectsAPartiallyWrittenFile() throws Exception {
     files.trust(ca, nextCa);
     String whole = Files.readString(files.trustedCa());
@@ -110,6 +113,7 @@ class ReloadTest {
   }
 
   @Test
+  @Tag("long")
   void rejectsACertificateWithoutItsKey() throws Exception {
     for (X509Bundle other : new X509Bundle[] {after, leaf().ecp256().buildIssuedBy(ca)}) {
       Files.writeString(files.certificate(), other.getCertificatePathPEM());
@@ -128,6 +132,7 @@ class ReloadTest {
   /** Kubernetes replaces a secret's files atomically by swapping a symlink to their directory. */
   @Test
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "cannot replace a symbolic link atomically")
+  @Tag("long")
   void reloadsAfterASymlinkSwap() throws Exception {
     PemDirectory next = new PemDirectory(directory).identity(after).trust(ca);
     Path data = Files.createSymbolicLink(directory.resolve("data"), files.root());
@@ -144,6 +149,7 @@ class ReloadTest {
   }
 
   @Test
+  @Tag("long")
   void customizersApplyToBothSidesAfterAReload() throws Exception {
     PeerTls old =
         files
