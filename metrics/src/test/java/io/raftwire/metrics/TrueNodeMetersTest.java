@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
@@ -231,6 +232,7 @@ class TrueNodeMetersTest {
   }
 
   @Test
+  @Tag("long")
   void clocks() {
     AtomicLong seconds = new AtomicLong(5000);
     List<RaftNode<String, String, Discard>> nodes = new ArrayList<>();

@@ -46,6 +46,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -311,6 +312,7 @@ class TrueTransportMetersTest {
   }
 
   @Test
+  @Tag("long")
   void probesOfASlowPeerWhoseClockIsAnHourAhead() throws IOException {
     AtomicBoolean healthy = new AtomicBoolean(true);
     AtomicInteger refused = new AtomicInteger();

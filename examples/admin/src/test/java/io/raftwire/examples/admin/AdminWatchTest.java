@@ -23,6 +23,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -66,6 +67,7 @@ class AdminWatchTest {
   }
 
   @Test
+  @Tag("long")
   void showsNodesOverTlsWithoutALeaderAndWithoutTheFirstMember() throws Exception {
     try (Lab lab = new Lab(root, true)) {
       List<RaftNode<Long, Long, Lab.Sum>> nodes =
@@ -108,6 +110,7 @@ class AdminWatchTest {
   }
 
   @Test
+  @Tag("long")
   void showsTheBusiestGroupsAndThoseAtRisk() throws Exception {
     try (Lab lab = new Lab(root, false)) {
       lab.hostSettings = host -> host.recorder(RaftwireMetrics.ofHost(new SimpleMeterRegistry()));
@@ -230,6 +233,7 @@ class AdminWatchTest {
   }
 
   @Test
+  @Tag("long")
   void refreshesWhileAMemberHangs() {
     watchFakeMembers();
 
@@ -242,6 +246,7 @@ class AdminWatchTest {
   }
 
   @Test
+  @Tag("long")
   void stopsRequestingARemovedMember() {
     watchFakeMembers();
 

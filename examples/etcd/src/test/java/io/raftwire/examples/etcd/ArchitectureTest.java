@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Enforces the layout and the public API that the README describes. */
+@Tag("long")
 class ArchitectureTest {
 
   private static final String ROOT = "io.raftwire.examples.etcd";

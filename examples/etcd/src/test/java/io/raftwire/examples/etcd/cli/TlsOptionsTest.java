@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -39,6 +40,7 @@ class TlsOptionsTest {
   }
 
   @Test
+  @Tag("long")
   void trustedCaImpliesClientAuth() {
     for (SSLEngine engine : engines()) {
       assertThat(engine.getNeedClientAuth()).isTrue();

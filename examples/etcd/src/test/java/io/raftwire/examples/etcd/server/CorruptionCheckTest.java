@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
+@Tag("long")
 class CorruptionCheckTest {
 
   private static final Duration OFTEN = Duration.ofMillis(200);
@@ -34,7 +35,6 @@ class CorruptionCheckTest {
   @TempDir private Path directory;
 
   @Test
-  @Tag("long")
   void leaderDetectsCorruptMember() throws Exception {
     try (Members members = begin(new Settings(false, OFTEN, Duration.ZERO))) {
       assertThat(members.get("a").host().store().alarms().get(AlarmType.NONE)).isEmpty();

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member that has lost what it acknowledged must not take part again. */
+@Tag("long")
 class DamagedLogTest {
 
   @TempDir private Path directory;
@@ -111,7 +112,6 @@ class DamagedLogTest {
   }
 
   @Test
-  @Tag("long")
   void interruptedMigrationWithoutEtcdsDataIsRefused() throws IOException {
     fillAndStop(1);
     Files.createFile(directory.resolve("a/migration-incomplete"));
@@ -158,7 +158,6 @@ class DamagedLogTest {
   }
 
   @Test
-  @Tag("long")
   void wipedMemberTerminates() throws IOException {
     members.add("b");
     members.add("c");

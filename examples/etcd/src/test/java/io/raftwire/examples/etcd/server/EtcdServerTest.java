@@ -428,6 +428,7 @@ class EtcdServerTest {
   }
 
   @Test
+  @Tag("long")
   void memberThatAppliesOverQuotaRaisesAlarm() {
     try (Members members = new Members(directory, "a", "b")) {
       EtcdServer full = members.create(members.config("b").quotaBackendBytes(1));

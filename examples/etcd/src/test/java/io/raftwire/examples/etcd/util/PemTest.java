@@ -24,6 +24,7 @@ class PemTest {
 
   @ParameterizedTest
   @EnumSource(names = {"ecp256", "ecp384", "rsa2048", "ed25519"})
+  @Tag("long")
   void readsPkcs8Keys(CertificateBuilder.Algorithm algorithm) throws Exception {
     X509Bundle bundle = issue(algorithm);
     Path file = Files.writeString(directory.resolve("key.pem"), bundle.getPrivateKeyPEM());

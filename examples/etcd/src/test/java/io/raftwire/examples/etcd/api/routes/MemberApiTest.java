@@ -69,6 +69,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.Disposable;
@@ -241,6 +242,7 @@ class MemberApiTest {
 
   /** Each password check deliberately takes a tenth of a second. */
   @Test
+  @Tag("long")
   void readsDoNotWaitForPasswords() {
     String hash =
         Base64.getEncoder().encodeToString(Passwords.hash(utf8("secret"), 12).toByteArray());
@@ -287,6 +289,7 @@ class MemberApiTest {
   }
 
   @Test
+  @Tag("long")
   void aWatchIsCancelledIfPreviousValuesExceedTheMemoryLimit() {
     ByteString large = ByteString.copyFrom(new byte[(int) (Runtime.getRuntime().maxMemory() / 32)]);
     for (String key : List.of("a", "b", "c", "d", "e")) {

@@ -48,6 +48,7 @@ class JwtTokensTest {
 
   @ParameterizedTest
   @CsvSource({"RS256,RSA", "PS512,RSA", "ES256,EC", "EdDSA,Ed25519"})
+  @Tag("long")
   void aTokenIsValidOnEveryMemberWithThePublicKey(String method, String algorithm)
       throws Exception {
     KeyPair pair = generator(algorithm).generateKeyPair();
