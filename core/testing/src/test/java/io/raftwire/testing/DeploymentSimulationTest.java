@@ -72,6 +72,7 @@ class DeploymentSimulationTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   void aSeedAlwaysGivesTheSameRun() {
     List<String> first = new ArrayList<>();
     List<String> second = new ArrayList<>();

@@ -193,6 +193,7 @@ class OperationsGuideTest {
 
   /** Runs Bash, with a process for each member and each command. */
   @Test
+  @Tag("extended")
   void theRunbooksForNodesWorkAsWritten() throws Exception {
     String commands =
         blocks(false)

@@ -15,6 +15,7 @@ class TestbedTest {
   @ParameterizedTest
   @ValueSource(strings = {"msgapp-64x128", "ping-64-tls"})
   @Tag("long")
+  @Tag("extended")
   void twoProcessesMeasureARow(String name) throws Exception {
     Row row = Row.of(name);
     Contender contender = Contender.RAFTWIRE_RAFTWIRE;
