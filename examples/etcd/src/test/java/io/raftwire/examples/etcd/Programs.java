@@ -145,7 +145,8 @@ public final class Programs {
       command.addAll(verb);
       command.addAll(List.of("-trimpath", "-o", program.getParent() + File.separator, wanted));
       Process build = new ProcessBuilder(command).directory(source.toFile()).inheritIO().start();
-      if (!build.waitFor(20, TimeUnit.MINUTES) || build.exitValue() != 0) {
+      // Beside other builds, the compilation of Kubernetes takes many minutes.
+      if (!build.waitFor(60, TimeUnit.MINUTES) || build.exitValue() != 0) {
         build.destroyForcibly();
         throw new IOException(command + " failed, see above");
       }
