@@ -139,7 +139,6 @@ public final class Sessions {
   }
 
   void record(SessionCommand command, long position, long millis, Outcome outcome) {
-    results.trim();
     recordInSession(command, position, millis, outcome);
     if (!command.requestId().isEmpty()) {
       addRequest(
@@ -159,6 +158,8 @@ public final class Sessions {
 
   private void recordInSession(
       SessionCommand command, long position, long millis, Outcome outcome) {
+    // Duplicates count too, or a repeated request id would multiply its result in each snapshot.
+    results.trim();
     SessionCommand.Caller caller = command.caller();
     store(command, Positions.entryIndex(position), caller == null ? outcome : null);
     if (caller != null) {

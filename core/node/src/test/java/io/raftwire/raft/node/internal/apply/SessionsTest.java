@@ -62,6 +62,7 @@ class SessionsTest {
           the oldest id expires              | 99 | 1.1 id=a, 1.2 id=b, 1.3 id=c, 2.1 id=b, 2.2 id=a | new new new 2 new
           a session outlives an id           | 99 | 1.1 id=a, 2.1 id=a, 1.2 id=b, 1.3 id=c, 2.1 id=a | new 1 new new 1
           the oldest result is dropped       | 1  | 1.1, 1.2, 1.3, 1.1, 1.2, 1.3        | new new new UNAVAILABLE 2 3
+          so is that of a repeated id        | 0  | 1.1 id=a, 1.2 id=a caller=7.1.1.0, 1.3 id=a caller=7.2.1.0 | new 1 UNAVAILABLE
           a released result frees its bytes  | 2  | 2.1, 1.1, 1.2 floor=2, 1.3 floor=3, 2.1 | new new new new 1
           an id outlives its result          | 0  | 1.1 id=a, 1.2, 2.1 id=a, 2.2 id=a command=other | new new UNAVAILABLE REUSED
           an evicted session has expired     | 99 | 1.1, 2.1, 3.1, 4.1, 5.1, 6.1, 7.1, 8.1, 9.1, 1.1, 1.2 issued=9 | new new new new new new new new new EXPIRED new
