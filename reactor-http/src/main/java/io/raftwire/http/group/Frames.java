@@ -60,6 +60,7 @@ final class Frames {
   private static final int HAS_AFTER = 4;
   private static final int HAS_MIN_INDEX = 8;
   private static final int KNOWN_FLAGS = RETRIED | HAS_SESSION | HAS_AFTER | HAS_MIN_INDEX;
+  private static final int MAX_SHARED_HEAD_BYTES = 256;
 
   // The flags of a response.
   private static final int INDETERMINATE = 1;
@@ -215,7 +216,11 @@ final class Frames {
   }
 
   private static ByteString rest(byte[] payload, ByteBuffer in) {
-    return UnsafeByteOperations.unsafeWrap(payload, in.position(), payload.length - in.position());
+    int length = payload.length - in.position();
+    // The node charges a command's own size. A view would let it retain a padded head for free.
+    return in.position() > MAX_SHARED_HEAD_BYTES
+        ? ByteString.copyFrom(payload, in.position(), length)
+        : UnsafeByteOperations.unsafeWrap(payload, in.position(), length);
   }
 
   private static String readText(ByteBuffer in) {

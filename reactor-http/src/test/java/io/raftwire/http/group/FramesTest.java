@@ -21,6 +21,7 @@ import io.raftwire.http.codec.Allocation;
 import io.raftwire.http.group.ExchangeFuzzer.Body;
 import io.raftwire.http.group.ExchangeFuzzer.Frame;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -109,6 +110,19 @@ class FramesTest {
         00000026 13 0000000000000009
         08 0000000000000007 0000000000000000 0000000000000078 00000000 00000000 00000000 71
         """);
+  }
+
+  @Test
+  void aBodyDoesNotRetainAPaddedHead() {
+    ByteBuffer payload = ByteBuffer.allocate(8000);
+    // The flags, the group, the cluster, and two empty texts precede the trace.
+    payload.position(25).putInt(1).putInt(1).put((byte) 'x');
+    payload.putInt(payload.remaining() - 5).put(payload.limit() - 1, (byte) 'c');
+
+    GroupRequest request = Frames.readRequest(Kind.COMMAND, payload.array());
+    Arrays.fill(payload.array(), (byte) 0);
+
+    assertThat(request.body()).isEqualTo(text("c"));
   }
 
   @Test
