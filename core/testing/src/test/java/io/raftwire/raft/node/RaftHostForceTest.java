@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Forcing one group, all groups and the catalog of running hosts. */
 @Tag("long")
@@ -199,6 +200,37 @@ class RaftHostForceTest extends HostFixture {
       assertThat(get(host(1).group(group).propose(1L))).isEqualTo(101);
     }
     assertThat(host(1).catalog().placements().get(3L).health()).isEqualTo(GroupHealth.STOPPED);
+  }
+
+  // Host 5 moves to a new address, and host 4 to another one or to the former address of host 5.
+  @ParameterizedTest
+  @ValueSource(ints = {14, 5})
+  void aForceFindsSurvivorsThatHaveMoved(int address) throws IOException {
+    start(1, 2, 3, 4, 5);
+    place(0, 1, 2, 5);
+    ClusterId ended = admin(4).cluster();
+    for (int id = 1; id <= 3; id++) {
+      wipe(id);
+    }
+    get(host(4).kill().then(host(5).kill()));
+    String members = members(1, 2, 3) + ",4=" + url(address) + ",5=" + url(15);
+    settings = builder -> builder.url(url(address)).initialMembers(members);
+    start(4);
+    settings = builder -> builder.url(url(15)).initialMembers(members);
+    start(5);
+    // Until the hosts have found each other, each one counts the other as down.
+    await(
+        () ->
+            get(host(4).admin().members()).members().stream()
+                .anyMatch(
+                    member ->
+                        RaftHost.hostOf(member.id()).equals(id(5))
+                            && member.status().lastContact().isPresent()));
+
+    get(host(4).admin().forceHosts(ended));
+
+    assertThat(get(host(4).admin().forceGroups())).containsEntry(0L, "");
+    assertThat(read(5, 0)).isEqualTo(100);
   }
 
   @Test

@@ -233,6 +233,8 @@ public final class AdminService {
   }
 
   private Mono<AdminResponse> replica(AdminRequest request) {
+    // A force would take the response of another host for proof that the replica is lost.
+    checkResponder(request);
     return report(request.getSubject(), request)
         .flatMap(
             report ->
@@ -303,13 +305,17 @@ public final class AdminService {
     return places.build();
   }
 
-  private Flux<AdminResponse> start(AdminRequest request) {
-    // The client may have reached another process than the one whose status it has seen.
+  // The client may have reached another process than the one whose status it has seen.
+  private void checkResponder(AdminRequest request) {
     if (request.getResponder() != id().value()) {
       throw new IllegalArgumentException(
           "the request is for %s, but has reached %s"
               .formatted(MemberId.of(request.getResponder()), id()));
     }
+  }
+
+  private Flux<AdminResponse> start(AdminRequest request) {
+    checkResponder(request);
     AdminRequest.Kind kind = request.getKind();
     if (kind != AdminRequest.Kind.FOUND) {
       checkCluster(request);

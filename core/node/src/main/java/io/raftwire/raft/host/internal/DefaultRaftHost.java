@@ -150,7 +150,7 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
             reconciler,
             groups,
             new AdminCalls(router::request, config.requestTimeout(), timers));
-    forcing = new Forcing(config, host.monitor(), catalog, this::callsTo);
+    forcing = new Forcing(config, host.monitor(), catalog, this::callsTo, router::dialledUrls);
     operations = new HostOperations(restores, forcing);
     view = new DefaultCatalogView(host, store, catalog, reconciler, driver);
     adminService =

@@ -4,6 +4,7 @@ package io.raftwire.raft.host.internal;
 
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
+import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.raft.admin.internal.AdminCalls;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
@@ -38,9 +40,14 @@ import reactor.util.retry.Retry;
  * state what it has, so one whose state is not known yet prevents a force. From any thread.
  *
  * @param calls returns the client for a host, which may be this one
+ * @param dialledUrls returns the URLs at which this host has found another one
  */
 public record Forcing(
-    HostConfig config, HostMonitor monitor, Catalog catalog, Function<MemberId, AdminCalls> calls) {
+    HostConfig config,
+    HostMonitor monitor,
+    Catalog catalog,
+    Function<MemberId, AdminCalls> calls,
+    Function<MemberId, List<PeerUrl>> dialledUrls) {
 
   private static final int MAX_CONCURRENT_GROUPS = 16;
   // One per election timeout. The reports show a lost host as down after about one.
@@ -205,14 +212,16 @@ public record Forcing(
     AdminRequest request =
         AdminRequest.newBuilder()
             .setKind(AdminRequest.Kind.REPLICA)
+            .setResponder(host.value())
             .setSubject(group)
             .setLocal(true)
             .build();
     String problem =
         "host %s neither responds nor is known to be down (expected: either; try again)";
-    return calls
-        .apply(host)
-        .askAny(urls.urls(), request)
+    // Without a quorum, a host that has moved cannot publish its URLs in the catalog.
+    return Mono.fromSupplier(
+            () -> Stream.concat(dialledUrls.apply(host).stream(), urls.urls().stream()))
+        .flatMap(all -> calls.apply(host).askAny(all.distinct().toList(), request))
         .onErrorComplete(e -> monitor.isDown(host))
         .retryWhen(
             Retry.fixedDelay(MAX_RETRIES, config.electionTimeout())

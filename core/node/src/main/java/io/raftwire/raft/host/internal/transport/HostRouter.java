@@ -325,9 +325,7 @@ public final class HostRouter implements HostTransport {
     Map<PeerUrls, Integer> counts = references.computeIfAbsent(host, key -> new LinkedHashMap<>());
     counts.merge(urls, change, Integer::sum);
     counts.values().removeIf(count -> count <= 0);
-    List<PeerUrl> all = new ArrayList<>();
-    // The latest URLs come first, because a host that has moved is no longer at the earlier ones.
-    counts.keySet().forEach(each -> all.addAll(0, each.urls()));
+    List<PeerUrl> all = dialledUrls(host);
     if (all.isEmpty()) {
       references.remove(host);
       monitor.remove(host);
@@ -336,6 +334,14 @@ public final class HostRouter implements HostTransport {
       transport().addPeer(host, PeerUrls.of(all.toArray(PeerUrl[]::new)));
       monitor.add(host);
     }
+  }
+
+  /** Returns the URLs at which a host is dialled. They may be newer than those in the catalog. */
+  public synchronized List<PeerUrl> dialledUrls(MemberId host) {
+    List<PeerUrl> all = new ArrayList<>();
+    // The latest URLs come first, because a host that has moved is no longer at the earlier ones.
+    references.getOrDefault(host, Map.of()).keySet().forEach(each -> all.addAll(0, each.urls()));
+    return all;
   }
 
   // A removed learner sends nothing by itself, so it would not be notified otherwise.
