@@ -153,7 +153,7 @@ record Decision(
    * @param progress {@code NO_LEADER} without contact to a leader that has a quorum, {@code
    *     LAGGING} if this member does not keep up with it, and otherwise {@code READY}
    * @param membership {@code READY} if this member has the role that it is meant to have
-   * @param lastResort whether this member must lead despite priority 0
+   * @param lastResort whether this member must lead despite priority 0 or a lack of disk space
    * @param slowWriteNanos how long a write may take at the disk's recent speed
    * @param calmNanos the time since the last change of the leader or the members
    */
@@ -388,7 +388,8 @@ record Decision(
       return false;
     }
     // Without a report, the other member may be dead, and then the group would have no leader.
-    return facts.canServe(self)
+    return facts.lastResort
+        || facts.canServe(self)
         || facts.others().stream()
             .filter(member -> member.mayLead() && member.report.getElectionNanos() > 0)
             .noneMatch(facts::canServe);

@@ -189,12 +189,12 @@ public final class Leadership implements Reconfiguration.Succession {
       members.add(replica);
       leader = member.id().value() == state.leader ? replica : leader;
     }
-    // A voter with priority 0 can have the longest log, and then blocks every election that needs
-    // its vote (Raft thesis, section 3.6.1).
+    // A voter that does not campaign can have the longest log, and then blocks every election that
+    // needs its vote (Raft thesis, section 3.6.1).
     boolean lastResort =
         knowsPriorities
-            && node.priority() == 0
-            && (blockingTicks > node.electionTicks() || !hasAlternative());
+            && (blockingTicks > node.electionTicks()
+                || (node.priority() == 0 && !hasAlternative()));
     // A host has no replica that stays a learner, except that of the catalog.
     boolean mustVote = node.settings().addressing() == Addressing.BY_HOST && node.group() >= 0;
     long now = node.now();

@@ -111,6 +111,7 @@ class DecisionTest {
           priority 0                       | priority=0 / . / .                   | false
           priority 0, as a last resort     | priority=0 needed / . / .            | true
           short of space                   | short / . / .                        | false
+          short of space, as a last resort | short needed / . / etcd              | true
           short of space, like a quorum    | short / short / .                    | true
           short of space, beside etcd      | short / etcd / etcd                  | true
           short of space, others stalled   | short / stalled / priority=0         | true
