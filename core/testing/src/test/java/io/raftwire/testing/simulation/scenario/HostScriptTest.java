@@ -121,6 +121,39 @@ class HostScriptTest {
         });
   }
 
+  @Test
+  void aNewReplicaThatReceivesEntriesButNeverCatchesUpGetsAnObstacle() {
+    simulate(
+        settings -> {
+          settings.memoryBytes = 64 << 20;
+          settings.maxLogBytes = 1 << 20;
+          settings.snapshotCount = 100_000;
+        },
+        hosts -> {
+          // The links to host 4 carry fewer commands than the group commits.
+          for (int from = 1; from <= 3; from++) {
+            hosts.cluster.network.link(MemberId.of(from), MemberId.of(4)).bandwidth =
+                200 * 1_000_000_000L / hosts.cluster.timeouts(1);
+          }
+          command(hosts, 0, 3, 4);
+
+          hosts.cluster.await(
+              () -> "the move has no obstacle",
+              () -> {
+                hosts.group(0).workload().probe(hosts.host(1), new HashSet<>());
+                for (int i = 1; i < 8; i++) {
+                  hosts.loop.after(
+                      i * hosts.cluster.timeouts(1) / 8,
+                      () -> hosts.group(0).workload().probe(hosts.host(1), new HashSet<>()));
+                }
+                return PlacementChecker.raft(hosts.host(1)).catalog().moves().stream()
+                    .anyMatch(move -> move.obstacle().orElse("").contains("has not caught up"));
+              });
+          hosts.cluster.heal();
+          hosts.awaitConvergence();
+        });
+  }
+
   private static void move(HostDriver hosts, long group, int from, int to) {
     Command move = command(hosts, group, from, to);
     hosts.cluster.await(() -> "the replica does not move", move::isDone);

@@ -39,6 +39,8 @@ public final class OperationCall {
   private @Nullable PeerUrls lastResponder;
   private long deadline;
   private long catchUp;
+  // The lowest lag under the present ticket and since the last snapshot, or 0 if there is none.
+  private long minLag;
   private String obstacle = "no leader is available";
   private boolean indeterminate;
   private boolean aborted;
@@ -176,8 +178,13 @@ public final class OperationCall {
       return Mono.empty();
     }
     boolean catchingUp = response.getCatchUp() != 0 && response.getCatchUp() != catchUp;
-    if (catchingUp || response.getStatus() == ControlResponse.Status.PROPOSED) {
+    // A member that receives entries more slowly than they are committed never catches up (Raft
+    // thesis, section 4.2.1). If that counted as progress, it would block each repair of its group.
+    minLag = response.getTicket().equals(operation.getTicket()) ? minLag : 0;
+    boolean converges = minLag == 0 || response.getLag() < minLag;
+    if ((catchingUp && converges) || response.getStatus() == ControlResponse.Status.PROPOSED) {
       catchUp = response.getCatchUp();
+      minLag = response.getLag();
       extendDeadline();
     }
     operation = operation.toBuilder().setTicket(response.getTicket()).build();

@@ -567,7 +567,7 @@ public final class Reconfiguration {
               .filter(one -> !canVote(one) || !isActive(one.id()))
               .toList();
       if (!late.isEmpty()) {
-        return catchingUp(late.get(0));
+        return catchingUp(late);
       }
       List<MemberId> staying =
           members.voters().stream().filter(id -> !remove.contains(id)).toList();
@@ -647,7 +647,7 @@ public final class Reconfiguration {
 
     private ControlResponse.Builder promote(Member learner) {
       return learner.promoting()
-          ? catchingUp(learner)
+          ? catchingUp(List.of(learner))
           : update(
               learner,
               NativeMemberFormat.toRecord(learner).toBuilder()
@@ -655,7 +655,8 @@ public final class Reconfiguration {
                   .setLeaving(false));
     }
 
-    private ControlResponse.Builder catchingUp(Member learner) {
+    private ControlResponse.Builder catchingUp(List<Member> late) {
+      Member learner = late.get(0);
       String dialError = dialErrors.getOrDefault(learner, "");
       if (!dialError.isEmpty()) {
         return waiting(dialError);
@@ -672,9 +673,22 @@ public final class Reconfiguration {
                   + " keep failing; see the leader's warnings");
         }
         // A snapshot's progress is not visible here, but its transfer has a timeout of its own.
-        response.setCatchUp(inSnapshot ? node.now() : progress.match());
+        if (inSnapshot) {
+          return response.setCatchUp(node.now());
+        }
+        response
+            .setMessage(
+                "member "
+                    + learner.id()
+                    + " has not caught up; is its link or its disk too slow for the commands?")
+            .setCatchUp(progress.match())
+            .setLag(late.stream().mapToLong(this::lag).sum());
       }
       return response;
+    }
+
+    private long lag(Member learner) {
+      return Math.max(0, state.commitIndex - state.raft.match(learner.id().value()));
     }
 
     private ControlResponse.Builder update(Member member, MemberRecord.Builder changed) {
