@@ -9,9 +9,13 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftwire.PeerUrl;
 import io.raftwire.RaftTransport;
 import io.raftwire.TransportFactory;
+import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.internal.proto.ControlRequest;
 import io.raftwire.testing.MemoryNetwork;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
@@ -74,5 +78,33 @@ class ResultLookupTest extends ClusterFixture {
     assertThat(get(Mono.fromFuture(results))).isZero();
     assertThat(peak).hasValue(8);
     assertThat(pending).hasValue(0);
+  }
+
+  @Test
+  void waitingLookupsCountTowardsTheMemoryBudget() {
+    kind = Sum.Kind.EAGER;
+    cluster
+        .configure(
+            (id, builder) ->
+                builder
+                    .transport(unresponsive)
+                    .memoryBytes(64 << 10)
+                    .requestTimeout(Duration.ofHours(1)))
+        .start(1);
+    get(node(1).membership().addLearner(id(2), cluster.urls(2)));
+    int ids = 200;
+    get(Flux.range(0, ids).concatMap(i -> node(1).propose("id" + i, 1L)).then());
+    cluster.kill(1);
+    cluster.restart(1);
+
+    List<Throwable> failures = new CopyOnWriteArrayList<>();
+    for (int i = 0; i < ids && failures.isEmpty(); i++) {
+      node(1).propose("id" + i, 1L).subscribe(null, failures::add);
+      // Only the lookups accumulate, because this command follows the previous one.
+      get(node(1).propose(1L).doOnError(failures::add).onErrorComplete());
+    }
+
+    assertThat(failures).first().hasFieldOrPropertyWithValue("reason", Reason.OVERLOADED);
+    assertThat(pending.get()).isPositive();
   }
 }

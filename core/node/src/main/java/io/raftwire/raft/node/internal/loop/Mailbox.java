@@ -358,6 +358,17 @@ public final class Mailbox
             running.applier.findResult(request, wanted.getRequestId(), wanted.getCommandDigest()));
   }
 
+  /**
+   * Charges a command to the memory budget while some work retains it. Empty if it does not fit.
+   */
+  public <T> Mono<T> retaining(ByteString command, Mono<T> work) {
+    return Mono.defer(
+        () -> {
+          Request<T> charge = requests.admit((result, refusal) -> {}, command.size());
+          return charge == null ? Mono.empty() : work.doFinally(signal -> charge.abandon());
+        });
+  }
+
   public Mono<Void> transferLeadership(MemberId to) {
     return request(0, (running, request) -> running.transferLeadership(request, to));
   }

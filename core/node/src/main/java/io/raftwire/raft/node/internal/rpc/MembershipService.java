@@ -260,6 +260,8 @@ public final class MembershipService implements Membership {
         .filter(result -> result.kind() != OutcomeRecord.Kind.UNAVAILABLE)
         .next()
         .as(this::enqueue)
+        // A client could otherwise fill the heap with the commands of lookups that wait.
+        .as(lookup -> raft.retaining(command, lookup))
         .flatMap(result -> raft.readIndex().thenReturn(result).onErrorComplete())
         .takeUntilOther(terminating)
         .take(
