@@ -15,36 +15,64 @@ public final class Wakeups {
   // Beyond this, a search would cost more than a postponement saves.
   private static final int MAX_POSTPONED = 8;
 
-  // A list of the JDK, so that a thread does not keep this class's loader. Null outside of a batch.
-  private static final ThreadLocal<List<Runnable>> POSTPONED = new ThreadLocal<>();
+  // Null outside of a batch, so that a thread does not keep this class's loader.
+  private static final ThreadLocal<Wakeups> CURRENT = new ThreadLocal<>();
 
-  private Wakeups() {}
+  // Guarded by this.
+  private final List<Runnable> postponed = new ArrayList<>();
+  private boolean released;
 
-  /** Runs work on the calling thread, and then the wake-ups that it has caused. */
+  /** Creates a batch for one call of {@link #run}. */
+  public Wakeups() {}
+
+  /**
+   * Runs work that does not block on the calling thread, and then the wake-ups that it has caused.
+   */
   public static void batch(Runnable work) {
-    if (POSTPONED.get() != null) {
+    new Wakeups().run(work);
+  }
+
+  /**
+   * Like {@link #batch}. If the work may block, another thread must {@link #release} it in time.
+   */
+  public void run(Runnable work) {
+    if (CURRENT.get() != null) {
       work.run();
       return;
     }
-    List<Runnable> postponed = new ArrayList<>();
-    POSTPONED.set(postponed);
+    CURRENT.set(this);
     try {
       work.run();
     } finally {
-      POSTPONED.set(null);
-      postponed.forEach(Runnable::run);
+      CURRENT.set(null);
+      release();
     }
+  }
+
+  /** Runs the wake-ups that were postponed, and postpones no further ones. From any thread. */
+  public void release() {
+    synchronized (this) {
+      if (released) {
+        return;
+      }
+      released = true;
+    }
+    postponed.forEach(Runnable::run);
   }
 
   /**
    * Runs a wake-up now, or once at the end of the calling thread's batch. It must be idempotent.
    */
   public static void wake(Runnable wakeup) {
-    List<Runnable> postponed = POSTPONED.get();
-    if (postponed == null || postponed.size() == MAX_POSTPONED) {
+    Wakeups batch = CURRENT.get();
+    if (batch == null || !batch.postpone(wakeup)) {
       wakeup.run();
-    } else if (!postponed.contains(wakeup)) {
-      postponed.add(wakeup);
     }
+  }
+
+  private synchronized boolean postpone(Runnable wakeup) {
+    return !released
+        && (postponed.contains(wakeup)
+            || (postponed.size() < MAX_POSTPONED && postponed.add(wakeup)));
   }
 }

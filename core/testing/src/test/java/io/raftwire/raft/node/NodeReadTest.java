@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
@@ -68,6 +69,42 @@ class NodeReadTest extends ClusterFixture {
         .expectComplete()
         .verify(WAIT);
     assertThat(command.join()).isEqualTo(1);
+  }
+
+  @Test
+  void aQueryThatHangsDoesNotHoldBackTheResultOfAnEarlierOne() throws InterruptedException {
+    // A timeout or a new status would wake the results thread.
+    Duration never = Duration.ofHours(1);
+    cluster.configure((id, builder) -> builder.requestTimeout(never).electionTimeout(never));
+    cluster.start(1);
+    add(1, 1);
+    // The apply thread is held until both queries are queued, so that they run in one slice.
+    CountDownLatch held = new CountDownLatch(1);
+    CountDownLatch queued = new CountDownLatch(1);
+    Disposable holding = hang(held, queued);
+    held.await();
+    CompletableFuture<Long> earlier = node(1).read(ReadConsistency.STALE, Sum::value).toFuture();
+    hang(held, gate);
+    // For 100 ms after a result, the inspection of the results thread would signal a further one.
+    get(node(1).readIndex().delayElement(Duration.ofMillis(300)));
+    holding.dispose();
+
+    queued.countDown();
+
+    assertThat(earlier).succeedsWithin(WAIT.dividedBy(2)).isEqualTo(1L);
+  }
+
+  private Disposable hang(CountDownLatch started, CountDownLatch until) {
+    return node(1)
+        .read(
+            ReadConsistency.STALE,
+            sum -> {
+              started.countDown();
+              await(() -> until.getCount() == 0);
+              return sum.value();
+            })
+        .onErrorComplete()
+        .subscribe();
   }
 
   @Test

@@ -70,6 +70,24 @@ class SubscriberIsolationTest extends ClusterFixture {
   }
 
   @Test
+  void aCommandStartsAlthoughTheSubscriberThatProposedItBlocks() {
+    // Otherwise a tick would wake the Raft thread.
+    cluster.configure(
+        (id, builder) ->
+            builder.heartbeatInterval(Duration.ofMinutes(10)).electionTimeout(Duration.ofHours(1)));
+    cluster.start(1);
+    add(1, 1);
+    CompletableFuture<Long> second = new CompletableFuture<>();
+    node(1)
+        .read(Sum::value)
+        // The timer for the commit notice of the first command would wake it too.
+        .delaySubscription(Duration.ofMillis(200))
+        .subscribe(sum -> second.complete(node(1).propose(2L).toFuture().join()));
+
+    assertThat(second).succeedsWithin(WAIT).isEqualTo(3L);
+  }
+
+  @Test
   void aResumedSubscriberGetsOnlyTheCommandsThatTookEffect() {
     cluster.start(1);
     add(1, 1);

@@ -150,6 +150,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
   private volatile long appliedCount;
   private volatile long skippedPosition;
   private volatile long deadlineMillis = Long.MAX_VALUE;
+  private volatile Wakeups readWakeups = new Wakeups();
   private volatile boolean reading;
   private volatile boolean working;
   private volatile boolean halted;
@@ -430,14 +431,18 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
         });
   }
 
-  /** Discards reads that have timed out, which a hanging state machine would accumulate. */
-  public void purgeReads() {
+  /**
+   * Keeps a hanging state machine from accumulating reads, and from holding back earlier results.
+   */
+  public void tick() {
     reads.purge();
+    readWakeups.release();
   }
 
   /** Stops after the current call of the state machine. */
   public void halt() {
     halted = true;
+    readWakeups.release();
   }
 
   /**
@@ -538,7 +543,8 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
   private void work() {
     if (!reads.isEmpty()) {
       reading = true;
-      Wakeups.batch(() -> reads.runSlice(SLICE_NANOS, this::beforeRead));
+      readWakeups = new Wakeups();
+      readWakeups.run(() -> reads.runSlice(SLICE_NANOS, this::beforeRead));
       reading = false;
       if (!reads.isEmpty() && !halted) {
         executor.wake();

@@ -6,8 +6,9 @@ import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raft.node.internal.config.NodeContext;
-import java.util.Deque;
-import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.Iterator;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -21,7 +22,7 @@ final class QueryQueue {
   private static final int MEASURED_SLICES = 4;
 
   private final NodeContext node;
-  private final Deque<Request<?>> queue = new ConcurrentLinkedDeque<>();
+  private final Queue<Request<?>> queue = new ConcurrentLinkedQueue<>();
 
   // Accessed on the apply thread. They cover the latest slices that have left queries waiting.
   private int slices;
@@ -80,16 +81,18 @@ final class QueryQueue {
   }
 
   private void refuseBeyond(long capacity) {
-    Request<?> last;
-    for (long excess = queue.size() - capacity;
-        excess > 0 && (last = queue.pollLast()) != null;
-        excess--) {
-      last.fail(
-          new RequestException(
-              RequestException.Reason.OVERLOADED,
-              false,
-              "queries arrive faster than the state machine runs them; limit their concurrency",
-              null));
+    Iterator<Request<?>> waiting = queue.iterator();
+    for (long ahead = 0; waiting.hasNext(); ahead++) {
+      Request<?> query = waiting.next();
+      if (ahead >= capacity) {
+        waiting.remove();
+        query.fail(
+            new RequestException(
+                RequestException.Reason.OVERLOADED,
+                false,
+                "queries arrive faster than the state machine runs them; limit their concurrency",
+                null));
+      }
     }
   }
 }

@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.concurrent;
 
 import io.raftwire.RaftwireException;
 import io.raftwire.internal.LogLimiter;
+import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import java.time.Duration;
@@ -38,7 +39,8 @@ public final class ElasticPool implements Executor {
   // the queue is empty. Otherwise their delays would add up to minutes.
   private static final long BACKLOG_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  private static final int MAX_RESULTS_BURST = 1024;
+  // Raft starts on the requests of one burst while the results of the next one are signalled.
+  private static final int MAX_RESULTS_BURST = 64;
   private static final int BLOCKED = -1;
 
   /**
@@ -72,6 +74,7 @@ public final class ElasticPool implements Executor {
   private final LogLimiter stacks;
   private final LogLimiter capWarnings;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+  private final Runnable dispatch = this::dispatch;
   // While no further thread may start, a task is queued without the lock.
   private volatile boolean full;
 
@@ -100,7 +103,7 @@ public final class ElasticPool implements Executor {
   public void execute(Runnable task) {
     tasks.add(task);
     if (!full) {
-      dispatch();
+      Wakeups.wake(dispatch);
     }
   }
 
@@ -164,6 +167,8 @@ public final class ElasticPool implements Executor {
     inspecting = false;
     boolean hurried = backlog;
     for (Burst burst : bursts) {
+      // A subscriber that blocks would otherwise hold back the requests that were made before.
+      burst.wakeups.release();
       int step = burst.step.get();
       boolean same = step == burst.inspectedStep || step == BLOCKED;
       burst.nanosInTask = same ? burst.nanosInTask + interval : 0;
@@ -220,6 +225,7 @@ public final class ElasticPool implements Executor {
     final Runnable first;
     // The number of tasks that have returned, or BLOCKED once a spare thread stands in.
     final AtomicInteger step = new AtomicInteger();
+    final Wakeups wakeups = new Wakeups();
     volatile @Nullable Thread thread;
 
     // Guarded by the pool.
@@ -236,17 +242,22 @@ public final class ElasticPool implements Executor {
     public void run() {
       thread = Thread.currentThread();
       try {
-        Runnable task = first;
-        for (int done = 1; task != null; done++) {
-          runIsolated(task);
-          boolean continues =
-              step.compareAndSet(done - 1, done)
-                  && pool == Pool.RESULTS
-                  && done < MAX_RESULTS_BURST;
-          task = continues ? tasks.poll() : null;
+        if (pool == Pool.RESULTS) {
+          // The requests that the subscribers make, as in flatMap, then share one round of Raft.
+          wakeups.run(() -> runTasks(MAX_RESULTS_BURST));
+        } else {
+          runTasks(1);
         }
       } finally {
         finished(this);
+      }
+    }
+
+    private void runTasks(int max) {
+      Runnable task = first;
+      for (int done = 1; task != null; done++) {
+        runIsolated(task);
+        task = step.compareAndSet(done - 1, done) && done < max ? tasks.poll() : null;
       }
     }
 

@@ -85,6 +85,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -347,7 +348,7 @@ final class ReadyLoop {
   }
 
   private void tickApplier() {
-    applier.purgeReads();
+    applier.tick();
     applier.watches().tick(contact.hasLeader(), contact.isCaughtUp() && !health.isApplyDelayed());
   }
 
@@ -380,22 +381,20 @@ final class ReadyLoop {
   }
 
   private long maxLag() {
-    Map<Long, PeerProgress> members = state.raft.status().progress();
-    return members.entrySet().stream()
-        .filter(member -> member.getKey() != state.leader && isLagKnown(member.getValue()))
-        .mapToLong(member -> lag(member.getValue()))
-        .max()
-        .orElse(members.size() > 1 ? -1 : 0);
+    Set<MemberId> members = peers.members().all().keySet();
+    long max = members.size() > 1 ? -1 : 0;
+    for (MemberId member : members) {
+      max = member.value() == state.leader ? max : Math.max(max, lag(member));
+    }
+    return max;
   }
 
-  // A new leader starts at match index 0, although a member that is dead or is receiving a snapshot
-  // may have nearly all entries.
-  private static boolean isLagKnown(PeerProgress member) {
-    return member.match() > 0;
-  }
-
-  private long lag(PeerProgress member) {
-    return Math.max(0, state.commitIndex - member.match());
+  /** Returns the number of committed entries that a member lacks, or -1 if that is unknown. */
+  private long lag(MemberId member) {
+    long match = state.raft.match(member.value());
+    // A new leader starts at match index 0, although a member that is dead or is receiving a
+    // snapshot may have nearly all entries.
+    return match > 0 ? Math.max(0, state.commitIndex - match) : -1;
   }
 
   private void campaignEarly() {
@@ -950,7 +949,6 @@ final class ReadyLoop {
   /** Returns what this member knows about all members. Only a quorum's leader knows their lag. */
   ClusterView view() {
     boolean leads = contact.leadsQuorum();
-    Map<Long, PeerProgress> progress = leads ? state.raft.status().progress() : Map.of();
     ClusterView.Builder view =
         ClusterView.newBuilder()
             .setLeader(leads ? node.id().value() : 0)
@@ -963,9 +961,9 @@ final class ReadyLoop {
               .setId(id)
               .setVoter(member.voter() || peers.members().outgoing().contains(member.id()))
               .setUrls(member.urls().toString());
-      PeerProgress peer = progress.get(id);
-      if (peer != null && isLagKnown(peer)) {
-        row.setLag(lag(peer));
+      long lag = leads ? lag(member.id()) : -1;
+      if (lag >= 0) {
+        row.setLag(lag);
       }
       Long silent = peers.silentNanos(member.id());
       if (id == node.id().value() || quiescence.reliesOn(id)) {

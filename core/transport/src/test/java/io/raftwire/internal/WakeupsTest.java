@@ -1,0 +1,43 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WakeupsTest {
+
+  private final List<String> calls = new ArrayList<>();
+  private final Runnable wakeup = () -> calls.add("wake");
+
+  @Test
+  void aWakeUpRunsOnceAtTheEndOfTheOutermostBatch() {
+    Wakeups.batch(
+        () -> {
+          Wakeups.wake(wakeup);
+          Wakeups.batch(() -> Wakeups.wake(wakeup));
+          calls.add("work");
+        });
+    Wakeups.wake(wakeup);
+
+    assertThat(calls).containsExactly("work", "wake", "wake");
+  }
+
+  @Test
+  void aReleasedBatchPostponesNothing() {
+    Wakeups batch = new Wakeups();
+
+    batch.run(
+        () -> {
+          Wakeups.wake(wakeup);
+          batch.release();
+          Wakeups.wake(wakeup);
+          calls.add("work");
+        });
+
+    assertThat(calls).containsExactly("wake", "wake", "work");
+  }
+}
