@@ -51,6 +51,12 @@ public final class GroupsCommand implements Callable<Integer> {
   /** The compilation time per second, of all hosts together, that counts as none. */
   static final int IDLE_JIT_MILLIS = 50;
 
+  /** Above this, the compilers have a backlog, and a light load precedes the next round. */
+  private static final int BUSY_JIT_MILLIS = 500;
+
+  /** Leaves the processors to the compilers. In a pause, they would drop their queued methods. */
+  private static final Workload LIGHT_LOAD = new Workload(true, 120);
+
   private static final int DEFAULT_IN_FLIGHT = 1024;
 
   /** Limits the default series, because a round lasts until its last proposal has completed. */
@@ -263,7 +269,10 @@ public final class GroupsCommand implements Callable<Integer> {
       long after = Hosts.sum(hosts.request("jit"), 0);
       millisPerSecond = (after - before) / seconds;
       idle = millisPerSecond > IDLE_JIT_MILLIS ? 0 : idle + 1;
-      before = after;
+      if (millisPerSecond > BUSY_JIT_MILLIS) {
+        hosts.write(LIGHT_LOAD, seconds * 2000L);
+      }
+      before = Hosts.sum(hosts.request("jit"), 0);
     }
     reportWarmUp(library, start, millisPerSecond);
   }
