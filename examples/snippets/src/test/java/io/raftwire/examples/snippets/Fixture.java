@@ -37,7 +37,6 @@ abstract class Fixture {
 
   MemberId id;
   ClusterId clusterId;
-  ClusterId hostsId;
   MeterRegistry registry;
   ObservationRegistry observationRegistry;
 

@@ -44,7 +44,7 @@ public interface ClusterMode {
   /** Returns the remedy for a single node that has lost its data. */
   default String remedy() {
     return "start this member with an empty directory, and with a new id if you give ids; it then"
-        + " replaces itself (if the others are no majority, use forceNewCluster on one of"
+        + " replaces itself (if the others are no majority, use RaftFiles.forceNewCluster or the admin tool's force-new-cluster for one of"
         + " them; if there are no others, found a new cluster from a backup, with"
         + " RaftFiles.restore)";
   }
