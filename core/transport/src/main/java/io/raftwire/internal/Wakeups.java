@@ -25,15 +25,13 @@ public final class Wakeups {
   /** Creates a batch for one call of {@link #run}. */
   public Wakeups() {}
 
-  /**
-   * Runs work that does not block on the calling thread, and then the wake-ups that it has caused.
-   */
+  /** Runs work on the calling thread, and then the wake-ups that it has caused. */
   public static void batch(Runnable work) {
     new Wakeups().run(work);
   }
 
   /**
-   * Like {@link #batch}. If the work may block, another thread must {@link #release} it in time.
+   * Like {@link #batch}, but another thread can {@link #release} the wake-ups if the work blocks.
    */
   public void run(Runnable work) {
     if (CURRENT.get() != null) {

@@ -150,7 +150,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
   private volatile long appliedCount;
   private volatile long skippedPosition;
   private volatile long deadlineMillis = Long.MAX_VALUE;
-  private volatile Wakeups readWakeups = new Wakeups();
+  private volatile Wakeups wakeups = new Wakeups();
   private volatile boolean reading;
   private volatile boolean working;
   private volatile boolean halted;
@@ -436,13 +436,12 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
    */
   public void tick() {
     reads.purge();
-    readWakeups.release();
+    wakeups.release();
   }
 
   /** Stops after the current call of the state machine. */
   public void halt() {
     halted = true;
-    readWakeups.release();
   }
 
   /**
@@ -455,6 +454,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
   public Mono<Void> close(boolean clean, Supplier<Closeable> retain) {
     budget.close();
     return Flux.concatDelayError(
+            Mono.fromRunnable(() -> wakeups.release()),
             onApplyThread(() -> finish(clean)),
             Blocking.call(executor, () -> written)
                 .flatMap(writer -> writer)
@@ -535,6 +535,12 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
     }
   }
 
+  // The work may hang in a query or a codec, so tick and close release the wake-ups too.
+  private void completeTogether(Runnable work) {
+    wakeups = new Wakeups();
+    wakeups.run(work);
+  }
+
   private boolean beforeRead() {
     progress.incrementAndGet();
     return !halted;
@@ -543,8 +549,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
   private void work() {
     if (!reads.isEmpty()) {
       reading = true;
-      readWakeups = new Wakeups();
-      readWakeups.run(() -> reads.runSlice(SLICE_NANOS, this::beforeRead));
+      completeTogether(() -> reads.runSlice(SLICE_NANOS, this::beforeRead));
       reading = false;
       if (!reads.isEmpty() && !halted) {
         executor.wake();
@@ -633,7 +638,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
     }
     reached(position);
     progress.incrementAndGet();
-    Wakeups.batch(() -> afterFlush.forEach(Runnable::run));
+    completeTogether(() -> afterFlush.forEach(Runnable::run));
     afterFlush.clear();
     return true;
   }

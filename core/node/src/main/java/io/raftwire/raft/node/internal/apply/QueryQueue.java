@@ -6,9 +6,8 @@ import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raft.node.internal.config.NodeContext;
-import java.util.Iterator;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -22,7 +21,7 @@ final class QueryQueue {
   private static final int MEASURED_SLICES = 4;
 
   private final NodeContext node;
-  private final Queue<Request<?>> queue = new ConcurrentLinkedQueue<>();
+  private final Deque<Request<?>> queue = new ConcurrentLinkedDeque<>();
 
   // Accessed on the apply thread. They cover the latest slices that have left queries waiting.
   private int slices;
@@ -81,18 +80,16 @@ final class QueryQueue {
   }
 
   private void refuseBeyond(long capacity) {
-    Iterator<Request<?>> waiting = queue.iterator();
-    for (long ahead = 0; waiting.hasNext(); ahead++) {
-      Request<?> query = waiting.next();
-      if (ahead >= capacity) {
-        waiting.remove();
-        query.fail(
-            new RequestException(
-                RequestException.Reason.OVERLOADED,
-                false,
-                "queries arrive faster than the state machine runs them; limit their concurrency",
-                null));
-      }
+    Request<?> last;
+    for (long excess = queue.size() - capacity;
+        excess > 0 && (last = queue.pollLast()) != null;
+        excess--) {
+      last.fail(
+          new RequestException(
+              RequestException.Reason.OVERLOADED,
+              false,
+              "queries arrive faster than the state machine runs them; limit their concurrency",
+              null));
     }
   }
 }

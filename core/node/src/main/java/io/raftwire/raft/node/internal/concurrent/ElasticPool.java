@@ -162,13 +162,20 @@ public final class ElasticPool implements Executor {
     }
   }
 
-  // Intervals are added up instead of reading a clock, so a pause of the process counts as one.
-  private synchronized void inspect(long interval) {
+  // A subscriber that blocks would otherwise hold back the requests that were made before. They are
+  // released without the lock, because a wake-up may take that of another pool.
+  private void inspect(long interval) {
+    replaceBlocked(interval).forEach(burst -> burst.wakeups.release());
+  }
+
+  /**
+   * Replaces the threads that are blocked, and returns all running bursts. Intervals are added up
+   * instead of reading a clock, so a pause of the process counts as one.
+   */
+  private synchronized List<Burst> replaceBlocked(long interval) {
     inspecting = false;
     boolean hurried = backlog;
     for (Burst burst : bursts) {
-      // A subscriber that blocks would otherwise hold back the requests that were made before.
-      burst.wakeups.release();
       int step = burst.step.get();
       boolean same = step == burst.inspectedStep || step == BLOCKED;
       burst.nanosInTask = same ? burst.nanosInTask + interval : 0;
@@ -191,6 +198,7 @@ public final class ElasticPool implements Executor {
     }
     dispatch();
     bursts.forEach(burst -> burst.inspectedStep = burst.step.get());
+    return List.copyOf(bursts);
   }
 
   private void countBlocked() {
