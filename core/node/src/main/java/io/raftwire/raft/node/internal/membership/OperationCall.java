@@ -41,6 +41,9 @@ public final class OperationCall {
   private long catchUp;
   // The lowest lag under the present ticket and since the last snapshot, or 0 if there is none.
   private long minLag;
+  // The latest lag, and that at half of the time until the deadline.
+  private long lag;
+  private long earlierLag;
   private String obstacle = "no leader is available";
   private boolean indeterminate;
   private boolean aborted;
@@ -113,6 +116,12 @@ public final class OperationCall {
   }
 
   private synchronized Mono<ControlResponse> attempt() {
+    // After a burst of commands, a lag that is falling may need long to reach a new minimum.
+    if (node.now() - deadline >= 0 && lag > 0 && lag < earlierLag) {
+      minLag = lag;
+      earlierLag = 0;
+      extendDeadline();
+    }
     if (node.now() - deadline >= 0) {
       RequestException.Reason reason =
           operation.hasTicket()
@@ -178,13 +187,17 @@ public final class OperationCall {
       return Mono.empty();
     }
     boolean catchingUp = response.getCatchUp() != 0 && response.getCatchUp() != catchUp;
+    lag = response.getLag();
+    if (deadline - node.now() > node.settings().requestTimeout().toNanos() / 2) {
+      earlierLag = lag;
+    }
     // A member that receives entries more slowly than they are committed never catches up (Raft
     // thesis, section 4.2.1). If that counted as progress, it would block each repair of its group.
     minLag = response.getTicket().equals(operation.getTicket()) ? minLag : 0;
-    boolean converges = minLag == 0 || response.getLag() < minLag;
+    boolean converges = minLag == 0 || lag < minLag;
     if ((catchingUp && converges) || response.getStatus() == ControlResponse.Status.PROPOSED) {
       catchUp = response.getCatchUp();
-      minLag = response.getLag();
+      minLag = lag;
       extendDeadline();
     }
     operation = operation.toBuilder().setTicket(response.getTicket()).build();

@@ -682,13 +682,23 @@ public final class Reconfiguration {
                     + learner.id()
                     + " has not caught up; is its link or its disk too slow for the commands?")
             .setCatchUp(progress.match())
-            .setLag(late.stream().mapToLong(this::lag).sum());
+            .setLag(lag(late));
       }
       return response;
     }
 
-    private long lag(Member learner) {
-      return Math.max(0, state.commitIndex - state.raft.match(learner.id().value()));
+    /** Returns the entries that some learners lack together, or 0 while one receives a snapshot. */
+    private long lag(List<Member> learners) {
+      Map<Long, PeerProgress> all = state.raft.status().progress();
+      long sum = 0;
+      for (Member learner : learners) {
+        PeerProgress one = all.get(learner.id().value());
+        if (one == null || one.state() == PeerProgress.State.SNAPSHOT) {
+          return 0;
+        }
+        sum += Math.max(0, state.commitIndex - one.match());
+      }
+      return sum;
     }
 
     private ControlResponse.Builder update(Member member, MemberRecord.Builder changed) {
