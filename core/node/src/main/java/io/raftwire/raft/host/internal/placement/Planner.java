@@ -270,7 +270,7 @@ public final class Planner {
             .mapToInt(host -> host.facts.version())
             .sorted()
             .toArray();
-    int rank = Math.min(versions.length - count, (versions.length - 1) / 2);
+    int rank = Math.min(versions.length - count, Math.floorDiv(versions.length - 1, 2));
     group.version = rank < 0 ? 0 : versions[rank];
     planner.fill(group, count);
     return new Choice(

@@ -227,6 +227,12 @@ class PlannerTest {
         .isEqualTo(ids(expected).toList());
   }
 
+  // The caller has chosen hosts that this host's catalog does not list.
+  @Test
+  void noHostIsChosenFromNone() {
+    assertThat(Planner.place(0, List.of(), id -> 0).hosts()).isEmpty();
+  }
+
   @ParameterizedTest(name = "{0}; {1}")
   @CsvSource(
       delimiter = '|',
