@@ -79,6 +79,7 @@ class DeploymentSimulationTest {
     Simulation.Report report = Simulation.builtInDeployments().trace(first::add).run(100, 12);
     Simulation.builtInDeployments().trace(second::add).run(100, 12);
 
+    report.assertNoViolations();
     assertThat(first).isNotEmpty().isEqualTo(second);
     assertThat(Simulation.builtInDeployments().threads(2).run(100, 12)).isEqualTo(report);
   }

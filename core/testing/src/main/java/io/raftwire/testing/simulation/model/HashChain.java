@@ -163,6 +163,7 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
 
     private final boolean commitsOnItsOwn;
     private @Nullable Path directory;
+    private @Nullable State committed;
 
     Durable(boolean commitsOnItsOwn, boolean directorySnapshot, int padding) {
       super(directorySnapshot, padding);
@@ -213,12 +214,17 @@ class HashChain implements StateMachine<ByteString, @Nullable ByteString> {
 
     /** Replaces the store. Without an fsync of the directory, a power loss may undo that. */
     private void commit() throws IOException {
+      // The sync after a restore would otherwise need space for a third copy beside the snapshot.
+      if (state().equals(committed)) {
+        return;
+      }
       Path temporary = Objects.requireNonNull(directory).resolve("store.tmp");
       Files.write(temporary, encode(state()));
       try (FileChannel channel = FileChannel.open(temporary)) {
         channel.force(true);
       }
       Files.move(temporary, temporary.resolveSibling("store"), StandardCopyOption.ATOMIC_MOVE);
+      committed = state();
     }
 
     @Override
