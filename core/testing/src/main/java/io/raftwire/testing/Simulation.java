@@ -280,8 +280,8 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
     /**
      * Checks that all runs passed, and that there are no {@link #missedProbes}.
      *
-     * @throws AssertionError with the first violation, its seed, and how to replay it, or with the
-     *     missed probes
+     * @throws AssertionError with the first violation, how to replay it, and up to 20 failed seeds,
+     *     or with the missed probes
      */
     public void assertNoViolations() {
       if (!violations.isEmpty()) {
@@ -289,10 +289,11 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
         throw new AssertionError(
             String.format(
                 Locale.ROOT,
-                "%d of %d runs failed; %s%nReplay it with .trace(System.out::println).run(%dL, 1)",
+                "%d of %d runs failed; %s%nFailed seeds: %s%nReplay it with .trace(System.out::println).run(%dL, 1)",
                 violations.size(),
                 runs,
                 first,
+                violations.stream().map(Violation::seed).limit(20).toList(),
                 first.seed()),
             first.cause());
       } else if (!missedProbes().isEmpty()) {
