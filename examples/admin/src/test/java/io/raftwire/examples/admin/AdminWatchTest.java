@@ -14,6 +14,7 @@ import java.io.PrintWriter;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -66,6 +67,8 @@ class AdminWatchTest {
     servers.dispose();
   }
 
+  // A member abandons a request one second after the election timeout. On a starved machine, the
+  // TLS handshakes of a cold JVM take longer than the default, and their repetitions pile up.
   @Test
   @Tag("long")
   void showsNodesOverTlsWithoutALeaderAndWithoutTheFirstMember() throws Exception {
@@ -77,6 +80,7 @@ class AdminWatchTest {
                       lab.start(
                           lab.node(n, 0)
                               .initialMembers(lab.members(1, 2, 3))
+                              .electionTimeout(Duration.ofSeconds(5))
                               .recorder(RaftwireMetrics.of(new SimpleMeterRegistry()))))
               .toList();
       lab.init(1);

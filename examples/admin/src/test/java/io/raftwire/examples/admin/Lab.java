@@ -43,6 +43,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -210,12 +211,26 @@ final class Lab implements AutoCloseable {
 
   /** Repeats "init", which fails while a member is starting. */
   void init(int n) {
-    await(() -> run("", "init", "@" + n).code() == 0);
+    awaitSuccess("init", "@" + n);
   }
 
   /** Waits until "status --check" passes. */
   void awaitCheck(int n) {
-    await(() -> run("", "status", "@" + n, "--check").code() == 0);
+    awaitSuccess("status", "@" + n, "--check");
+  }
+
+  private void awaitSuccess(Object... words) {
+    Set<Result> results = new CopyOnWriteArraySet<>();
+    try {
+      await(
+          () -> {
+            Result result = run("", words);
+            results.add(result);
+            return result.code() == 0;
+          });
+    } catch (RuntimeException e) {
+      throw new AssertionError(Arrays.toString(words) + " only returned " + results, e);
+    }
   }
 
   /** Waits until "status --check" fails with exactly these problems. */
