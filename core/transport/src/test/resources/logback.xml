@@ -1,3 +1,4 @@
+<!-- Not logback-test.xml, since the tests of core/testing have this directory on their class path. -->
 <configuration>
   <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
