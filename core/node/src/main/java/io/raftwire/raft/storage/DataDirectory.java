@@ -20,6 +20,7 @@ import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
 import io.raftwire.raft.storage.wal.GroupLog;
 import io.raftwire.raft.storage.wal.LogRecord;
 import io.raftwire.raft.storage.wal.WriteAheadLog;
+import io.raftwire.raftpb.Entry;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -155,15 +156,28 @@ public final class DataDirectory {
   /**
    * Copies a stopped replica durably into a new data directory, and returns that. It replaces what
    * an interrupted call has left there. The snapshots and the state are hard links, so the caller
-   * must remove the replica next.
+   * must remove the replica next. A copy that fails, or that would use the volume's reserve, is
+   * deleted.
    *
    * @param identity that of the copy
    * @param state the directory of the replica's durable state machine, within this one
    */
   public Path export(long group, Identity identity, Path state, Path target) throws IOException {
+    DurableFiles.deleteRecursively(target);
+    try {
+      copyReplica(group, identity, state, target);
+      return target;
+    } catch (IOException | RuntimeException e) {
+      DurableFiles.closeAfter(e, () -> DurableFiles.deleteRecursively(target));
+      throw e;
+    }
+  }
+
+  private void copyReplica(long group, Identity identity, Path state, Path target)
+      throws IOException {
     GroupLog from = log.group(group);
     Owner own = requireNonNull(owner());
-    DurableFiles.deleteRecursively(target);
+    FreeSpace space = new FreeSpace(directory);
     DataDirectory copy = open(target, EXPORT_BYTES, 0);
     Closeable closing = () -> copy.close(true);
     try (closing) {
@@ -172,7 +186,10 @@ public final class DataDirectory {
       to.writeIdentity(identity);
       to.install(from.snapshot().orElseThrow(), null);
       while (to.lastIndex() < from.lastIndex()) {
-        to.append(from.entries(to.lastIndex() + 1, from.lastIndex() + 1, EXPORT_BYTES), null);
+        List<Entry> batch = from.entries(to.lastIndex() + 1, from.lastIndex() + 1, EXPORT_BYTES);
+        // A full volume would fail the log that all groups share.
+        space.take(batch.stream().mapToLong(Entry::getSerializedSize).sum());
+        to.append(batch, null);
         copy.log.sync();
       }
       to.append(List.of(), from.hardState());
@@ -180,7 +197,6 @@ public final class DataDirectory {
       copy(snapshotPath(directory, group, removals), snapshotPath(target, group, 0));
       copy(state, target.resolve(STATE).resolve(DurableFiles.name(state)));
     }
-    return target;
   }
 
   private static void copy(Path from, Path to) throws IOException {

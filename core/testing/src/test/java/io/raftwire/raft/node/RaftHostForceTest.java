@@ -15,12 +15,17 @@ import io.raftwire.multiplex.MultiplexTransport;
 import io.raftwire.raft.admin.GroupHealth;
 import io.raftwire.raft.admin.RaftAdmin;
 import io.raftwire.raft.admin.RaftFiles;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.host.GroupType;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raftpb.MessageType;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.publisher.Mono;
 
 /** Forcing one group, all groups and the catalog of running hosts. */
 @Tag("long")
@@ -104,6 +110,48 @@ class RaftHostForceTest extends HostFixture {
     }
     get(host(1).admin().deleteGroup(0).then(host(1).admin().restoreGroup(0, file)));
     assertThat(read(1, 0)).isEqualTo(123);
+  }
+
+  @Test
+  void aCreationAtTheStartDoesNotReplaceAReplicaThatWasSetAside() {
+    start(1, 2, 3);
+    place(0, 1, 3);
+    get(host(1).admin().addReplica(0, id(2)));
+    awaitPlaced(0, 1, 2, 3);
+    ClusterId ended = cluster(0);
+    get(host(1).stopGroup(0));
+    add(2, 0, 20);
+    get(host(2).stopGroup(0).then(host(3).stop()));
+    get(host(1).admin().forceGroup(0, ended));
+    awaitPlaced(0, 1, 2);
+    Path aside = directory(2).resolve("ended").resolve("0-" + ended);
+    // A start that waits here delays the registration, until a later creation is in the catalog.
+    LongPredicate slowType =
+        group -> {
+          if (group == 0 && Thread.currentThread().getName().startsWith("raftwire-apply")) {
+            Mono.fromCallable(() -> gate.await(1, TimeUnit.MINUTES)).block();
+          }
+          return false;
+        };
+    RaftHost<Long, Long, Sum> spare =
+        builder(2)
+            .directory(aside)
+            .urls(PeerUrls.of(url(9)))
+            .initialMembers(url(9))
+            .groupType(new GroupType<>(slowType, group -> new Sum(), Codec.LONG, Codec.LONG))
+            .build();
+    try {
+      get(spare.start());
+      spare.startGroup(0).onErrorComplete().subscribe();
+      CompletableFuture<?> created = spare.createGroup(0, on(2)).toFuture();
+      get(spare.found().then(spare.createGroup(1, on(2))));
+      gate.countDown();
+      created.join();
+
+      assertThat(get(spare.group(0).propose(3L))).isEqualTo(123);
+    } finally {
+      get(spare.kill());
+    }
   }
 
   @Test

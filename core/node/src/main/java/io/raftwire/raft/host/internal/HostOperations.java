@@ -268,7 +268,18 @@ final class HostOperations {
   Mono<?> create(long group, List<Long> hosts) {
     // The predicates are application code, which may throw before anything is created.
     groups.typeOf(group);
-    return driver.create(group, hosts).then(follow(group));
+    // A creation that overtook the registration of a stored replica would delete its data.
+    Mono<?> registration =
+        Mono.defer(
+            () ->
+                store.identity(group) == null || store.isRegistered(group)
+                    ? Mono.empty()
+                    : follow(group));
+    return reconciler
+        .afterRestore()
+        .then(registration)
+        .then(driver.create(group, hosts))
+        .then(follow(group));
   }
 
   /** Starts this host's replica of a group, unless it is running. */

@@ -3,6 +3,7 @@
 package io.raftwire.testing.simulation.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
@@ -20,6 +21,7 @@ import io.raftwire.testing.simulation.kernel.SimulatedProcess;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -97,6 +99,28 @@ class StorageCrashTest {
         });
 
     machine.live(0, () -> assertThat(machine.data.log().bytes() % Inode.SECTOR).isZero());
+  }
+
+  @Test
+  void anExportThatDoesNotFitLeavesTheSpaceToTheLog() throws Exception {
+    Machine machine = new Machine(1, 1, 4 << 20);
+    machine.disk.capacity = 10 << 20;
+    machine.live(
+        0,
+        () -> {
+          machine.create(0);
+          machine.append(0, 1, 60, 100_000);
+          machine.sync();
+          Identity identity = machine.read(0).identity();
+          Path aside = machine.files.getPath("/data/aside");
+
+          assertThatThrownBy(() -> machine.data.export(0, identity, aside.resolve("none"), aside))
+              .hasMessageContaining("not enough free space");
+
+          assertThat(Files.exists(aside)).isFalse();
+          machine.append(0, 61, 10, 100_000);
+          machine.sync();
+        });
   }
 
   /** tikv/raft-engine#288. */
