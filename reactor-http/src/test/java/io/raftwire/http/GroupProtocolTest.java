@@ -474,6 +474,19 @@ class GroupProtocolTest {
   }
 
   @Test
+  void pipelinedRequestsTakeNoMemoryFromThePrincipals() throws IOException {
+    bind(RaftHttpClientPort.builder(ANY_PORT).timeout(Duration.ofHours(1)));
+    service = any -> Flux.never();
+    String first = "POST /groups/7/commands HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\n";
+    String padded = "GET / HTTP/1.1\r\nHost: a\r\n" + "a:\r\n".repeat(98) + "\r\n";
+    try (RawClient client = RawClient.connect(url.port())) {
+      client.write((first + JSON + "\r\n1" + padded.repeat(2)).getBytes(UTF_8));
+
+      assertThat(client.isClosed()).isTrue();
+    }
+  }
+
+  @Test
   void aFrameIsChargedOnlyAsItArrives() throws IOException {
     bind(RaftHttpClientPort.builder(ANY_PORT).memoryBytes(MAX_BODY).timeout(Duration.ofHours(1)));
     try (RawClient client = RawClient.connect(url.port())) {

@@ -59,6 +59,11 @@ public final class ReceiveBudget {
     this.quota = quota;
   }
 
+  /** Returns whether the budget is that of a client port, which charges principals. */
+  public boolean hasOwners() {
+    return quota != null;
+  }
+
   /** Opens the account of one body or stream, which the caller closes. */
   public Account open() {
     return new Account();

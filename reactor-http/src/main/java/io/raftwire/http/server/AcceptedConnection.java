@@ -82,6 +82,7 @@ public final class AcceptedConnection {
   private final Channel channel;
   private final LongSupplier nanoTime;
   private final long limitNanos;
+  private final int maxPipelinedBytes;
   private final ScheduledFuture<?> ticks;
   private final ReceiveBudget.Account responses;
   private final Requests requests = new Requests();
@@ -110,6 +111,9 @@ public final class AcceptedConnection {
     this.channel = channel;
     this.nanoTime = nanoTime;
     this.limitNanos = linkTimeout.toNanos();
+    // Queued requests are not authenticated yet. At a client port, they could otherwise use up the
+    // memory of all principals.
+    this.maxPipelinedBytes = budget.hasOwners() ? ReceiveBudget.FREE_BYTES : MAX_PIPELINED_BYTES;
     this.lastActivityNanos = now();
     long period = limitNanos / 4;
     this.ticks =
@@ -408,7 +412,7 @@ public final class AcceptedConnection {
       if (message instanceof LastHttpContent last) {
         pipelinedBytes += heapBytes(last.trailingHeaders());
       }
-      if (pipelinedBytes > MAX_PIPELINED_BYTES || !fits(0)) {
+      if (pipelinedBytes > maxPipelinedBytes || !fits(0)) {
         abandoned = true;
         inBody = false;
         channel.close();
