@@ -775,7 +775,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
   private void complete(LocalCommand local, Outcome earlier) {
     try {
       if (earlier.kind() == OutcomeRecord.Kind.EXPIRED) {
-        local.expire();
+        local.skip();
       } else {
         local.resolve(earlier.decode(results), null);
       }

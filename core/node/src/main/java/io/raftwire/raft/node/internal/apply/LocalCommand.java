@@ -16,6 +16,6 @@ public interface LocalCommand {
   /** Sets the result or the failure. Only the first outcome counts. */
   void resolve(@Nullable Object result, @Nullable Throwable failure);
 
-  /** Notes that the command's entry was filtered because its session has expired. */
-  void expire();
+  /** Notes that the command was not applied under its sequence number, and never will be. */
+  void skip();
 }

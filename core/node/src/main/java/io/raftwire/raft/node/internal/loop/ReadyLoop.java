@@ -696,15 +696,11 @@ final class ReadyLoop {
       node.probe("JOINT_SNAPSHOT_INSTALLED", peers.members().isJoint());
       peers.ban(peers.members().removed());
       membersChanged();
-      Runnable findOutcomes =
-          proposals.skipEntries(
-              (sent, onDone) -> applier.findOutcomes(sent, () -> raftThread.execute(onDone)));
-      snapshots.install(
-          snapshot,
-          () -> {
-            reads.applied();
-            findOutcomes.run();
-          });
+      snapshots.install(snapshot, reads::applied);
+      // The search precedes all later entries in the applier's queue. A second copy of a command
+      // that the snapshot covers could otherwise be refused as expired, and count as never applied.
+      proposals.skipEntries(
+          (sent, onDone) -> applier.findOutcomes(sent, () -> raftThread.execute(onDone)));
     }
     for (Message response : append.responses()) {
       if (response.getTo() == node.id().value()) {

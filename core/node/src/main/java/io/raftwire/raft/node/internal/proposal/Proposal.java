@@ -42,8 +42,6 @@ public final class Proposal implements LocalCommand {
   long issuedAt;
   // The number of snapshots that may contain its outcome and have not been searched yet.
   int unsearched;
-  // Whether a snapshot may contain the command, although this member has not applied it.
-  boolean possiblyApplied;
   boolean queued = true;
   long sentInTerm;
   long sentAt;
@@ -141,7 +139,6 @@ public final class Proposal implements LocalCommand {
 
   /** Notes that this member has seen the entry committed. */
   void committed() {
-    possiblyApplied = unsearched > 0;
     Request<Object> waiting = request();
     if (waiting != null) {
       waiting.receiver().committed();
@@ -170,20 +167,11 @@ public final class Proposal implements LocalCommand {
     }
   }
 
-  /** Notes that the command was not applied under its sequence number, and never will be. */
-  synchronized void skip() {
+  @Override
+  public synchronized void skip() {
     skipped |= !resolved;
     String message = "the command reached the log too late, and was not applied";
     resolve(null, new RequestException(Reason.TIMEOUT, false, message, null));
-  }
-
-  @Override
-  public void expire() {
-    if (possiblyApplied) {
-      lose();
-    } else {
-      skip();
-    }
   }
 
   /** Notes that it can no longer be determined whether the command was applied. */

@@ -644,20 +644,20 @@ public final class Proposals {
   }
 
   /**
-   * Notes that a snapshot replaces entries, and returns what must run once it is installed.
+   * Notes that a snapshot replaces entries, and has its sessions searched for their outcomes.
    *
    * @param search resolves the proposals that the sessions know, and then calls back on the Raft
    *     thread
    */
-  public Runnable skipEntries(BiConsumer<List<? extends LocalCommand>, Runnable> search) {
+  public void skipEntries(BiConsumer<List<? extends LocalCommand>, Runnable> search) {
     List<Proposal> sent = dormant.values();
     pending.values().stream().filter(proposal -> proposal.sends() > 0).forEach(sent::add);
     if (sent.isEmpty()) {
-      return () -> {};
+      return;
     }
     searches++;
     sent.forEach(proposal -> proposal.unsearched++);
-    return () -> search.accept(sent, () -> searched(sent));
+    search.accept(sent, () -> searched(sent));
   }
 
   private void searched(List<Proposal> sent) {

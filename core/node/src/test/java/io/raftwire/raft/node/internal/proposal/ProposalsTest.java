@@ -91,8 +91,7 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
           a search precedes a probe    | leader, propose a, wait, snapshot, respond 1, propose b, searched, 1 | a#1/1 probe b#2/1 lost a#1/1
           a found one is not sent again | leader, propose a, snapshot, found a, searched, leader, propose b | a#1/1 a=ok b#2/2
           an unsent one is not searched | propose a, snapshot, found a, leader          | a#1/1
-          a snapshot may have applied it | leader, propose a, snapshot, expire a        | a#1/1 a=RESULT_UNAVAILABLE?
-          unless it has been searched  | leader, propose a, snapshot, searched, expire a | a#1/1 a=TIMEOUT
+          an expired one has failed    | leader, propose a, snapshot, searched, expire a | a#1/1 a=TIMEOUT
           few are dormant              | dormant 1, leader, propose a, propose b, timeout a, timeout b, wait, propose a, propose b, commit b | a#1/1 b#2/1 a=TIMEOUT? b=TIMEOUT? probe a=RESULT_UNAVAILABLE? b=ok
           an old one frees the floor   | dormant 2, leader, propose a, timeout a, wait, propose b, propose c | a#1/1 a=TIMEOUT? probe b#2/1 c#3/2
           an unsent one has failed     | propose a, timeout a, wait, leader, propose a  | a=TIMEOUT a=TIMEOUT
@@ -213,7 +212,7 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
         }
       }
       case "commit" -> commit(entries.get(name)).applied("ok", null);
-      case "expire" -> commit(entries.get(name)).expire();
+      case "expire" -> commit(entries.get(name)).skip();
       case "foreign" -> {
         ByteString none = ByteString.EMPTY;
         SessionCommand other = new SessionCommand(7, 9, 9, 1, 1, none, null, none);
@@ -229,13 +228,11 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
                   .setLastIndex(Long.parseLong(name))
                   .build());
       case "snapshot" ->
-          proposals
-              .skipEntries(
-                  (sent, onDone) -> {
-                    searched = sent;
-                    finishSearch = onDone;
-                  })
-              .run();
+          proposals.skipEntries(
+              (sent, onDone) -> {
+                searched = sent;
+                finishSearch = onDone;
+              });
       case "found" ->
           searched.stream()
               .filter(byName.get(name)::equals)
