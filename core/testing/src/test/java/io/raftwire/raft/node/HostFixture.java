@@ -73,6 +73,7 @@ abstract class HostFixture {
   final CountDownLatch gate = new CountDownLatch(1);
 
   final AtomicInteger syncs = new AtomicInteger();
+  final AtomicInteger decodedQueries = new AtomicInteger();
   final AtomicInteger controlRequests = new AtomicInteger();
 
   /** Applies to the hosts that are built from now on. */
@@ -111,8 +112,14 @@ abstract class HostFixture {
         Codec.of(
             number -> Codec.LONG.encode(number).concat(ByteString.copyFrom(new byte[padding])),
             HostFixture::decode);
-    Codecs<Long, Long, Long, Long> codecs =
-        new Codecs<>(commands, Codec.LONG, Codec.LONG, Codec.LONG);
+    Codec<Long> queries =
+        Codec.of(
+            Codec.LONG::encode,
+            bytes -> {
+              decodedQueries.incrementAndGet();
+              return Codec.LONG.decode(bytes);
+            });
+    Codecs<Long, Long, Long, Long> codecs = new Codecs<>(commands, Codec.LONG, queries, Codec.LONG);
     RaftHostBuilder<Long, Long, Sum> builder =
         RaftHost.builder(id(id), group -> newSum(id, group), codecs)
             .directory(directory(id))

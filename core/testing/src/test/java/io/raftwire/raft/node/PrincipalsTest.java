@@ -5,6 +5,7 @@ package io.raftwire.raft.node;
 import static io.raftwire.raft.node.ClusterFixture.assertFails;
 import static io.raftwire.raft.node.ClusterFixture.await;
 import static io.raftwire.raft.node.ClusterFixture.get;
+import static io.raftwire.raft.node.ClusterFixture.id;
 import static io.raftwire.raft.node.RaftGroupTest.CODECS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +18,8 @@ import io.raftwire.group.GroupRequest.Session;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.group.GroupService;
+import io.raftwire.multiplex.GroupMessage;
+import io.raftwire.multiplex.MultiplexTransport.Frame;
 import io.raftwire.raft.client.AccessDeniedException;
 import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.client.RaftGroup;
@@ -30,8 +33,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -130,6 +136,98 @@ class PrincipalsTest extends HostFixture {
     assertFails(group("alice", 1).propose(1L))
         .isInstanceOf(AccessDeniedException.class)
         .hasMessageNotContaining("secret");
+  }
+
+  @Test
+  void aPrincipalsBacklogAtTheAuthorizerDelaysNoOther() {
+    AtomicInteger denied = new AtomicInteger();
+    CompletableFuture<Integer> deniedBeforeAlice = new CompletableFuture<>();
+    authorizer =
+        (principal, group, kind, request) -> {
+          if (principal.equals("alice")) {
+            return deniedBeforeAlice.complete(denied.get());
+          }
+          denied.incrementAndGet();
+          // No request is finished before alice's is queued, and each one outlasts a turn.
+          Mono.fromCallable(() -> gate.await(1, TimeUnit.MINUTES)).block();
+          Mono.delay(Duration.ofMillis(deniedBeforeAlice.isDone() ? 0 : 11)).block();
+          return false;
+        };
+    startTwo();
+    ByteString body = request(Kind.COMMAND, 1).body();
+    // The hash codes of both names select the same queue.
+    Flux.range(0, 320)
+        .flatMap(i -> service("oscar", 1).exchange(GroupRequest.of(Kind.COMMAND, i, body)), 320)
+        .subscribe();
+
+    service("alice", 1).exchange(request(Kind.COMMAND, 1)).subscribe();
+    gate.countDown();
+
+    assertThat(get(Mono.fromFuture(deniedBeforeAlice))).isLessThanOrEqualTo(2);
+  }
+
+  @Test
+  void aWatchDoesNotKeepALargeQueryDecoded() {
+    startTwo();
+    ByteString padding = ByteString.copyFrom(new byte[1000]);
+    GroupRequest large =
+        GroupRequest.of(Kind.WATCH, 0, request(Kind.WATCH, 1).body().concat(padding));
+    authorizer = null;
+
+    StepVerifier.create(service("alice", 1).exchange(large))
+        .expectNextMatches(GroupResponse::isOk)
+        .then(() -> add(1, 0, 5))
+        .expectNextMatches(GroupResponse::isOk)
+        .thenCancel()
+        .verify(WAIT);
+
+    assertThat(decodedQueries).hasValueGreaterThan(1);
+  }
+
+  @Test
+  @Tag("long")
+  void aSecondCopyAfterASnapshotAndTheEndOfItsSessionIsNotSentAnew() {
+    AtomicBoolean deaf = new AtomicBoolean();
+    Predicate<GroupMessage> arrives =
+        one -> !deaf.get() || one.group() != 0 || one.message().getTo() != 3;
+    frames =
+        inbound ->
+            inbound.map(
+                frame ->
+                    new Frame(frame.host(), frame.messages().stream().filter(arrives).toList()));
+    settings =
+        builder ->
+            builder
+                .snapshotCatchUpEntries(0)
+                .requestTimeout(Duration.ofMinutes(2))
+                .clock(() -> Instant.ofEpochMilli(millis.get()));
+    start(1, 2, 3);
+    create(1, 1, 2, 3);
+    moveLeaders(1);
+    RaftGroup<Long, Long, Long, Long> group = host(3).group(0);
+    get(group.propose(0L));
+    sum(3, 0).beforeRestore = gate::await;
+
+    deaf.set(true);
+    CompletableFuture<?> outcome = group.propose(5L).materialize().toFuture();
+    await(() -> sum(1, 0).value == 5);
+    get(node(1, 0).membership().transferLeadership(id(2)).retry(10));
+    long applied = node(2, 0).status().commitIndex();
+    await(
+        () -> {
+          millis.addAndGet(Session.TIMEOUT.toMillis());
+          return add(2, 0, 0) == 5 && node(2, 0).status().commitIndex() > applied + 10;
+        });
+    get(node(2, 0).snapshot());
+    long covered = node(2, 0).status().commitIndex();
+    deaf.set(false);
+    await(() -> node(3, 0).status().commitIndex() > covered);
+    add(2, 0, 0);
+    await(() -> node(3, 0).status().commitIndex() >= node(2, 0).status().commitIndex());
+    gate.countDown();
+
+    outcome.join();
+    assertThat(read(2, 0)).isEqualTo(5);
   }
 
   @Test

@@ -114,8 +114,9 @@ public final class GroupAccess {
             .toList();
   }
 
-  CodecQueue codecQueue(long group) {
-    return codecQueues.get(Math.floorMod(group, CODEC_QUEUES));
+  /** Returns the queue for a group's id, or for the hash code of a principal. */
+  CodecQueue codecQueue(long key) {
+    return codecQueues.get(Math.floorMod(key, CODEC_QUEUES));
   }
 
   Codecs<?, ?, ?, ?> codecs(long group) {

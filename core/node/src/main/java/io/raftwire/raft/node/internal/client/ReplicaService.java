@@ -50,6 +50,7 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
 
   // The message of a codec's exception may quote the whole request.
   private static final int MAX_MESSAGE_CHARS = 1000;
+  private static final int MAX_DECODED_WATCH_BYTES = 256;
   private static final GroupResponse NO_RESULT = GroupResponse.ok(null);
 
   /** Returns whether a replica would serve a request now. */
@@ -108,7 +109,7 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
       case CLOSE -> respond(close(Objects.requireNonNull(request.session()).id()));
       case WATCH ->
           codecs
-              .call(() -> decodeQuery(replica.spec.codecs(), request))
+              .call(() -> watchedQuery(request))
               .flatMapMany(this::watch)
               .onErrorResume(e -> Mono.just(failure(e)));
     };
@@ -228,6 +229,13 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
                   + request.consistency()
                   + " (expected: linearizable, lease or stale)");
     };
+  }
+
+  // The port charges a watch for its body. Large queries that stayed decoded could fill the heap.
+  private Function<S, GroupResponse> watchedQuery(GroupRequest request) {
+    return request.body().size() <= MAX_DECODED_WATCH_BYTES
+        ? decodeQuery(replica.spec.codecs(), request)
+        : machine -> decodeQuery(replica.spec.codecs(), request).apply(machine);
   }
 
   private <Q, V extends @Nullable Object> Function<S, GroupResponse> decodeQuery(

@@ -3,8 +3,10 @@
 package io.raftwire.raft.node.internal.concurrent;
 
 import io.raftwire.internal.Wakeups;
-import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
@@ -17,7 +19,8 @@ import reactor.core.publisher.Mono;
 /**
  * Runs the application's codecs and authorizer on requests, off the event loops. One task of the
  * pool serves many requests. A request that is cancelled leaves the queue, so the queue holds only
- * what a port has charged to its budget. Thread-safe.
+ * what a port has charged to its budget. The requests' owners take turns, so that the backlog of
+ * one does not delay the others. Thread-safe.
  */
 public final class CodecQueue {
 
@@ -25,8 +28,8 @@ public final class CodecQueue {
 
   private final LongSupplier clock;
   private final SerialExecutor executor;
-  // Guarded by this.
-  private final Set<Runnable> waiting = new LinkedHashSet<>();
+  // Guarded by this. The owners are in the order of their turns, and each has a task.
+  private final Map<Object, Set<Runnable>> waiting = new LinkedHashMap<>();
 
   /** Creates a queue, given a clock in nanoseconds and the handler of a subscriber's exception. */
   public CodecQueue(Executor pool, LongSupplier clock, Consumer<Throwable> onError) {
@@ -36,28 +39,40 @@ public final class CodecQueue {
 
   /** Returns the result of some work, like {@link Blocking#call}. */
   public <T> Mono<T> call(Callable<T> work) {
+    return call(this, work);
+  }
+
+  /** Like {@link #call(Callable)}, but in order only with the other work of the same owner. */
+  public <T> Mono<T> call(Object owner, Callable<T> work) {
     return Mono.create(
         sink -> {
           Runnable task = () -> Blocking.run(work, sink);
           synchronized (this) {
-            waiting.add(task);
+            waiting.computeIfAbsent(owner, any -> new LinkedHashSet<>()).add(task);
           }
-          sink.onCancel(() -> remove(task));
+          sink.onCancel(() -> remove(owner, task));
           executor.wake();
         });
   }
 
-  private synchronized void remove(Runnable task) {
-    waiting.remove(task);
+  private synchronized void remove(Object owner, Runnable task) {
+    Set<Runnable> tasks = waiting.get(owner);
+    if (tasks != null && tasks.remove(task) && tasks.isEmpty()) {
+      waiting.remove(owner);
+    }
   }
 
   private synchronized @Nullable Runnable poll() {
-    Iterator<Runnable> tasks = waiting.iterator();
-    if (!tasks.hasNext()) {
+    if (waiting.isEmpty()) {
       return null;
     }
-    Runnable first = tasks.next();
-    tasks.remove();
+    Object owner = waiting.keySet().iterator().next();
+    Set<Runnable> tasks = Objects.requireNonNull(waiting.remove(owner));
+    Runnable first = tasks.iterator().next();
+    tasks.remove(first);
+    if (!tasks.isEmpty()) {
+      waiting.put(owner, tasks);
+    }
     return first;
   }
 
