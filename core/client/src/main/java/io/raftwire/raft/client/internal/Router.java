@@ -325,7 +325,7 @@ public final class Router implements GroupService {
       }
       boolean more;
       synchronized (this) {
-        if (attempt != from || from.abandoned) {
+        if (done || attempt != from || from.abandoned) {
           return;
         }
         from.emitting = true;
@@ -344,7 +344,8 @@ public final class Router implements GroupService {
       Status status = response.status();
       GroupResponse outcome = null;
       synchronized (this) {
-        if (attempt != from) {
+        // A timeout keeps the attempt until its own response is emitted. No second one may follow.
+        if (done || attempt != from) {
           return;
         }
         attempt = null;

@@ -104,6 +104,25 @@ class RouterTest implements Router.Destinations {
     assertThat(String.join("", attempts)).isEqualTo(tried);
   }
 
+  @ParameterizedTest
+  @CsvSource({"COMMAND", "LOCATE", "WATCH"})
+  void aResponseThatRacesWithTheTimeoutIsDropped(Kind kind) {
+    TestPublisher<GroupResponse> late = TestPublisher.create();
+    processes.put("a", late.flux());
+    router
+        .exchange(GroupRequest.of(kind, 0, ByteString.EMPTY))
+        .subscribe(
+            response -> {
+              responses.add(response);
+              if (!response.isOk()) {
+                late.next(OK);
+              }
+            });
+    advance(11);
+
+    assertThat(responses).extracting(GroupResponse::status).containsExactly(Status.TIMEOUT);
+  }
+
   @Test
   void noRequestWaitsForAProcessThatHasNeverResponded() {
     silent.add("a");
