@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
@@ -183,6 +184,24 @@ class NodeMembershipTest extends ClusterFixture {
 
     get(change(node(1).membership().remove(id(3))));
     assertThat(add(2, 1)).isEqualTo(1);
+  }
+
+  @Test
+  @Tag("long")
+  void aVoterThatOnlyCampaignsDoesNotCountTowardsTheQuorumOfAChange() {
+    cluster.start(3);
+    cluster.transport(3).partitionFrom(id(1));
+    cluster.transport(3).partitionFrom(id(2));
+    get(node(3).statuses().any(status -> status.leader().isEmpty()));
+    add(1, 1);
+
+    // Member 3 sends a pre-vote during most of these attempts.
+    for (int attempt = 0; attempt < 5; attempt++) {
+      assertFails(node(1).membership().remove(id(2)), REJECTED);
+    }
+
+    get(change(node(1).membership().remove(id(3))));
+    assertThat(add(2, 1)).isEqualTo(2);
   }
 
   @Test

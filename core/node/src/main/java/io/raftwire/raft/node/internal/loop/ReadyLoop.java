@@ -429,7 +429,7 @@ final class ReadyLoop {
     long now = node.now();
     // A forwarded message does not show that its sender can reach this member.
     if (!ReplicaEndpoint.mayBeForwarded(message)) {
-      peers.contact(message.getFrom(), now);
+      peers.received(message, now);
     }
     contact.received(message, extension, now);
     if (type == MessageType.MsgVoteResp) {

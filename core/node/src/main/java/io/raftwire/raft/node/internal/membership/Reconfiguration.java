@@ -609,7 +609,7 @@ public final class Reconfiguration {
               .filter(Member::voter)
               .min(
                   Comparator.comparing((Member member) -> member.id().equals(node.id()))
-                      .thenComparing(member -> isActive(member.id())));
+                      .thenComparing(member -> follows(member.id())));
       if (voter.isEmpty()) {
         // Learners are removed in the caller's order, which has the caller itself last.
         return remove.isEmpty()
@@ -719,8 +719,13 @@ public final class Reconfiguration {
       return peers.isActiveSince(id, since);
     }
 
+    // A voter that receives nothing still sends pre-votes, but acknowledges no entry.
+    private boolean follows(MemberId id) {
+      return isActive(id) && !peers.isCampaigning(id);
+    }
+
     private boolean hasQuorum(List<MemberId> voters, List<MemberId> assumedActive) {
-      return voters.stream().filter(id -> isActive(id) || assumedActive.contains(id)).count()
+      return voters.stream().filter(id -> follows(id) || assumedActive.contains(id)).count()
           > voters.size() / 2;
     }
 
@@ -728,7 +733,7 @@ public final class Reconfiguration {
     private ControlResponse.Builder noQuorum(List<MemberId> voters) {
       String problem =
           "the change would lose the quorum: of the voters %s, only %s are active"
-              .formatted(voters, voters.stream().filter(this::isActive).toList());
+              .formatted(voters, voters.stream().filter(this::follows).toList());
       require(node.now() - since < node.electionNanos(), "%s", problem);
       return waiting(problem);
     }

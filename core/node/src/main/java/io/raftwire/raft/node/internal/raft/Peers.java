@@ -13,6 +13,7 @@ import io.raftwire.raft.node.internal.runtime.PeerMessages;
 import io.raftwire.raft.node.internal.transport.HostTransport;
 import io.raftwire.raft.node.internal.transport.ReplicaEndpoint;
 import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.MessageType;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,6 +46,7 @@ public final class Peers implements Roster {
   // The URLs that members have named themselves. They win until the log changes that member's.
   private final Map<MemberId, PeerUrls> found = new TreeMap<>();
   private final Map<MemberId, Long> lastContact = new TreeMap<>();
+  private final Set<MemberId> campaigning = new TreeSet<>();
   private Members members = Members.NONE;
   private List<MemberId> voters = List.of();
   private List<MemberId> allVoters = List.of();
@@ -192,6 +194,7 @@ public final class Peers implements Roster {
         transport.release(self, id, urls);
       }
       lastContact.remove(id);
+      campaigning.remove(id);
     }
   }
 
@@ -239,6 +242,23 @@ public final class Peers implements Roster {
     if (added.containsKey(id)) {
       lastContact.put(id, now);
     }
+  }
+
+  /** Notes a member's message. */
+  public void received(Message message, long now) {
+    MemberId id = MemberId.of(message.getFrom());
+    contact(id.value(), now);
+    MessageType type = message.getType();
+    if ((type == MessageType.MsgPreVote || type == MessageType.MsgVote) && added.containsKey(id)) {
+      campaigning.add(id);
+    } else {
+      campaigning.remove(id);
+    }
+  }
+
+  @Override
+  public boolean isCampaigning(MemberId id) {
+    return campaigning.contains(id);
   }
 
   /** Returns the nanoseconds since a member's last message, or null if it has sent none. */

@@ -23,4 +23,7 @@ public interface Roster {
 
   /** Returns whether a member is active, and has also sent a message since a time. */
   boolean isActiveSince(MemberId id, long since);
+
+  /** Returns whether a member's last message has asked for a vote or a pre-vote. */
+  boolean isCampaigning(MemberId id);
 }

@@ -450,6 +450,11 @@ class ReconfigurationTest {
     }
 
     @Override
+    public boolean isCampaigning(MemberId id) {
+      return false;
+    }
+
+    @Override
     public void postponePriorities() {}
 
     @Override
