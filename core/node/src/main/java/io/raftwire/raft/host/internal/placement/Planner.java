@@ -141,6 +141,7 @@ public final class Planner {
     final long[] largest = new long[CONCURRENT_SNAPSHOTS];
     boolean givesReplica;
     boolean hasStalledReplica;
+    boolean isIsolated;
 
     Host(HostFacts facts, Zone zone) {
       this.facts = facts;
@@ -188,6 +189,9 @@ public final class Planner {
         if (other.facts.stays() && !facts.isLinkedTo(other.facts)) {
           return Refusal.CUT_OFF;
         }
+      }
+      if (isIsolated) {
+        return Refusal.CUT_OFF;
       }
       return hasStalledReplica && urgency == Urgency.ORDINARY ? Refusal.STALLED : null;
     }
@@ -261,6 +265,11 @@ public final class Planner {
     Planner planner = new Planner(facts);
     Collection<Host> all = planner.hosts.values();
     all.forEach(host -> host.replicas = replicasOn.applyAsInt(host.facts.id()));
+    // An isolated first host would exclude the healthy ones, and draw a majority to its side.
+    List<HostFacts> up = facts.stream().filter(HostFacts::isUp).toList();
+    for (Host host : all) {
+      host.isIsolated = 2 * up.stream().filter(host.facts::isLinkedTo).count() < up.size();
+    }
     Group group = new Group(GroupRecord.getDefaultInstance(), ReplicaSize.EMPTY);
     // A few hosts with a newer version must not draw all new groups during a rolling update.
     group.version = 0;

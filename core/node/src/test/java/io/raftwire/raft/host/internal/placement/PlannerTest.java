@@ -227,6 +227,12 @@ class PlannerTest {
         .isEqualTo(ids(expected).toList());
   }
 
+  @Test
+  void aNewGroupDoesNotBeginWithAHostThatMostOthersCannotReach() {
+    assertThat(Planner.place(3, hosts("1a 2a 3b^ 4b^ 5c^ 6c^"), id -> (int) id.value()).hosts())
+        .isEqualTo(ids("235").toList());
+  }
+
   // The caller has chosen hosts that this host's catalog does not list.
   @Test
   void noHostIsChosenFromNone() {
