@@ -230,6 +230,7 @@ class AdminNodeTest {
           .hasMessageContaining("cluster id");
       assertThatThrownBy(admin.backup(file, Set.of(), bytes -> {})::block)
           .hasMessageContaining("cluster id");
+      assertThatThrownBy(admin.group(0)::block).hasMessageContaining("cluster id");
       assertThat(second.status().members().all()).hasSize(1);
     }
   }

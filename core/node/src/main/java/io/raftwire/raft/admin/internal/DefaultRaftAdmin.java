@@ -114,7 +114,23 @@ public final class DefaultRaftAdmin implements RaftAdmin {
     AdminRequest request = AdminRequest.newBuilder().setGroup(group).setLocal(true).build();
     return calls
         .ask(url, request)
+        .delayUntil(found -> requireOwnCluster())
         .map(found -> new DefaultRaftAdmin(calls, url, host, target(request, found), local));
+  }
+
+  // A group's instance would otherwise be bound to whichever cluster is at the URL now.
+  private Mono<?> requireOwnCluster() {
+    AdminRequest bound = target.get();
+    if (local != null || bound.getClusterId() == 0) {
+      return Mono.empty();
+    }
+    return calls
+        .ask(url, bound.toBuilder().setLocal(true).build())
+        .map(response -> ClusterId.of(response.getGroups(0).getClusterId()))
+        .doOnNext(
+            found ->
+                Arguments.check(
+                    found.equals(cluster()), "cluster id at " + url, found, cluster().toString()));
   }
 
   @Override
