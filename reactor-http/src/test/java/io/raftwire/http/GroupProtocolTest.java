@@ -487,6 +487,22 @@ class GroupProtocolTest {
   }
 
   @Test
+  void aClientMayAlwaysHaveOneRequestWaiting() throws IOException {
+    Sinks.Many<GroupResponse> responses = Sinks.many().replay().all();
+    service = any -> responses.asFlux().skip(seen.size() - 1L).take(1);
+    String head = "POST /groups/7/commands HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\n";
+    byte[] command = (head + JSON + "\r\n1").getBytes(UTF_8);
+    try (RawClient client = RawClient.connect(url.port())) {
+      client.write(command).write(command);
+      for (int i = 0; i < 100; i++) {
+        client.write(command);
+        responses.tryEmitNext(ok("v"));
+        assertThat(client.response().status()).isEqualTo(200);
+      }
+    }
+  }
+
+  @Test
   void aFrameIsChargedOnlyAsItArrives() throws IOException {
     bind(RaftHttpClientPort.builder(ANY_PORT).memoryBytes(MAX_BODY).timeout(Duration.ofHours(1)));
     try (RawClient client = RawClient.connect(url.port())) {

@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -96,6 +97,8 @@ public final class AcceptedConnection {
   private boolean exempt;
   private long chunks;
   private long chunkBytes;
+  // The size of each request that waits for an earlier response, and their sum.
+  private final ArrayDeque<Long> pipelined = new ArrayDeque<>(0);
   private long pipelinedBytes;
   private long unwrittenBytes;
   // A part of a response was dropped. Later parts would make the response appear complete.
@@ -400,18 +403,21 @@ public final class AcceptedConnection {
 
     private boolean checkPipelined(Object message) {
       if (pendingResponses <= 1) {
-        pipelinedBytes = 0;
         return true;
       }
+      long bytes = 0;
       if (message instanceof HttpRequest request) {
-        pipelinedBytes += request.uri().length() + heapBytes(request.headers());
+        pipelined.add(0L);
+        bytes += request.uri().length() + heapBytes(request.headers());
       }
       if (message instanceof HttpContent content) {
-        pipelinedBytes += OBJECT_BYTES + content.content().readableBytes();
+        bytes += OBJECT_BYTES + content.content().readableBytes();
       }
       if (message instanceof LastHttpContent last) {
-        pipelinedBytes += heapBytes(last.trailingHeaders());
+        bytes += heapBytes(last.trailingHeaders());
       }
+      pipelined.add(pipelined.removeLast() + bytes);
+      pipelinedBytes += bytes;
       if (pipelinedBytes > maxPipelinedBytes || !fits(0)) {
         abandoned = true;
         inBody = false;
@@ -504,6 +510,7 @@ public final class AcceptedConnection {
                 lastActivityNanos = now();
                 if (last) {
                   pendingResponses--;
+                  pipelinedBytes -= pipelined.isEmpty() ? 0 : pipelined.remove();
                   exempt = false;
                   // Further input is discarded, so the connection cannot be reused.
                   closeIf(abandoned);
