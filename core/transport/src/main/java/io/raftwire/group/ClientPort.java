@@ -44,8 +44,8 @@ public interface ClientPort {
 
     /**
      * Returns whether a request is allowed. A watch is checked when it starts. The method is called
-     * concurrently on the apply threads, and must not block. An exception is logged, and denies the
-     * request.
+     * on the apply threads, concurrently for different principals, and must not block. An exception
+     * is logged, and denies the request.
      *
      * @param principal the name that the port has authenticated; empty for an anonymous client
      * @param group the group's id, which may not exist; 0 in a single node's cluster

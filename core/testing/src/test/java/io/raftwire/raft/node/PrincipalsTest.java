@@ -5,7 +5,6 @@ package io.raftwire.raft.node;
 import static io.raftwire.raft.node.ClusterFixture.assertFails;
 import static io.raftwire.raft.node.ClusterFixture.await;
 import static io.raftwire.raft.node.ClusterFixture.get;
-import static io.raftwire.raft.node.ClusterFixture.id;
 import static io.raftwire.raft.node.RaftGroupTest.CODECS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,16 +24,17 @@ import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.RequestIdReusedException;
 import io.raftwire.raft.node.spi.NodeRecorder;
+import io.raftwire.raftpb.MessageType;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -187,9 +187,12 @@ class PrincipalsTest extends HostFixture {
   @Test
   @Tag("long")
   void aSecondCopyAfterASnapshotAndTheEndOfItsSessionIsNotSentAnew() {
-    AtomicBoolean deaf = new AtomicBoolean();
+    Set<MessageType> lost = ConcurrentHashMap.newKeySet();
     Predicate<GroupMessage> arrives =
-        one -> !deaf.get() || one.group() != 0 || one.message().getTo() != 3;
+        one ->
+            one.group() != 0
+                || one.message().getTo() != 3
+                || !lost.contains(one.message().getType());
     frames =
         inbound ->
             inbound.map(
@@ -208,10 +211,11 @@ class PrincipalsTest extends HostFixture {
     get(group.propose(0L));
     sum(3, 0).beforeRestore = gate::await;
 
-    deaf.set(true);
+    lost.addAll(List.of(MessageType.MsgApp, MessageType.MsgSnap));
     CompletableFuture<?> outcome = group.propose(5L).materialize().toFuture();
     await(() -> sum(1, 0).value == 5);
-    get(node(1, 0).membership().transferLeadership(id(2)).retry(10));
+    lost.addAll(List.of(MessageType.values()));
+    moveLeaders(2);
     long applied = node(2, 0).status().commitIndex();
     await(
         () -> {
@@ -220,8 +224,8 @@ class PrincipalsTest extends HostFixture {
         });
     get(node(2, 0).snapshot());
     long covered = node(2, 0).status().commitIndex();
-    deaf.set(false);
-    await(() -> node(3, 0).status().commitIndex() > covered);
+    lost.clear();
+    await(() -> node(3, 0).status().commitIndex() >= covered);
     add(2, 0, 0);
     await(() -> node(3, 0).status().commitIndex() >= node(2, 0).status().commitIndex());
     gate.countDown();

@@ -10,9 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Keeps one received snapshot from filling a volume, which the write-ahead log needs too. A tenth
- * of the volume stays free, but no more than 256 MiB. A volume that reports no size is not checked.
- * Not thread-safe; methods block on the disk.
+ * Keeps one received snapshot or copy from filling a volume, which the write-ahead log needs too. A
+ * tenth of the volume stays free, but no more than 256 MiB. A volume that reports no size is not
+ * checked. Not thread-safe; methods block on the disk.
  */
 public final class FreeSpace {
 
@@ -25,7 +25,7 @@ public final class FreeSpace {
   private long takenBytes;
   private long allowanceBytes;
 
-  /** Creates the check for one snapshot, on the volume of an existing directory. */
+  /** Creates the check for one snapshot or copy, on the volume of an existing directory. */
   public FreeSpace(Path directory) {
     this.directory = directory;
   }

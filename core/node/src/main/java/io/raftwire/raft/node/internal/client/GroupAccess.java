@@ -25,6 +25,7 @@ import io.raftwire.raft.node.spi.Environment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +89,7 @@ public final class GroupAccess {
   private final Router router;
   private final ClientSession session;
   private final List<CodecQueue> codecQueues;
+  private final List<CodecQueue> authorizerQueues;
   private final Semaphore refreshes = new Semaphore(MAX_REFRESHES);
 
   public GroupAccess(Host host, Directory directory) {
@@ -105,18 +107,19 @@ public final class GroupAccess {
             request -> ifValid(request, this::route),
             timers,
             config.requestTimeout());
-    codecQueues =
-        Stream.generate(
-                () ->
-                    new CodecQueue(
-                        host.applyPool, environment::nanoTime, environment::subscriberFailed))
-            .limit(CODEC_QUEUES)
-            .toList();
+    Supplier<CodecQueue> newQueue =
+        () -> new CodecQueue(host.applyPool, environment::nanoTime, environment::subscriberFailed);
+    codecQueues = Stream.generate(newQueue).limit(CODEC_QUEUES).toList();
+    authorizerQueues = Stream.generate(newQueue).limit(CODEC_QUEUES).toList();
   }
 
-  /** Returns the queue for a group's id, or for the hash code of a principal. */
-  CodecQueue codecQueue(long key) {
-    return codecQueues.get(Math.floorMod(key, CODEC_QUEUES));
+  private CodecQueue codecQueue(long group) {
+    return codecQueues.get(Math.floorMod(group, CODEC_QUEUES));
+  }
+
+  // A client without any rights could otherwise fill the queues of all groups.
+  CodecQueue authorizerQueue(String principal) {
+    return authorizerQueues.get(Math.floorMod(principal.hashCode(), CODEC_QUEUES));
   }
 
   Codecs<?, ?, ?, ?> codecs(long group) {

@@ -75,9 +75,8 @@ public final class PrincipalService implements GroupService {
     if (authorizer == null || (kind != Kind.COMMAND && kind != Kind.QUERY && kind != Kind.WATCH)) {
       return access.serveClient(scoped(request));
     }
-    // If its group chose the queue, a client without any rights could fill all of them.
     return access
-        .codecQueue(principal.hashCode())
+        .authorizerQueue(principal)
         .call(principal, () -> allows(authorizer, request))
         .flatMapMany(allowed -> allowed ? access.serveClient(scoped(request)) : denied(request))
         .onErrorResume(e -> Flux.just(ReplicaService.failure(e)));

@@ -109,7 +109,7 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
       case CLOSE -> respond(close(Objects.requireNonNull(request.session()).id()));
       case WATCH ->
           codecs
-              .call(() -> watchedQuery(request))
+              .call(request.group(), () -> watchedQuery(request))
               .flatMapMany(this::watch)
               .onErrorResume(e -> Mono.just(failure(e)));
     };
@@ -155,7 +155,9 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
     ByteString id = ByteString.copyFromUtf8(request.requestId());
     // A committed command that cannot be decoded would stop every replica.
     return codecs
-        .call(() -> decode(request, () -> commands.applicationVersion(decode(commands, request))))
+        .call(
+            request.group(),
+            () -> decode(request, () -> commands.applicationVersion(decode(commands, request))))
         .flatMap(
             version -> {
               Session number = request.session();

@@ -19,8 +19,8 @@ import reactor.core.publisher.Mono;
 /**
  * Runs the application's codecs and authorizer on requests, off the event loops. One task of the
  * pool serves many requests. A request that is cancelled leaves the queue, so the queue holds only
- * what a port has charged to its budget. The requests' owners take turns, so that the backlog of
- * one does not delay the others. Thread-safe.
+ * what a port has charged to its budget. The requests' owners take turns, so a request waits for
+ * only one of each other owner's. Thread-safe.
  */
 public final class CodecQueue {
 
@@ -37,12 +37,7 @@ public final class CodecQueue {
     this.executor = new SerialExecutor(pool, () -> Wakeups.batch(this::runSlice), onError);
   }
 
-  /** Returns the result of some work, like {@link Blocking#call}. */
-  public <T> Mono<T> call(Callable<T> work) {
-    return call(this, work);
-  }
-
-  /** Like {@link #call(Callable)}, but in order only with the other work of the same owner. */
+  /** Returns the result of some work, like {@link Blocking#call}. An owner's work runs in order. */
   public <T> Mono<T> call(Object owner, Callable<T> work) {
     return Mono.create(
         sink -> {
