@@ -82,7 +82,7 @@ public final class FreeSpace {
     long reserve = now.reserveBytes();
     if (bytes > free - reserve) {
       throw new IOException(
-          "not enough free space: %s more bytes are needed after the %s written, and %s are free, of which %s are reserved"
+          "not enough free space for the snapshot or copy: it needs %s bytes after the %s received, and %s are free, of which %s are reserved"
               .formatted(bytes, takenBytes, free, reserve));
     }
     allowanceBytes = Math.min(free - reserve - bytes, reserve / MEASUREMENTS_PER_RESERVE);
