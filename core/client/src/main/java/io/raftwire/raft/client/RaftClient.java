@@ -128,13 +128,14 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
   }
 
   private Flux<GroupResponse> exchangeAll(Flux<GroupRequest> requests, Scheduler results) {
+    // Without hide, a concurrent request could emit a response twice (reactor-core, issue 4406).
     return session
         .exchangeAll(requests, results)
         .concatMap(
             one ->
                 isRefusal(one)
                     ? Mono.just(one).publishOn(timers).publishOn(results)
-                    : Mono.just(one),
+                    : Mono.just(one).hide(),
             0);
   }
 

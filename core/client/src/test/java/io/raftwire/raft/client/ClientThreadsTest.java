@@ -10,10 +10,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 /** The threads on which a client signals its own failures. */
 class ClientThreadsTest {
@@ -45,6 +50,34 @@ class ClientThreadsTest {
 
       assertThat(second.handle((none, error) -> error).get(1, TimeUnit.MINUTES))
           .isInstanceOf(RequestException.class);
+    }
+  }
+
+  // The producer, the connector and the subscriber have a thread each.
+  @Test
+  @Tag("long")
+  void aStreamHasEachResultOnceWhileOtherThreadsRequestMore() {
+    Scheduler threads = Schedulers.newParallel("stream", 4);
+    GroupResponse located = new GroupResponse(GroupResponse.Status.OK, false, null, 1, 0, null);
+    List<Long> commands = LongStream.range(0, 2000).boxed().toList();
+    try (RaftClient<Long, Long, Long, Long> client =
+        RaftClient.builder(new Codecs<>(Codec.LONG, Codec.LONG, Codec.LONG, Codec.LONG))
+            .urls("http://a:1")
+            .connector(
+                (url, request) ->
+                    request.kind() == GroupRequest.Kind.COMMAND
+                        ? Flux.just(GroupResponse.ok(request.body())).subscribeOn(threads)
+                        : Flux.just(located))
+            .requestTimeout(PATIENCE)
+            .build()) {
+      for (int stream = 0; stream < Integer.getInteger("streams", 50); stream++) {
+        Flux<Long> results =
+            client.group(0).proposeAll(Flux.fromIterable(commands).subscribeOn(threads));
+
+        assertThat(results.publishOn(threads, 2).collectList().block(PATIENCE)).isEqualTo(commands);
+      }
+    } finally {
+      threads.dispose();
     }
   }
 

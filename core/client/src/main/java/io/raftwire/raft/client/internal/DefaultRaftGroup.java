@@ -118,6 +118,8 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
   @Override
   public Flux<V> watch(Q query) {
     return exchange(Kind.WATCH, codecs.queries(), Objects.requireNonNull(query, "query"), "", "")
+        // A value that races with the failure would otherwise replace it.
+        .takeUntil(response -> !response.isOk())
         // A slow subscriber would otherwise get the value that was current at its last request.
         .onBackpressureLatest()
         .publishOn(results, 1)

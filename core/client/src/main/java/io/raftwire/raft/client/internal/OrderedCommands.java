@@ -153,7 +153,11 @@ final class OrderedCommands {
     Item item = new Item(commands.apply(request), request.body().size());
     boolean full = heldBytes.addAndGet(item.bytes) > MAX_BYTES;
     serially(() -> unsent.add(item));
-    return full ? item.outcome.asMono().publishOn(results).thenReturn(item) : Mono.just(item);
+    // Without hide, concatMap could emit an item twice and lose the next (reactor-core, issue
+    // 4406).
+    return full
+        ? item.outcome.asMono().publishOn(results).thenReturn(item)
+        : Mono.just(item).hide();
   }
 
   private void serially(Runnable event) {

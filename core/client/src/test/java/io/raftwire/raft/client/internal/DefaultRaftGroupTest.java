@@ -66,6 +66,17 @@ class DefaultRaftGroupTest {
     return new GroupResponse(Status.OK, false, Codec.LONG.encode(value), index, 0, null);
   }
 
+  @Test
+  void aValueThatRacesWithAWatchsFailureDoesNotReplaceIt() throws Exception {
+    GroupResponse stopped = GroupResponse.failure(Status.NOT_RUNNING, false, "stopped");
+
+    StepVerifier.create(group(stopped, ok(5, 1)).watch(1L), 0)
+        .expectSubscription()
+        .then(() -> {})
+        .thenRequest(1)
+        .verifyError(RequestException.class);
+  }
+
   @ParameterizedTest
   @CsvSource({"0, false", "1, true", "256, true", "257, false"})
   void aRequestIdHasOneTo256Bytes(int bytes, boolean valid) throws Exception {

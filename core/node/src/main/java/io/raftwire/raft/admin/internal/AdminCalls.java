@@ -142,7 +142,7 @@ public record AdminCalls(
                   .doOnRequest(count -> Objects.requireNonNull(demand.get()).tryEmitEmpty());
             })
         .<ByteString>dematerialize()
-        .concatMap(element -> Mono.fromCallable(() -> parse(url, element)), 0);
+        .concatMap(element -> Mono.fromCallable(() -> parse(url, element)).hide(), 0);
   }
 
   private static AdminResponse parse(PeerUrl url, ByteString element)
