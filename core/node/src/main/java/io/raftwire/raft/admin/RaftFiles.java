@@ -186,9 +186,9 @@ public final class RaftFiles {
    *
    * <p>The backup waits in the file {@code raft.backup} until then. <b>If the backup is larger than
    * a quarter of the free space, that file is a symbolic link to it,</b> and the backup must stay
-   * at its path, readable for the member, until the member is ready. The member waits while another
-   * initial member belongs to a cluster. Unlike a {@linkplain #forceNewCluster force}, a restore
-   * stops no former member.
+   * at its path, readable for the member, until the member is ready. An initial member waits while
+   * another one belongs to a cluster, and any member while a cluster calls its URL. Unlike a
+   * {@linkplain #forceNewCluster force}, a restore stops no former member.
    *
    * @throws IOException also if the directory belongs to a cluster already. After a failure, no
    *     part of the backup remains.
@@ -261,7 +261,8 @@ public final class RaftFiles {
    * @param ended the cluster to which the directory belongs, see {@link Inspection#membership}. A
    *     repeated call therefore fails.
    * @return the id of the new cluster
-   * @throws IOException also if the directory is damaged, or belongs to another cluster
+   * @throws IOException also if the directory is damaged, belongs to another cluster, or has
+   *     learned of another force
    */
   public static ClusterId forceNewCluster(Path directory, ClusterId ended) throws IOException {
     return forceNewCluster(directory, ended, new SecureRandom());
@@ -305,8 +306,15 @@ public final class RaftFiles {
       DataDirectory data = DataDirectory.open(directory, () -> {}, SEGMENT_BYTES, 0);
       try {
         GroupLog log = data.log().group(replica.group());
+        long successor =
+            LocalIdentity.stored(Objects.requireNonNull(log.identity())).getSuccessor();
         if (isCopy) {
           Recovery.markCopy(log, next);
+        } else if (successor != 0) {
+          // Neither of the two forced clusters would end the other one.
+          throw new IOException(
+              "a force has ended cluster %s already, which continues as cluster %s (expected: that this member joins it with an empty directory; to read the old data, force a copy with --copy)"
+                  .formatted(ended, ClusterId.of(successor)));
         } else {
           Recovery.markForced(log, next, Fence.of(ended, replica.members(), List.of()));
         }

@@ -227,6 +227,8 @@ class NodeIdentityTest {
     await(() -> endedPeers("x").isEmpty());
     stop("x");
     assertFails(create("b", "b").start()).hasMessageContaining("a force has ended");
+    assertThatThrownBy(() -> RaftFiles.forceNewCluster(root.resolve("b"), ended))
+        .hasMessageContaining("a force has ended");
 
     // Both remedies of the error work.
     ClusterFixture.forceCopy(root.resolve("b"), root.resolve("y"));

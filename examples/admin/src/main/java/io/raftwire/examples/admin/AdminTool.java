@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.TextFormat;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
+import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportFactory;
 import io.raftwire.raft.admin.GroupStatus;
@@ -419,7 +420,7 @@ public final class AdminTool {
       throws IOException {
     Inspection found = RaftFiles.inspect(directory);
     if (found.membership().isPresent() && !copy) {
-      refuseBesideMajority(found.membership().orElseThrow(), security.transport());
+      refuseBesideMajority(found.membership().orElseThrow(), security);
     }
     List<Long> empty =
         found.groups().stream()
@@ -458,14 +459,24 @@ public final class AdminTool {
   }
 
   /** Asks the members at their stored URLs. Those that do not respond cannot prevent a force. */
-  private static void refuseBesideMajority(
-      Inspection.StoredReplica replica, TransportFactory transport) throws IOException {
+  private void refuseBesideMajority(Inspection.StoredReplica replica, TlsOptions security)
+      throws IOException {
+    // Running members would refuse each request, and so count as lost.
+    if (security.tls() == null
+        && replica.members().all().values().stream()
+            .anyMatch(member -> member.urls().urls().stream().allMatch(PeerUrl::secure))) {
+      throw new IOException(
+          "the members of cluster %s use TLS (expected: --cacert, and --cert and --key for mutual TLS, to check that they are lost)"
+              .formatted(replica.cluster()));
+    }
+    TransportFactory transport = security.transport();
     Optional<GroupStatus> led =
         Flux.fromIterable(replica.members().all().values())
             .flatMap(
                 member ->
                     RaftAdmin.connect(transport, member.urls(), PROBE_TIMEOUT)
                         .flatMap(RaftAdmin::members)
+                        .doOnError(e -> terminal.err.println("counted as lost: " + e.getMessage()))
                         .onErrorComplete())
             .filter(one -> one.cluster().equals(replica.cluster()) && one.leader().isPresent())
             .next()

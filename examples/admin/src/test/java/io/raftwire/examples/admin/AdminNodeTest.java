@@ -172,7 +172,12 @@ class AdminNodeTest {
       lab.ok("backup", "@2", file);
       lab.ok("restore", file, lab.directory(3));
       Mono.when(first.kill(), second.kill()).block(Lab.PATIENCE);
-      lab.ok("force-new-cluster", lab.directory(2), "--cluster", cluster.asText(), "-y");
+      String ended = "--cluster=" + cluster.asText();
+      if (tls) {
+        assertThat(lab.fails(1, "force-new-cluster", lab.directory(2), ended, "-y"))
+            .contains("use TLS");
+      }
+      lab.ok("force-new-cluster", lab.directory(2), ended, "-y", Lab.TLS);
       for (int n : List.of(2, 3)) {
         RaftNode<Long, Long, Lab.Sum> node = lab.startGenerated(n, n);
         Lab.await(() -> node.status().ready());

@@ -57,6 +57,9 @@ final class Lab implements AutoCloseable {
 
   static final Duration PATIENCE = Duration.ofSeconds(60);
 
+  /** Stands for the TLS options in a command, if the lab has any. */
+  static final String TLS = "@";
+
   // A port is chosen before it is bound, so labs that run at once could otherwise choose the same.
   private static final Set<Integer> CHOSEN_PORTS = ConcurrentHashMap.newKeySet();
 
@@ -272,7 +275,9 @@ final class Lab implements AutoCloseable {
   Result run(String input, Object... words) {
     List<String> args = new ArrayList<>();
     for (Object word : words) {
-      if (word instanceof String text && text.startsWith("@")) {
+      if (word.equals(TLS)) {
+        args.addAll(credentials);
+      } else if (word instanceof String text && text.startsWith("@")) {
         args.add("--url=" + url(Integer.parseInt(text.substring(1))));
         args.addAll(credentials);
       } else {
