@@ -168,6 +168,26 @@ class BackupTest extends ClusterFixture {
 
   @Test
   @Tag("long")
+  void aRestoreAtTheUrlOfAMemberThatHasJoinedIsNoRehearsal() {
+    RaftNode<Long, Long, Sum> one = started(member(1, 1, 2));
+    started(member(2, 1, 2));
+    get(one.found().then(one.propose(5L)));
+    RaftNode<Long, Long, Sum> lost = started(build(3, "lost", b -> b.join(url(1))));
+    await(() -> lost.status().members().voters().contains(id(3)));
+    Path file = root.resolve("backup");
+    get(lost.kill().then(one.backup(file)));
+    restore(file, root.resolve("restored"));
+
+    // It listens for a third of the request timeout, unless the leader calls.
+    assertWaits(
+        build(
+            3,
+            "restored",
+            b -> b.initialMembers(members(1, 2)).electionTimeout(Duration.ofSeconds(5))));
+  }
+
+  @Test
+  @Tag("long")
   void aSecondMemberJoinsWithTheSameBackupAndWaitsWithAnother() {
     kind = Sum.Kind.DURABLE;
     cluster.start(1);

@@ -222,11 +222,14 @@ public final class Bootstrap {
               List<HelloCall.Reply> members =
                   replies.stream().filter(HelloCall.Reply::isAdmitted).toList();
               if (isRestoring()) {
-                return isRehearsal()
-                    ? foundAlone()
-                    : livingContacts(replies)
-                        .collectList()
-                        .flatMap(living -> restoreOrWait(replies, members, living));
+                // A cluster that calls this URL has a member here, so that is no rehearsal.
+                return livingContacts(isRehearsal() ? List.of() : replies)
+                    .collectList()
+                    .flatMap(
+                        living ->
+                            isRehearsal() && living.isEmpty()
+                                ? foundAlone()
+                                : restoreOrWait(replies, members, living));
               } else if (!members.isEmpty()) {
                 return enter(members);
               } else if (foundings.isEmpty()) {
@@ -301,7 +304,7 @@ public final class Bootstrap {
   private Mono<?> listen() {
     long nanos =
         Math.min(LISTEN * node.electionNanos(), node.settings().requestTimeout().toNanos() / 3);
-    return isRestoring() && !isRehearsal()
+    return isRestoring()
         ? Mono.firstWithSignal(contacted.asMono(), Mono.delay(Duration.ofNanos(nanos), worker))
             .publishOn(worker)
         : Mono.empty();
