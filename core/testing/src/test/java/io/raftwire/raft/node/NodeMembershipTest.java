@@ -198,6 +198,7 @@ class NodeMembershipTest extends ClusterFixture {
     // Member 3 sends a pre-vote during most of these attempts.
     for (int attempt = 0; attempt < 5; attempt++) {
       assertFails(node(1).membership().remove(id(2)), REJECTED);
+      assertFails(node(1).membership().add(id(4), cluster.urls(4)), REJECTED);
     }
 
     get(change(node(1).membership().remove(id(3))));

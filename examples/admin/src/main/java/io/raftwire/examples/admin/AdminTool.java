@@ -476,7 +476,10 @@ public final class AdminTool {
                 member ->
                     RaftAdmin.connect(transport, member.urls(), PROBE_TIMEOUT)
                         .flatMap(RaftAdmin::members)
-                        .doOnError(e -> terminal.err.println("counted as lost: " + e.getMessage()))
+                        .doOnError(
+                            e ->
+                                terminal.err.println(
+                                    Terminal.printable("counted as lost: " + e.getMessage())))
                         .onErrorComplete())
             .filter(one -> one.cluster().equals(replica.cluster()) && one.leader().isPresent())
             .next()

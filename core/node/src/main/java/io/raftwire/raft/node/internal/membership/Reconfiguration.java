@@ -535,7 +535,7 @@ public final class Reconfiguration {
         boolean growsUnhealthy =
             remove.isEmpty()
                 && add.stream().anyMatch(member -> !members.all().containsKey(member.id()))
-                && !members.voters().stream().allMatch(this::isActive);
+                && !members.voters().stream().allMatch(this::follows);
         if (!hasQuorum(voters, growsUnhealthy ? List.of() : entering)) {
           return noQuorum(voters);
         }

@@ -222,14 +222,11 @@ public final class Bootstrap {
               List<HelloCall.Reply> members =
                   replies.stream().filter(HelloCall.Reply::isAdmitted).toList();
               if (isRestoring()) {
-                // A cluster that calls this URL has a member here, so that is no rehearsal.
-                return livingContacts(isRehearsal() ? List.of() : replies)
-                    .collectList()
-                    .flatMap(
-                        living ->
-                            isRehearsal() && living.isEmpty()
-                                ? foundAlone()
-                                : restoreOrWait(replies, members, living));
+                return isRehearsal()
+                    ? rehearseOrWait()
+                    : livingContacts(replies)
+                        .collectList()
+                        .flatMap(living -> restoreOrWait(replies, members, living));
               } else if (!members.isEmpty()) {
                 return enter(members);
               } else if (foundings.isEmpty()) {
@@ -308,6 +305,18 @@ public final class Bootstrap {
         ? Mono.firstWithSignal(contacted.asMono(), Mono.delay(Duration.ofNanos(nanos), worker))
             .publishOn(worker)
         : Mono.empty();
+  }
+
+  // A cluster that calls this URL has a member here, and its clients would reach a second cluster.
+  private Mono<KnownUrls> rehearseOrWait() {
+    String caller = recentContact();
+    if (caller.isEmpty()) {
+      return foundAlone();
+    }
+    awaited =
+        "to found a separate cluster, because a member at %s calls this URL (expected: a spare URL, or an empty directory to join that member)"
+            .formatted(caller);
+    return Mono.empty();
   }
 
   private Mono<KnownUrls> foundAlone() {
