@@ -155,6 +155,23 @@ class AdminNodeTest {
   }
 
   @Test
+  @Tag("long")
+  void aForceWithoutTheTlsOptionsDoesNotCountTheMembersAsLost(@TempDir Path root) throws Exception {
+    try (Lab lab = new Lab(root, true)) {
+      RaftNode<Long, Long, Lab.Sum> node = lab.cluster(0, 1).get(0);
+      String ended = "--cluster=" + lab.admin(1).cluster();
+      node.stop().block(Lab.PATIENCE);
+
+      assertThat(lab.fails(1, "force-new-cluster", lab.directory(1), ended, "-y"))
+          .contains("use TLS", "--cacert");
+
+      Lab.Result forced = lab.run("", "force-new-cluster", lab.directory(1), ended, "-y", Lab.TLS);
+      assertThat(forced.code()).isZero();
+      assertThat(forced.err()).contains("counted as lost", lab.url(1));
+    }
+  }
+
+  @Test
   void growsRestoresAndForcesAClusterWithGeneratedIds(@TempDir Path root) throws Exception {
     try (Lab lab = new Lab(root, false)) {
       RaftNode<Long, Long, Lab.Sum> first = lab.startGenerated(1, 1);
@@ -172,12 +189,7 @@ class AdminNodeTest {
       lab.ok("backup", "@2", file);
       lab.ok("restore", file, lab.directory(3));
       Mono.when(first.kill(), second.kill()).block(Lab.PATIENCE);
-      String ended = "--cluster=" + cluster.asText();
-      if (tls) {
-        assertThat(lab.fails(1, "force-new-cluster", lab.directory(2), ended, "-y"))
-            .contains("use TLS");
-      }
-      lab.ok("force-new-cluster", lab.directory(2), ended, "-y", Lab.TLS);
+      lab.ok("force-new-cluster", lab.directory(2), "--cluster", cluster.asText(), "-y");
       for (int n : List.of(2, 3)) {
         RaftNode<Long, Long, Lab.Sum> node = lab.startGenerated(n, n);
         Lab.await(() -> node.status().ready());

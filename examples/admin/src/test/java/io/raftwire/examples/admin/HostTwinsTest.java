@@ -91,7 +91,6 @@ class HostTwinsTest {
                   1,
                   "force-new-cluster",
                   "-y",
-                  Lab.TLS,
                   "--cluster",
                   lab.admin(1).cluster(),
                   root.resolve("host-3")))
