@@ -80,9 +80,9 @@ final class Endpoint {
     return last != null && last.status() == status;
   }
 
-  /** Returns whether a ping has shown after a given time that the process has no leader. */
-  synchronized boolean isCutOffAfter(long nanos) {
-    return is(Status.NO_LEADER) && updatedAt - nanos >= 0;
+  /** Returns whether the {@link #state} has a status, and is not older than a given time. */
+  synchronized boolean isSince(Status status, long nanos) {
+    return is(status) && updatedAt - nanos >= 0;
   }
 
   /** Sends a ping, unless one is pending, or the last one is within the backoff or a given age. */

@@ -156,12 +156,13 @@ public final class Router implements GroupService {
   private final class Call {
     private final GroupRequest request;
     private final FluxSink<GroupResponse> sink;
+    private final long createdAt = now();
 
     // Guarded by this.
     private @Nullable Attempt attempt;
     private List<Endpoint> tried = List.of();
-    private long deadline = now() + timeout.toNanos();
-    private long resumeAt = deadline - timeout.toNanos();
+    private long deadline = createdAt + timeout.toNanos();
+    private long resumeAt = createdAt;
     private long demand;
     private int failures;
     private boolean indeterminate;
@@ -233,7 +234,7 @@ public final class Router implements GroupService {
         fail();
       } else if (running == null) {
         proceed();
-      } else if (running.to.isCutOffAfter(running.startedAt + pingNanos)) {
+      } else if (running.to.isSince(Status.NO_LEADER, running.startedAt + pingNanos)) {
         abandon(running);
       } else if (now - running.startedAt >= pingNanos) {
         running.to.ping(pingNanos);
@@ -299,8 +300,9 @@ public final class Router implements GroupService {
       return anyUp ? null : cutOff;
     }
 
+    // A denial from before this request would fail it although its credentials have been renewed.
     private boolean isDeniedEverywhere() {
-      return urls().stream().allMatch(url -> endpoint(url).is(Status.FORBIDDEN));
+      return urls().stream().allMatch(url -> endpoint(url).isSince(Status.FORBIDDEN, createdAt));
     }
 
     private void send(Attempt next) {

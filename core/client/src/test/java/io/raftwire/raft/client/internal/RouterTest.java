@@ -197,6 +197,24 @@ class RouterTest implements Router.Destinations {
   }
 
   @Test
+  void aRequestWithNewCredentialsIsNotFailedByAnEarlierDenial() {
+    GroupResponse denial = GroupResponse.failure(Status.FORBIDDEN, false, "expired token");
+    pingResponses.putAll(Map.of("a", denial, "b", denial));
+    request(Kind.COMMAND);
+    time.advanceTimeBy(Duration.ofMillis(1));
+
+    pingResponses.clear();
+    processes.put("a", Flux.just(OK));
+    processes.put("b", Flux.just(OK));
+    request(Kind.COMMAND);
+    advance(1);
+
+    assertThat(responses)
+        .extracting(GroupResponse::status)
+        .containsExactly(Status.FORBIDDEN, Status.OK);
+  }
+
+  @Test
   void aWatchRequestsValuesAndResumesOnlyOnDemand() {
     TestPublisher<GroupResponse> first = TestPublisher.create();
     processes.put("a", first.flux());
