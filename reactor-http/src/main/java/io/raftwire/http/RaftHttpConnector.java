@@ -42,6 +42,7 @@ public final class RaftHttpConnector implements GroupConnector {
 
   private final Connector connector;
   private final GroupClient client;
+  private final PeerRecorder recorder;
   private final TransportRecorder tracer;
   private final Disposable certificates;
   private final Mono<Void> closeLoops;
@@ -58,7 +59,7 @@ public final class RaftHttpConnector implements GroupConnector {
     }
     PeerTls tls = builder.tls;
     RaftHttpConfig config = (tls == null ? settings : settings.tls(tls)).build();
-    PeerRecorder recorder = builder.recorder.unknownPeers(NO_ID);
+    this.recorder = builder.recorder.unknownPeers(NO_ID);
     this.connector = new Connector(config, new PeerHeaders(config, ""), loops);
     this.client =
         new GroupClient(
@@ -91,7 +92,10 @@ public final class RaftHttpConnector implements GroupConnector {
   @Override
   public Mono<Void> close() {
     return Flux.concatDelayError(
-            Mono.fromRunnable(certificates::dispose), connector.close(), closeLoops)
+            Mono.fromRunnable(certificates::dispose),
+            connector.close(),
+            closeLoops,
+            Mono.fromRunnable(recorder::close))
         .then();
   }
 
@@ -123,7 +127,8 @@ public final class RaftHttpConnector implements GroupConnector {
     /**
      * Sets whether all requests to a URL share one exchange; by default they do. Turn it off behind
      * a proxy that buffers the body of a request. Each request is then a POST of its own, which is
-     * several times slower, and each watch occupies a connection.
+     * several times slower, and each watch occupies a connection. The commands and queries of all
+     * groups then share 512 connections per URL, so a stalled group can delay the others.
      */
     public Builder duplex(boolean enabled) {
       this.duplex = enabled;

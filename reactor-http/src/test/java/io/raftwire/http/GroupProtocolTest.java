@@ -28,10 +28,10 @@ import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.group.GroupService;
 import io.raftwire.http.server.testkit.Member;
-import io.raftwire.http.server.testkit.Ports;
 import io.raftwire.http.server.testkit.RawClient;
 import io.raftwire.http.server.testkit.RawServer;
 import io.raftwire.http.tls.PeerTls;
+import io.raftwire.http.server.testkit.Ports;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -379,7 +379,7 @@ class GroupProtocolTest {
   @Test
   @Tag("long")
   void aWatchThatIsNotReadStopsRequestingValuesAndIsClosed() throws IOException {
-    bind(RaftHttpClientPort.builder(ANY_PORT).timeout(Duration.ofMillis(200)));
+    bind(RaftHttpClientPort.builder(ANY_PORT).timeout(Duration.ofSeconds(1)));
     AtomicInteger values = new AtomicInteger();
     CompletableFuture<Integer> cancelled = new CompletableFuture<>();
     GroupResponse large = ok("x".repeat(MAX_BODY));
@@ -705,7 +705,7 @@ class GroupProtocolTest {
     "200 OK|Content-Length: 1||r, NOT_RUNNING",
     "200 OK|Raftwire-Status: OK|Content-Length: 1||r, NOT_RUNNING",
     "400 Bad Request|Raftwire-Status: INVALID|Content-Length: 0||, NOT_RUNNING",
-    "403 Forbidden|Content-Length: 0||, FORBIDDEN",
+    "403 Forbidden|Content-Length: 0||, NOT_RUNNING",
   })
   void aForeignResponseIsDefiniteBecauseNoFrameWasSent(String response, Status status)
       throws IOException {
@@ -787,8 +787,10 @@ class GroupProtocolTest {
     GroupConnector known = connector(RaftHttpConnector.builder().authorization(token::get));
 
     for (Kind kind : List.of(Kind.COMMAND, Kind.QUERY, Kind.WATCH)) {
-      assertThat(call(request(kind, "c")).status()).isEqualTo(Status.FORBIDDEN);
+      // The whole exchange is refused. Another host may accept the request.
+      assertThat(call(request(kind, "c")).status()).isEqualTo(Status.NOT_RUNNING);
     }
+    assertThat(call(request(Kind.PING, "")).status()).isEqualTo(Status.FORBIDDEN);
     assertThat(curl("POST /groups/7/queries", JSON + "Authorization: x\r\n", "q").status())
         .isEqualTo(401);
     assertThat(seen).isEmpty();
@@ -841,10 +843,12 @@ class GroupProtocolTest {
     closing.addAll(List.of(alice.close(), forged.close()));
 
     GroupRequest query = request(Kind.QUERY, "q");
+    GroupRequest ping = request(Kind.PING, "");
     // The connection may be reset before the server's alert has been read.
     await()
         .atMost(WAIT)
-        .until(() -> forged.exchange(url, query).blockLast(WAIT).status() == Status.FORBIDDEN);
+        .until(() -> forged.exchange(url, ping).blockLast(WAIT).status() == Status.FORBIDDEN);
+    assertThat(forged.exchange(url, query).blockLast(WAIT).status()).isEqualTo(Status.NOT_RUNNING);
     assertThat(call(query).status()).isEqualTo(Status.NOT_RUNNING);
     assertThat(seen).isEmpty();
     assertThat(alice.exchange(url, query).blockLast(WAIT)).isEqualTo(ok("q"));

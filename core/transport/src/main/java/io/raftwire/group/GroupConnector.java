@@ -18,7 +18,8 @@ public interface GroupConnector {
    * @return emits the service's responses on demand, and then completes. If the request was
    *     certainly not sent, it emits a definite failure instead: {@code NOT_RUNNING}, the reason
    *     for which the process has refused the connection, or {@code OVERLOADED} for a limit of its
-   *     own. After an error, the request may have arrived.
+   *     own. Only a ping reports a denied connection as {@code FORBIDDEN}, since another process
+   *     may accept the other requests. After an error, the request may have arrived.
    */
   Flux<GroupResponse> exchange(PeerUrl url, GroupRequest request);
 

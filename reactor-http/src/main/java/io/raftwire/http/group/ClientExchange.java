@@ -15,6 +15,7 @@ import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.http.codec.CorruptStreamException;
 import io.raftwire.http.exchange.Failures;
 import io.raftwire.http.exchange.LateSignals;
+import io.raftwire.http.server.Endpoint;
 import io.raftwire.internal.linkage.Linkage;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -69,7 +70,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
    * @param silentTicks for how many keepalive intervals the server may be silent
    */
   record Settings(
-      String path,
+      Endpoint endpoint,
       boolean duplex,
       Supplier<? extends @Nullable String> authorization,
       long silentTicks) {}
@@ -138,7 +139,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
                 client
                     .get()
                     .post()
-                    .uri(settings.path())
+                    .uri(settings.endpoint().path().pattern())
                     .send(
                         (head, out) -> {
                           out.withConnection(connection -> channel[0] = connection.channel());
@@ -280,9 +281,21 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
         call.sink.error(new RaftwireException(text, cause));
       } else {
         call.complete(
-            GroupResponse.failure(refused.status, false, String.valueOf(refused.getMessage())));
+            GroupResponse.failure(
+                statusOf(call, refused), false, String.valueOf(refused.getMessage())));
       }
     }
+  }
+
+  /**
+   * A denied request is not sent to another host, so one host that denies the connection would stop
+   * the client. Only the client's ping reports that denial. That of a host is not its client's.
+   */
+  private Status statusOf(Call call, Refused refused) {
+    boolean reportsDenial = call.kind == Kind.PING && settings.endpoint() != Endpoint.FORWARD;
+    return refused.status == Status.FORBIDDEN && !reportsDenial
+        ? Status.NOT_RUNNING
+        : refused.status;
   }
 
   private static boolean isTlsAlert(@Nullable Throwable cause) {

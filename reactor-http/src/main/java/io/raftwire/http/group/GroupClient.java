@@ -66,9 +66,7 @@ public final class GroupClient implements GroupConnector {
     this.endpoint = endpoint;
     this.sender = sender;
     long ticks = Math.max(MIN_SILENT_TICKS, linkTimeout.dividedBy(Frames.KEEPALIVE_INTERVAL) / 2);
-    this.settings =
-        new ClientExchange.Settings(
-            endpoint.path().pattern(), duplex, sender.authorization(), ticks);
+    this.settings = new ClientExchange.Settings(endpoint, duplex, sender.authorization(), ticks);
     this.immediate = connector.newClients(sender.unknown());
     this.pooled = duplex ? immediate : connector.newClients(sender.unknown(), MAX_POOLED);
   }

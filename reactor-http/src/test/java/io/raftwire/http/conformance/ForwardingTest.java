@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
+import io.raftwire.PeerUrl;
 import io.raftwire.TransportRecorder;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupRequest.Kind;
@@ -19,7 +20,7 @@ import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpConnector;
 import io.raftwire.http.RaftHttpTransport;
-import io.raftwire.http.server.testkit.Ports;
+import io.raftwire.http.server.testkit.RawServer;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftClient;
@@ -27,6 +28,7 @@ import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.http.server.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,6 +70,21 @@ class ForwardingTest {
       assertThat(refused.status()).isEqualTo(Status.NOT_RUNNING);
       assertThat(refused.indeterminate()).isFalse();
       assertThat(refused.message()).contains("clusterName");
+    }
+  }
+
+  @Test
+  void aDenialOfTheForwardingHostIsNoDenialOfItsClient() throws IOException {
+    try (TestHost a = new TestHost(1, 64 << 20, "red", config -> {});
+        RawServer proxy =
+            new RawServer(
+                any -> (connection, head) -> connection.send(RawServer.refusal(403, "no")))) {
+      for (GroupRequest request :
+          List.of(COMMAND, GroupRequest.of(Kind.PING, 0, ByteString.EMPTY))) {
+        assertThat(a.transport.forward(PeerUrl.parse(proxy.url()), request).blockLast(BOUND))
+            .extracting(GroupResponse::status, GroupResponse::indeterminate)
+            .containsExactly(Status.NOT_RUNNING, false);
+      }
     }
   }
 
