@@ -7,9 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.TextFormat;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
-import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
-import io.raftwire.TransportFactory;
 import io.raftwire.raft.admin.GroupStatus;
 import io.raftwire.raft.admin.Inspection;
 import io.raftwire.raft.admin.Move;
@@ -26,13 +24,11 @@ import java.nio.charset.Charset;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -43,7 +39,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
-import reactor.core.publisher.Flux;
 
 /** The entry point, and the commands that have no subcommands. */
 @Command(
@@ -63,7 +58,6 @@ public final class AdminTool {
   private static final int CHECK_FAILED = 4;
   private static final int MAX_SHOWN_BYTES = 64;
   private static final Pattern CLASS_NAME = Pattern.compile("[\\w.$]+(Exception|Error)");
-  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
   @Option(
       names = {"-h", "--help"},
@@ -416,11 +410,19 @@ public final class AdminTool {
               description =
                   "The directory is a copy that runs at a spare URL. This ends no cluster.")
           boolean copy,
+      @Option(
+              names = "--lost",
+              split = ",",
+              paramLabel = "ID",
+              description =
+                  "A member that is lost although something responds at its URL, such as a proxy.")
+          @Nullable Set<MemberId> lost,
       @Mixin TlsOptions security)
       throws IOException {
     Inspection found = RaftFiles.inspect(directory);
     if (found.membership().isPresent() && !copy) {
-      refuseBesideMajority(found.membership().orElseThrow(), security);
+      new MajorityCheck(security.transport(), terminal)
+          .requireLost(found.membership().orElseThrow(), lost == null ? Set.of() : lost);
     }
     List<Long> empty =
         found.groups().stream()
@@ -455,39 +457,6 @@ public final class AdminTool {
               : "Start the member to form cluster %s. The others join it with empty directories."
                   .formatted(next),
           Terminal.object().put("cluster", next.toString()));
-    }
-  }
-
-  /** Asks the members at their stored URLs. Those that do not respond cannot prevent a force. */
-  private void refuseBesideMajority(Inspection.StoredReplica replica, TlsOptions security)
-      throws IOException {
-    // Running members would refuse each request, and so count as lost.
-    if (security.tls() == null
-        && replica.members().all().values().stream()
-            .anyMatch(member -> member.urls().urls().stream().allMatch(PeerUrl::secure))) {
-      throw new IOException(
-          "the members of cluster %s use TLS (expected: --cacert, and --cert and --key for mutual TLS, to check that they are lost)"
-              .formatted(replica.cluster()));
-    }
-    TransportFactory transport = security.transport();
-    Optional<GroupStatus> led =
-        Flux.fromIterable(replica.members().all().values())
-            .flatMap(
-                member ->
-                    RaftAdmin.connect(transport, member.urls(), PROBE_TIMEOUT)
-                        .flatMap(RaftAdmin::members)
-                        .doOnError(
-                            e ->
-                                terminal.err.println(
-                                    Terminal.printable("counted as lost: " + e.getMessage())))
-                        .onErrorComplete())
-            .filter(one -> one.cluster().equals(replica.cluster()) && one.leader().isPresent())
-            .next()
-            .blockOptional();
-    if (led.isPresent()) {
-      throw new IOException(
-          "a majority of cluster %s is running, with the leader %s (expected: that it is lost for good; to replace this member, start it with an empty directory; to run a copy beside it, repeat this with --copy on a copy of the directory)"
-              .formatted(replica.cluster(), led.get().leader().orElseThrow()));
     }
   }
 }

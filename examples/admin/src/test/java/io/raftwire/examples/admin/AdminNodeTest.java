@@ -156,17 +156,21 @@ class AdminNodeTest {
 
   @Test
   @Tag("long")
-  void aForceWithoutTheTlsOptionsDoesNotCountTheMembersAsLost(@TempDir Path root) throws Exception {
+  void aForceDoesNotCountAMemberThatRefusesTheToolAsLost(@TempDir Path root) throws Exception {
     try (Lab lab = new Lab(root, true)) {
-      RaftNode<Long, Long, Lab.Sum> node = lab.cluster(0, 1).get(0);
+      RaftNode<Long, Long, Lab.Sum> node = lab.cluster(0, 1, 2, 3).get(0);
       String ended = "--cluster=" + lab.admin(1).cluster();
       node.stop().block(Lab.PATIENCE);
+      Path directory = lab.directory(1);
 
-      assertThat(lab.fails(1, "force-new-cluster", lab.directory(1), ended, "-y"))
-          .contains("use TLS", "--cacert");
+      assertThat(lab.fails(1, "force-new-cluster", directory, ended, "-y"))
+          .contains("may be running", "--cacert");
+      lab.useCertificate("");
+      assertThat(lab.fails(1, "force-new-cluster", directory, ended, "-y", Lab.TLS, "--lost=2"))
+          .contains("member 3 may be running", "--cert", "--lost 3");
 
-      Lab.Result forced = lab.run("", "force-new-cluster", lab.directory(1), ended, "-y", Lab.TLS);
-      assertThat(forced.code()).isZero();
+      Lab.Result forced = lab.run("", "force-new-cluster", directory, ended, "-y", "--lost=2,3");
+      assertThat(forced.code()).as("%s", forced).isZero();
       assertThat(forced.err()).contains("counted as lost", lab.url(1));
     }
   }

@@ -22,8 +22,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -45,21 +47,29 @@ public record AdminCalls(
     return send(url, request).single().flatMap(response -> check(response).thenReturn(response));
   }
 
-  /** Asks for the status at one URL after the other, and fails with the errors of all. */
+  /** Asks at one URL after the other. If all fail, the error has theirs as suppressed ones. */
   public Mono<Map.Entry<PeerUrl, AdminResponse>> askAny(List<PeerUrl> urls, AdminRequest request) {
     return Mono.defer(
         () -> {
-          List<String> errors = new ArrayList<>();
+          List<Throwable> errors = new ArrayList<>();
           return Flux.fromIterable(urls)
               .concatMap(
                   url ->
                       ask(url, request)
                           .map(response -> Map.entry(url, response))
-                          .doOnError(e -> errors.add(String.valueOf(e.getMessage())))
+                          .doOnError(errors::add)
                           .onErrorComplete())
               .next()
-              .switchIfEmpty(Mono.error(() -> new RaftwireException(String.join("; ", errors))));
+              .switchIfEmpty(Mono.error(() -> combine(errors)));
         });
+  }
+
+  private static RaftwireException combine(List<Throwable> errors) {
+    RaftwireException all =
+        new RaftwireException(
+            errors.stream().map(Throwable::getMessage).collect(Collectors.joining("; ")));
+    errors.forEach(all::addSuppressed);
+    return all;
   }
 
   /**
@@ -138,7 +148,8 @@ public record AdminCalls(
                           () ->
                               new RaftwireException(
                                   "%s does not respond within %d ms"
-                                      .formatted(url, timeout.toMillis()))))
+                                      .formatted(url, timeout.toMillis()),
+                                  new TimeoutException())))
                   .doOnRequest(count -> Objects.requireNonNull(demand.get()).tryEmitEmpty());
             })
         .<ByteString>dematerialize()

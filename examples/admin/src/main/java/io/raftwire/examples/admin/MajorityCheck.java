@@ -1,0 +1,80 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.admin;
+
+import io.raftwire.ClusterId;
+import io.raftwire.MemberId;
+import io.raftwire.RaftwireException;
+import io.raftwire.TransportFactory;
+import io.raftwire.raft.admin.GroupStatus;
+import io.raftwire.raft.admin.Inspection.StoredReplica;
+import io.raftwire.raft.admin.RaftAdmin;
+import io.raftwire.raft.node.Member;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import reactor.core.Exceptions;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Prevents a force beside a running majority, which would leave two clusters that take writes. */
+record MajorityCheck(TransportFactory transport, Terminal terminal) {
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /**
+   * Asks the members at their stored URLs, and blocks until each has responded or is unreachable.
+   *
+   * @param lost the members that the operator declares lost, which are not asked
+   * @throws RaftwireException if a member knows a leader, or responds with anything but its status
+   */
+  void requireLost(StoredReplica replica, Set<MemberId> lost) {
+    GroupStatus led =
+        Flux.fromIterable(replica.members().all().values())
+            .filter(member -> !lost.contains(member.id()))
+            .flatMap(member -> status(member, replica.cluster()))
+            .filter(one -> one.leader().isPresent())
+            .blockFirst();
+    if (led != null) {
+      throw new RaftwireException(
+          "a majority of cluster %s is running, with the leader %s (expected: that it is lost for good; to replace this member, start it with an empty directory; to run a copy beside it, repeat this with --copy on a copy of the directory)"
+              .formatted(replica.cluster(), led.leader().orElseThrow()));
+    }
+  }
+
+  private Mono<GroupStatus> status(Member member, ClusterId cluster) {
+    String doubt =
+        "member %s may be running: %s (expected: its status, or no connection; give --cacert, and --cert and --key for mutual TLS, or --lost %1$s if something else responds at its URL)";
+    return RaftAdmin.connect(transport, member.urls(), TIMEOUT)
+        .onErrorResume(
+            MajorityCheck::isUnreachable,
+            e -> {
+              terminal.err.println(Terminal.printable("counted as lost: " + e.getMessage()));
+              return Mono.empty();
+            })
+        .filter(admin -> admin.cluster().equals(cluster))
+        .flatMap(RaftAdmin::members)
+        .onErrorMap(e -> new RaftwireException(doubt.formatted(member.id(), e.getMessage())));
+  }
+
+  /** Returns whether each URL has failed without a response, not even that of a TLS handshake. */
+  private static boolean isUnreachable(Throwable failure) {
+    return Arrays.stream(failure.getSuppressed())
+        .filter(atUrl -> !Exceptions.isTraceback(atUrl))
+        .allMatch(
+            atUrl ->
+                Stream.iterate(atUrl, Objects::nonNull, Throwable::getCause)
+                    .anyMatch(
+                        cause ->
+                            cause instanceof ConnectException
+                                || cause instanceof NoRouteToHostException
+                                || cause instanceof UnknownHostException
+                                || cause instanceof TimeoutException));
+  }
+}
