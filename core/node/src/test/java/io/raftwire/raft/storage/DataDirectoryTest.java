@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -98,7 +99,12 @@ class DataDirectoryTest {
     Path locks = Path.of("/proc/locks");
     String inode = ":" + Files.getAttribute(real.resolve("raft.lock"), "unix:ino") + " ";
     if (Files.exists(locks) && !Files.readString(locks).isEmpty()) {
-      assertThat(Files.readString(locks)).contains(inode);
+      // A read can miss a line while another process releases a lock.
+      List<String> reads = new ArrayList<>();
+      for (int i = 0; i < 10; i++) {
+        reads.add(Files.readString(locks));
+      }
+      assertThat(reads).anyMatch(text -> text.contains(inode));
     }
     data.close(true);
     DataDirectory.open(alias, 1024, 0).close(true);

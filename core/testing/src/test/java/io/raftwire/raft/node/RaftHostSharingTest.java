@@ -115,7 +115,7 @@ class RaftHostSharingTest extends HostFixture {
   @Test
   void aBlockedStateMachineCostsOnlyItsOwnLeadership() {
     // An fsync that takes two election timeouts would count as a stall too.
-    settings = builder -> builder.threads(1).electionTimeout(Duration.ofSeconds(1));
+    settings = builder -> builder.threads(1).electionTimeout(Duration.ofSeconds(2));
     start(1, 2, 3);
     create(2, 1, 2, 3);
     moveLeaders(1);

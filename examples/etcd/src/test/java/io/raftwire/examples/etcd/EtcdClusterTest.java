@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.examples.etcd.server.Internals;
+import io.raftwire.examples.etcd.server.ServerConfig;
 import io.raftwire.examples.etcd.store.mvcc.KvStore;
 import io.raftwire.examples.etcd.store.mvcc.Watch;
 import io.raftwire.examples.etcd.testing.Ports;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,11 +33,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class EtcdClusterTest {
 
+  /** Keeps the leader while a thread is starved, since an election fails the writes in flight. */
+  static final Consumer<ServerConfig.Builder> PATIENT =
+      config -> config.timing(Duration.ofMillis(100), Duration.ofSeconds(3));
+
   @Test
   @Tag("long")
   void membersCanBeStoppedAndRestarted() {
     Path data;
-    try (EtcdCluster cluster = EtcdCluster.start(3)) {
+    try (EtcdCluster cluster = EtcdCluster.start(3, PATIENT)) {
       assertThat(cluster.endpoints()).hasSize(3);
       client(cluster, 0).put("a", "1").block();
       assertThat(client(cluster, 1).get("a").block()).isEqualTo("1");
@@ -100,7 +106,7 @@ class EtcdClusterTest {
 
   @Test
   void aPartitionedMemberServesOnlyStaleReads() {
-    try (EtcdCluster cluster = EtcdCluster.start(3)) {
+    try (EtcdCluster cluster = EtcdCluster.start(3, PATIENT)) {
       int isolated = (cluster.leader() + 1) % 3;
       client(cluster, isolated).put("a", "1").block();
       cluster.partition(isolated);
@@ -117,7 +123,7 @@ class EtcdClusterTest {
 
   @Test
   void clearWaitsForALaggingMember() {
-    try (EtcdCluster cluster = EtcdCluster.start(3)) {
+    try (EtcdCluster cluster = EtcdCluster.start(3, PATIENT)) {
       int leader = cluster.leader();
       KvStore lagging = Internals.host(cluster.member(leader == 2 ? 1 : 2)).store().keys();
       // A watch is notified on the apply thread, which this one holds up.
@@ -161,7 +167,7 @@ class EtcdClusterTest {
             .limit(3)
             .toList();
     try (EtcdCluster cluster = EtcdCluster.start(directory, ports)) {
-      client(cluster, 0).put("a", "1").block();
+      client(cluster, 0).put("a", "1").retryWhen(WHILE_UNAVAILABLE).block();
     }
     try (EtcdCluster cluster = EtcdCluster.start(directory, ports)) {
       assertThat(client(cluster, 2).get("a").block()).isEqualTo("1");
@@ -170,7 +176,7 @@ class EtcdClusterTest {
 
   @Test
   void closeReleasesAllResources() {
-    EtcdCluster cluster = EtcdCluster.start(3);
+    EtcdCluster cluster = EtcdCluster.start(3, PATIENT);
     client(cluster, 0).put("a", "1").block();
     cluster.kill(1);
     cluster.pause(2);

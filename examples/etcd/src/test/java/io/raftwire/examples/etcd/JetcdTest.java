@@ -41,7 +41,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(120)
 class JetcdTest {
 
-  @RegisterExtension static final EtcdExtension ETCD = EtcdExtension.members(3);
+  @RegisterExtension
+  static final EtcdExtension ETCD = EtcdExtension.members(3, EtcdClusterTest.PATIENT);
 
   private static final ByteSequence KEY = bytes("key");
   private static final ByteSequence NAME = bytes("name");

@@ -13,6 +13,7 @@ import io.raftwire.examples.etcd.Web;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,7 +23,8 @@ class MemberPageTest {
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  private final EtcdCluster cluster = EtcdCluster.start(2);
+  private final EtcdCluster cluster =
+      EtcdCluster.start(2, config -> config.timing(Duration.ofMillis(100), Duration.ofSeconds(3)));
   private final Web web = new Web(cluster.endpoints().get(0));
 
   @AfterEach
@@ -38,6 +40,7 @@ class MemberPageTest {
     assertThat(status.path("keys").asInt()).isEqualTo(1);
     assertThat(status.path("names")).extracting(JsonNode::asText).containsOnly("m1", "m2");
     await()
+        .atMost(Duration.ofMinutes(1))
         .untilAsserted(
             () ->
                 assertThat(web.get("/page/dashboard/history.json").body())

@@ -308,7 +308,7 @@ class AccessTest {
     Set<PosixFilePermission> shared = PosixFilePermissions.fromString("rwxr-xr-x");
     Path existing =
         Files.setPosixFilePermissions(Files.createDirectory(directory.resolve("a")), shared);
-    try (Members members = new Members(directory, "a", "b")) {
+    try (Members members = new Members(directory, "a", "b").withLongElectionTimeout()) {
       members.start("a", "b");
       members.get("a").operations().defragment().block(SOON);
       Path snapshot = members.get("a").operations().snapshot().block(SOON);

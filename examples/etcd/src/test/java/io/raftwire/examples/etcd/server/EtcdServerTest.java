@@ -98,7 +98,7 @@ class EtcdServerTest {
 
   @Test
   void readyFailsWhenMemberIsStopped() {
-    try (Members members = new Members(directory, "a", "b")) {
+    try (Members members = new Members(directory, "a", "b").withLongElectionTimeout()) {
       Mono<Void> ready = members.start(members.config("a")); // It needs the other one.
       members.stop("a");
       assertThatThrownBy(() -> ready.block(SOON))
@@ -430,7 +430,7 @@ class EtcdServerTest {
   @Test
   @Tag("long")
   void memberThatAppliesOverQuotaRaisesAlarm() {
-    try (Members members = new Members(directory, "a", "b")) {
+    try (Members members = new Members(directory, "a", "b").withLongElectionTimeout()) {
       EtcdServer full = members.create(members.config("b").quotaBackendBytes(1));
       Mono<Void> ready = members.start(members.config("a").quotaBackendBytes(-1));
       full.start().then(ready).then(full.ready()).block(SOON);

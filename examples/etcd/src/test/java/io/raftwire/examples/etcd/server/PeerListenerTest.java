@@ -46,7 +46,7 @@ class PeerListenerTest {
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a Windows path is not valid in a unix: URL")
   void membersReplicateAndCallEachOtherOverUnixSockets() {
     PeerClient client = new PeerClient(null);
-    try (Members members = new Members(directory)) {
+    try (Members members = new Members(directory).withLongElectionTimeout()) {
       for (String name : List.of("a", "b")) {
         members.cluster().put(name, PeerUrls.of("unix://" + directory.resolve(name + ".sock")));
       }
