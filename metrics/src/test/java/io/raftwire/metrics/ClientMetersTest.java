@@ -17,6 +17,7 @@ import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder;
+import io.raftwire.testkit.Ports;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,7 +34,7 @@ class ClientMetersTest {
   private static final String LIMIT = "raftwire.client.limit";
 
   private final Readings meters = new Readings();
-  private final String url = "http://127.0.0.1:" + Program.freePort();
+  private final String url = Ports.freeUrl();
   private final AtomicReference<TransportRecorder> received = new AtomicReference<>();
   private final ClientPort port =
       context -> {

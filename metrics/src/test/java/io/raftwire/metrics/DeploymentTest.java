@@ -22,6 +22,7 @@ import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.SimpleStateMachine;
+import io.raftwire.testkit.Ports;
 import io.raftwire.testkit.Retries;
 import java.io.File;
 import java.io.IOException;
@@ -134,8 +135,8 @@ class DeploymentTest {
     @Override
     public void accept(Path root) {
       SimpleMeterRegistry meters = new SimpleMeterRegistry();
-      String peers = "http://127.0.0.1:" + Program.freePort();
-      String clients = "http://127.0.0.1:" + Program.freePort();
+      String peers = Ports.freeUrl();
+      String clients = Ports.freeUrl();
       var node =
           RaftNode.builder(MemberId.of(1), this, Codec.LONG, Codec.LONG)
               .directory(root.resolve("node"))

@@ -12,6 +12,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftwire.MemberId;
 import io.raftwire.PeerRecorder;
+import io.raftwire.testkit.Ports;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -219,8 +220,8 @@ class EtcdMetersInteropTest {
 
     private final String name;
     private final Path data;
-    private final String listen = "http://127.0.0.1:" + Program.freePort();
-    private final String client = "http://127.0.0.1:" + Program.freePort();
+    private final String listen = Ports.freeUrl();
+    private final String client = Ports.freeUrl();
 
     /** The advertised peer address. */
     private String peer = listen;

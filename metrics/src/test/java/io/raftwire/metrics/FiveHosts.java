@@ -19,6 +19,7 @@ import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.host.RaftHostBuilder;
 import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.testkit.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,8 +41,8 @@ public final class FiveHosts implements AutoCloseable {
       new Codecs<>(Codec.STRING, Codec.STRING, Codec.STRING, Codec.STRING);
 
   final List<RaftHost<String, String, Echo>> hosts = new ArrayList<>();
-  final List<String> peerUrls = Stream.generate(FiveHosts::freeUrl).limit(5).toList();
-  public final String clientUrl = freeUrl();
+  final List<String> peerUrls = Stream.generate(Ports::freeUrl).limit(5).toList();
+  public final String clientUrl = Ports.freeUrl();
   private final List<RaftClient<?, ?, ?, ?>> clients = new ArrayList<>();
 
   /** Builds the hosts, given what adds the settings of the host with an id. */
@@ -59,10 +60,6 @@ public final class FiveHosts implements AutoCloseable {
       settings.accept(builder, id);
       hosts.add(builder.build());
     }
-  }
-
-  private static String freeUrl() {
-    return "http://127.0.0.1:" + Program.freePort();
   }
 
   /** Starts the hosts, and returns once host 5 reaches the group. */

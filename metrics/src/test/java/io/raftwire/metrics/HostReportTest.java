@@ -17,6 +17,7 @@ import io.raftwire.metrics.report.Reports;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.spi.HostRecorder;
+import io.raftwire.testkit.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ import reactor.core.publisher.Mono;
 class HostReportTest {
 
   private final MeterRegistry registry = new SimpleMeterRegistry();
-  private final String url = "http://127.0.0.1:" + Program.freePort();
+  private final String url = Ports.freeUrl();
   private final List<Mono<Void>> kills = new ArrayList<>();
   private volatile String whenAGroupStarted = "";
 

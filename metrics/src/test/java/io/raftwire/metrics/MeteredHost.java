@@ -11,6 +11,7 @@ import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ final class MeteredHost implements AutoCloseable {
 
   /** Returns the URLs of three hosts. */
   static List<String> freeUrls() {
-    return Stream.generate(() -> "http://127.0.0.1:" + Program.freePort()).limit(3).toList();
+    return Stream.generate(Ports::freeUrl).limit(3).toList();
   }
 
   MeteredHost(int id, List<String> urls, Path directory) throws IOException {

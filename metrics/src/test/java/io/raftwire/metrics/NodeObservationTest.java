@@ -21,6 +21,7 @@ import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.spi.RequestTracer;
+import io.raftwire.testkit.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,7 +57,7 @@ class NodeObservationTest {
 
   @BeforeEach
   void start() {
-    String url = "http://127.0.0.1:" + Program.freePort();
+    String url = Ports.freeUrl();
     node =
         RaftNode.builder(new Sum(), Codec.LONG, Codec.LONG)
             .directory(directory.resolve("node"))
@@ -201,7 +202,7 @@ class NodeObservationTest {
 
   @Test
   void theGroupsOfAHostAreObserved() {
-    String url = "http://127.0.0.1:" + Program.freePort();
+    String url = Ports.freeUrl();
     RaftHost<Long, Long, Sum> host =
         RaftHost.builder(MemberId.of(1), group -> new Sum(), Codec.LONG, Codec.LONG)
             .directory(directory.resolve("host"))

@@ -7,16 +7,10 @@ import static org.assertj.core.api.Assertions.fail;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,8 +18,6 @@ import org.junit.jupiter.api.Assumptions;
 
 /** An external process that runs during a test. */
 public final class Program implements AutoCloseable {
-
-  private static final Set<Integer> ALLOCATED_PORTS = ConcurrentHashMap.newKeySet();
 
   private final Process process;
   private final Path log;
@@ -68,25 +60,6 @@ public final class Program implements AutoCloseable {
       fail("%s: %s (expected: success)", List.of(command), output);
     }
     return output;
-  }
-
-  /**
-   * Returns a free port below the ephemeral range, so that an outgoing connection cannot take it
-   * before the listener binds. The range is disjoint from that of the learner's tests, which may
-   * run concurrently.
-   */
-  public static int freePort() {
-    while (true) {
-      int port = ThreadLocalRandom.current().nextInt(12_000, 21_000);
-      try (ServerSocket socket = new ServerSocket()) {
-        socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        if (ALLOCATED_PORTS.add(port)) {
-          return port;
-        }
-      } catch (IOException e) {
-        // In use; try another port.
-      }
-    }
   }
 
   /** Returns the last lines of output, for failure messages. */

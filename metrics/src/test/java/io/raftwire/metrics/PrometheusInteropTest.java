@@ -27,6 +27,7 @@ import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.Snapshot;
 import io.raftwire.raftpb.SnapshotMetadata;
+import io.raftwire.testkit.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -336,7 +337,7 @@ class PrometheusInteropTest {
 
     private final MemberId id;
     private final Path directory;
-    private final String url = "http://127.0.0.1:" + Program.freePort();
+    private final String url = Ports.freeUrl();
     private final PrometheusMeterRegistry registry =
         new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final RaftNodeMetrics node = new RaftNodeMetrics(registry);

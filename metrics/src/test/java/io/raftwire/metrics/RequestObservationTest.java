@@ -22,6 +22,7 @@ import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.Snapshot;
 import io.raftwire.raftpb.SnapshotMetadata;
+import io.raftwire.testkit.Ports;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -70,7 +71,7 @@ class RequestObservationTest {
   void postsOfATransportAreObserved() {
     List<String> urls = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
-      urls.add("http://127.0.0.1:" + Program.freePort());
+      urls.add(Ports.freeUrl());
     }
     RaftHttpTransport one = transport(ONE, urls.get(0));
     RaftHttpTransport two = transport(TWO, urls.get(1));

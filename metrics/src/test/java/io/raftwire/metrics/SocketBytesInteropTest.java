@@ -27,6 +27,7 @@ import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
+import io.raftwire.testkit.Ports;
 import io.raftwire.testkit.TcpProxy;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -57,7 +58,7 @@ class SocketBytesInteropTest {
   private static final Duration BOUND = Duration.ofSeconds(90);
   private static final Pattern RECEIVED = Pattern.compile("bytes_received:(\\d+)");
 
-  private List<Integer> ports = Stream.generate(Program::freePort).limit(3).toList();
+  private List<Integer> ports = Stream.generate(Ports::free).limit(3).toList();
   private final List<MeterRegistry> registries =
       Stream.<MeterRegistry>generate(SimpleMeterRegistry::new).limit(6).toList();
   private final List<Mono<Void>> kills = new ArrayList<>();

@@ -16,6 +16,7 @@ import io.raftwire.group.GroupResponse;
 import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpConnector;
 import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.testkit.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -48,7 +49,7 @@ class TrueClientMetersTest {
   private static final int MAX_CONNECTIONS = 40;
 
   private final Readings meters = new Readings();
-  private final String url = "http://127.0.0.1:" + Program.freePort();
+  private final String url = Ports.freeUrl();
   private final List<Socket> sockets = new ArrayList<>();
 
   /** The responses that the clients have received, by kind and status. */

@@ -31,7 +31,7 @@ import io.raftwire.http.server.testkit.Member;
 import io.raftwire.http.server.testkit.RawClient;
 import io.raftwire.http.server.testkit.RawServer;
 import io.raftwire.http.tls.PeerTls;
-import io.raftwire.http.server.testkit.Ports;
+import io.raftwire.testkit.Ports;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;

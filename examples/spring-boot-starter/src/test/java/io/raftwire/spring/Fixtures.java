@@ -6,11 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.RequestException.Reason;
-import java.io.IOException;
-import java.net.ServerSocket;
+import io.raftwire.testkit.Ports;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import reactor.util.retry.Retry;
 
@@ -31,25 +30,7 @@ final class Fixtures {
     return await().pollDelay(Duration.ZERO).atMost(Duration.ofMinutes(2));
   }
 
-  /**
-   * Returns distinct ports that were free a moment ago. They lie below the ephemeral range, because
-   * an outgoing connection could take the port of a member that is not listening yet, or again.
-   */
   static List<Integer> freePorts(int count) {
-    return ThreadLocalRandom.current()
-        .ints(11_000, 31_000)
-        .distinct()
-        .filter(Fixtures::isFree)
-        .limit(count)
-        .boxed()
-        .toList();
-  }
-
-  private static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket(port)) {
-      return socket.isBound();
-    } catch (IOException e) {
-      return false;
-    }
+    return Stream.generate(Ports::free).limit(count).toList();
   }
 }

@@ -51,6 +51,7 @@ import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
+import io.raftwire.testkit.Ports;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -147,7 +148,7 @@ class DashboardInteropTest {
     sender.addPeer(receiver.id(), receiver.advertisedUrls().orElseThrow());
     receiver.addPeer(sender.id(), sender.advertisedUrls().orElseThrow());
     RaftwireDashboard dashboard = dashboard(registry);
-    URI address = dashboard.serve(Program.freePort());
+    URI address = dashboard.serve(Ports.free());
     Page page = open(address, 360, ColorScheme.DARK);
     assertThat(page.locator("#peers strong")).hasText("2 of 2");
 
@@ -362,8 +363,7 @@ class DashboardInteropTest {
 
   @Test
   void twoOfFiveHostsAreDead() {
-    List<String> urls =
-        Stream.generate(() -> "http://127.0.0.1:" + Program.freePort()).limit(5).toList();
+    List<String> urls = Stream.generate(Ports::freeUrl).limit(5).toList();
     MeterRegistry registry = new SimpleMeterRegistry();
     List<RaftHost<String, String, Discard>> hosts = new ArrayList<>();
     for (int id = 1; id <= 5; id++) {
@@ -493,8 +493,7 @@ class DashboardInteropTest {
   /** Each group has three replicas. The first host records in the registry. */
   private List<RaftHost<String, String, Discard>> hostsWithTwelveGroups(
       int size, MeterRegistry registry) {
-    List<String> urls =
-        Stream.generate(() -> "http://127.0.0.1:" + Program.freePort()).limit(size).toList();
+    List<String> urls = Stream.generate(Ports::freeUrl).limit(size).toList();
     List<RaftHost<String, String, Discard>> hosts = new ArrayList<>();
     for (int id = 1; id <= size; id++) {
       RaftHost<String, String, Discard> host =
@@ -682,10 +681,10 @@ class DashboardInteropTest {
 
   @Test
   void aOneWayLinkBetweenHostsIsBlocked() throws IOException {
-    int port = Program.freePort();
+    int port = Ports.free();
     Wire toSecond = new Wire(port);
     resources.push(toSecond);
-    List<String> urls = List.of("http://127.0.0.1:" + Program.freePort(), toSecond.url());
+    List<String> urls = List.of(Ports.freeUrl(), toSecond.url());
     List<MeterRegistry> registries = List.of(new SimpleMeterRegistry(), new SimpleMeterRegistry());
     List<RaftHost<String, String, Discard>> hosts = new ArrayList<>();
     for (int id = 1; id <= 2; id++) {
@@ -799,7 +798,7 @@ class DashboardInteropTest {
   }
 
   private static List<String> urls() {
-    return Stream.generate(() -> "http://127.0.0.1:" + Program.freePort()).limit(3).toList();
+    return Stream.generate(Ports::freeUrl).limit(3).toList();
   }
 
   private static String members(List<String> urls) {

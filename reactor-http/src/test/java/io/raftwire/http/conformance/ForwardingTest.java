@@ -28,7 +28,7 @@ import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.StateMachine;
-import io.raftwire.http.server.testkit.Ports;
+import io.raftwire.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

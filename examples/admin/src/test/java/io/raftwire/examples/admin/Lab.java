@@ -22,14 +22,12 @@ import io.raftwire.raft.host.RaftHostBuilder;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.testkit.Ports;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,12 +37,9 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -61,7 +56,6 @@ final class Lab implements AutoCloseable {
   static final String TLS = "@";
 
   // A port is chosen before it is bound, so labs that run at once could otherwise choose the same.
-  private static final Set<Integer> CHOSEN_PORTS = ConcurrentHashMap.newKeySet();
 
   /** A sum whose snapshot also has a number of random bytes. */
   static final class Sum implements StateMachine<Long, Long> {
@@ -149,22 +143,8 @@ final class Lab implements AutoCloseable {
   }
 
   String url(int n) {
-    while (!urls.containsKey(n)) {
-      // Any connection could take an ephemeral port before the member binds it.
-      int port = ThreadLocalRandom.current().nextInt(31_000, 32_768);
-      try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        String url =
-            (credentials.isEmpty() ? "http" : "https") + "://127.0.0.1:" + free.getLocalPort();
-        if (CHOSEN_PORTS.add(port)) {
-          urls.put(n, url);
-        }
-      } catch (BindException inUse) {
-        // The loop tries another port.
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
-    return Objects.requireNonNull(urls.get(n));
+    String scheme = credentials.isEmpty() ? "http" : "https";
+    return urls.computeIfAbsent(n, key -> scheme + "://127.0.0.1:" + Ports.free());
   }
 
   String members(int... ids) {

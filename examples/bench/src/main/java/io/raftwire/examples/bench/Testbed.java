@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.bench;
 
+import io.raftwire.examples.etcd.testing.Ports;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -46,11 +47,9 @@ final class Testbed {
   private static final String DELETE_NAMESPACES =
       "ip netns delete raftwire-1 && ip netns delete raftwire-2";
 
-  /** Differs between concurrent benchmarks, and is below the ephemeral port range. */
-  private static final long FIRST_PORT = 10_000 + ProcessHandle.current().pid() % 10_000 * 2;
-
   private final Path directory;
   private final boolean separateNamespaces;
+  private final List<Integer> ports = List.of(Ports.free(), Ports.free());
 
   private Testbed(Path directory, boolean separateNamespaces) {
     this.directory = directory;
@@ -172,7 +171,7 @@ final class Testbed {
 
   private String url(int member, boolean tls) {
     String host = separateNamespaces ? "10.231.0." + member : "127.0.0.1";
-    return (tls ? "https://" : "http://") + host + ":" + (FIRST_PORT + member);
+    return (tls ? "https://" : "http://") + host + ":" + ports.get(member - 1);
   }
 
   private static String send(Process sender, int seconds) throws IOException {

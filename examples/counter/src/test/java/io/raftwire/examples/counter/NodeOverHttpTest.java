@@ -13,6 +13,7 @@ import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.spi.NodeRecorder;
+import io.raftwire.testkit.Ports;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -112,7 +113,7 @@ class NodeOverHttpTest {
   @Test
   void aStartThatFindsItsPortInUseLeavesNothingOpen() throws IOException {
     String members;
-    try (ServerSocket taken = new ServerSocket(0)) {
+    try (ServerSocket taken = new ServerSocket(Ports.free())) {
       members = "1=http://127.0.0.1:" + taken.getLocalPort();
       assertThatThrownBy(build(builder(1, "a").initialMembers(members)).start()::block)
           .hasMessageContaining("cannot listen");
@@ -138,9 +139,7 @@ class NodeOverHttpTest {
     return node;
   }
 
-  private static PeerUrls freeUrl() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0)) {
-      return PeerUrls.of("http://127.0.0.1:" + socket.getLocalPort());
-    }
+  private static PeerUrls freeUrl() {
+    return PeerUrls.of(Ports.freeUrl());
   }
 }

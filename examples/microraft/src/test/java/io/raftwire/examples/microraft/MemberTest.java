@@ -14,14 +14,12 @@ import io.raftwire.Payloads;
 import io.raftwire.PeerUrls;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
-import java.io.IOException;
-import java.net.BindException;
-import java.net.ServerSocket;
+import io.raftwire.testkit.Ports;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,16 +43,8 @@ class MemberTest {
   private long total;
 
   @BeforeEach
-  void start() throws IOException {
-    List<String> urls = new ArrayList<>();
-    // Below the ephemeral range, so that no outgoing connection takes a port before its member.
-    for (int port = ThreadLocalRandom.current().nextInt(10_000, 11_900); urls.size() < 3; port++) {
-      try (ServerSocket free = new ServerSocket(port)) {
-        urls.add("http://127.0.0.1:" + free.getLocalPort());
-      } catch (BindException taken) {
-        // Try the next one.
-      }
-    }
+  void start() {
+    List<String> urls = Stream.generate(Ports::freeUrl).limit(3).toList();
     Member.IDS.forEach(id -> members.add(Member.start(id, urls, CONFIG)));
   }
 

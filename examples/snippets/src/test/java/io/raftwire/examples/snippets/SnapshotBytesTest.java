@@ -13,10 +13,10 @@ import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.testkit.Ports;
 import io.raftwire.testkit.TcpProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,10 +84,9 @@ class SnapshotBytesTest {
   @BeforeEach
   void startProxies() throws IOException {
     for (int id = 1; id <= 3; id++) {
-      try (ServerSocket free = new ServerSocket(0)) {
-        targets.add(PeerUrls.of("http://127.0.0.1:" + free.getLocalPort()));
-        proxies.add(new TcpProxy(free.getLocalPort()));
-      }
+      int port = Ports.free();
+      targets.add(PeerUrls.of("http://127.0.0.1:" + port));
+      proxies.add(new TcpProxy(port));
     }
   }
 

@@ -2,10 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.bench.node;
 
+import io.raftwire.examples.etcd.testing.Ports;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,9 +19,6 @@ final class Workspace implements AutoCloseable {
 
   private final Path directory;
   private final List<Process> processes = new CopyOnWriteArrayList<>();
-
-  /** Differs between concurrent benchmarks, and is below the ephemeral port range. */
-  private int nextPort = (int) (10_000 + ProcessHandle.current().pid() % 1_000 * 20);
 
   /** Creates the directory in a parent, which should be on a disk: on tmpfs, fsync is free. */
   Workspace(Path parent) throws IOException {
@@ -49,16 +44,8 @@ final class Workspace implements AutoCloseable {
   }
 
   /** Returns unused ports of 127.0.0.1. */
-  List<Integer> ports(int count) throws IOException {
-    List<Integer> ports = new ArrayList<>();
-    while (ports.size() < count) {
-      try (ServerSocket probe = new ServerSocket(nextPort++, 1, InetAddress.getLoopbackAddress())) {
-        ports.add(probe.getLocalPort());
-      } catch (BindException e) {
-        // in use: try the next one
-      }
-    }
-    return ports;
+  List<Integer> ports(int count) {
+    return Stream.generate(Ports::free).limit(count).toList();
   }
 
   /** Starts a process of a library; see {@link Library#command}. */

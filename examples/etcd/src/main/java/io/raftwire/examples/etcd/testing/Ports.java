@@ -2,35 +2,45 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.testing;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Allocates local ports for the members that a test starts. */
+/**
+ * Reserves local ports for the members that a test starts.
+ *
+ * <p>A port is unbound while its member is stopped or not yet started. The range is below the
+ * ephemeral one, so an outgoing connection cannot take the port then. Another test process cannot
+ * take it either, because each process locks one byte of a common file for each of its ports.
+ */
 public final class Ports {
 
-  private static final int FIRST = 11_000;
-  private static final int END = 31_000;
+  private static final int FIRST = 20_000;
+  private static final int END = 32_000;
 
-  private static final Set<Integer> ALLOCATED = ConcurrentHashMap.newKeySet();
+  /** A process releases its older ports, so that several long runs cannot exhaust the range. */
+  private static final int MAX_RESERVED = 500;
+
+  private static final FileChannel LOCKS = openLocks();
+  private static final Map<Integer, FileLock> RESERVED = new LinkedHashMap<>();
 
   private Ports() {}
 
-  /**
-   * Returns a free port, a different one on each call. The ports lie below the ephemeral range;
-   * otherwise an outgoing connection could take the port of a member that is stopped or not yet
-   * started.
-   */
-  public static int free() {
+  /** Returns an unbound port of the loopback address that no other caller has. */
+  public static synchronized int free() {
     while (true) {
-      if (ALLOCATED.size() > (END - FIRST) / 2) {
-        ALLOCATED.clear(); // The earliest ports are no longer in use by now.
-      }
       int port = ThreadLocalRandom.current().nextInt(FIRST, END);
-      if (isFree(port) && ALLOCATED.add(port)) {
+      if (reserve(port) && isFree(port)) {
         return port;
       }
     }
@@ -42,6 +52,31 @@ public final class Ports {
       return socket.isBound();
     } catch (IOException e) {
       return false;
+    }
+  }
+
+  private static boolean reserve(int port) {
+    try {
+      FileLock lock = RESERVED.containsKey(port) ? null : LOCKS.tryLock(port, 1, false);
+      if (lock == null) {
+        return false;
+      }
+      RESERVED.put(port, lock);
+      if (RESERVED.size() > MAX_RESERVED) {
+        RESERVED.remove(RESERVED.keySet().iterator().next()).release();
+      }
+      return true;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static FileChannel openLocks() {
+    String name = "raftwire-etcd-ports-" + System.getProperty("user.name") + ".lock";
+    try {
+      return FileChannel.open(Path.of(System.getProperty("java.io.tmpdir"), name), CREATE, WRITE);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }

@@ -7,11 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftwire.examples.etcd.Programs;
+import io.raftwire.examples.etcd.testing.Ports;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -108,15 +107,9 @@ class CommandLinesTest {
 
   /** Builds the arguments, environment and file of a case, and returns its expected outcome. */
   private String prepare(String text) throws IOException {
-    String peer;
-    String spare;
-    try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ServerSocket two = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ServerSocket three = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      spare = "http://127.0.0.1:" + three.getLocalPort();
-      client = "http://127.0.0.1:" + one.getLocalPort();
-      peer = "http://127.0.0.1:" + two.getLocalPort();
-    }
+    client = "http://127.0.0.1:" + Ports.free();
+    String peer = "http://127.0.0.1:" + Ports.free();
+    String spare = "http://127.0.0.1:" + Ports.free();
     List<String> base =
         List.of(
             "data-dir=" + directory.resolve("data"),
