@@ -42,7 +42,6 @@ public final class RaftHttpConnector implements GroupConnector {
 
   private final Connector connector;
   private final GroupClient client;
-  private final PeerRecorder recorder;
   private final TransportRecorder tracer;
   private final Disposable certificates;
   private final Mono<Void> closeLoops;
@@ -59,7 +58,7 @@ public final class RaftHttpConnector implements GroupConnector {
     }
     PeerTls tls = builder.tls;
     RaftHttpConfig config = (tls == null ? settings : settings.tls(tls)).build();
-    this.recorder = builder.recorder.unknownPeers(NO_ID);
+    PeerRecorder recorder = builder.recorder.unknownPeers(NO_ID);
     this.connector = new Connector(config, new PeerHeaders(config, ""), loops);
     this.client =
         new GroupClient(
@@ -92,10 +91,7 @@ public final class RaftHttpConnector implements GroupConnector {
   @Override
   public Mono<Void> close() {
     return Flux.concatDelayError(
-            Mono.fromRunnable(certificates::dispose),
-            connector.close(),
-            closeLoops,
-            Mono.fromRunnable(recorder::close))
+            Mono.fromRunnable(certificates::dispose), connector.close(), closeLoops)
         .then();
   }
 

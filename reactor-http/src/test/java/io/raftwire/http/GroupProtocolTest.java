@@ -31,6 +31,9 @@ import io.raftwire.http.server.testkit.Member;
 import io.raftwire.http.server.testkit.RawClient;
 import io.raftwire.http.server.testkit.RawServer;
 import io.raftwire.http.tls.PeerTls;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.Codecs;
+import io.raftwire.raft.client.RaftClient;
 import io.raftwire.testkit.Ports;
 import java.io.EOFException;
 import java.io.IOException;
@@ -49,6 +52,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -701,18 +705,19 @@ class GroupProtocolTest {
 
   @ParameterizedTest
   @CsvSource({
-    "502 Bad Gateway|Content-Length: 0||, NOT_RUNNING",
-    "200 OK|Content-Length: 1||r, NOT_RUNNING",
-    "200 OK|Raftwire-Status: OK|Content-Length: 1||r, NOT_RUNNING",
-    "400 Bad Request|Raftwire-Status: INVALID|Content-Length: 0||, NOT_RUNNING",
-    "403 Forbidden|Content-Length: 0||, NOT_RUNNING",
+    "502 Bad Gateway|Content-Length: 0||, COMMAND, NOT_RUNNING",
+    "200 OK|Content-Length: 1||r, COMMAND, NOT_RUNNING",
+    "200 OK|Raftwire-Status: OK|Content-Length: 1||r, COMMAND, NOT_RUNNING",
+    "400 Bad Request|Raftwire-Status: INVALID|Content-Length: 0||, COMMAND, NOT_RUNNING",
+    "403 Forbidden|Content-Length: 0||, COMMAND, NOT_RUNNING",
+    "403 Forbidden|Content-Length: 0||, PING, FORBIDDEN",
   })
-  void aForeignResponseIsDefiniteBecauseNoFrameWasSent(String response, Status status)
+  void aForeignResponseIsDefiniteBecauseNoFrameWasSent(String response, Kind kind, Status status)
       throws IOException {
     respondWith(
         "HTTP/1.1 " + response.replace("|", "\r\n"),
         () ->
-            assertThat(call(request(Kind.COMMAND, "c")))
+            assertThat(call(request(kind, "")))
                 .extracting(GroupResponse::status, GroupResponse::indeterminate)
                 .containsExactly(status, false));
   }
@@ -801,6 +806,36 @@ class GroupProtocolTest {
     }
     assertThat(statuses).containsExactly(Status.OK, Status.FORBIDDEN, Status.OK);
     assertThat(principals).containsExactly("alice", "bob");
+  }
+
+  @Test
+  void aClientMovesOnWhenItsHostBeginsToDenyItsConnections() {
+    PeerUrl other = url;
+    AtomicBoolean denies = new AtomicBoolean();
+    bind(
+        RaftHttpClientPort.builder(ANY_PORT)
+            .authenticator((certificate, token) -> denies.get() ? null : "alice"));
+    service = request -> Flux.just(ok(request.kind() == Kind.QUERY ? "v" : ""));
+    RaftClient<String, String, String, String> client =
+        RaftClient.builder(new Codecs<>(Codec.STRING, Codec.STRING, Codec.STRING, Codec.STRING))
+            .urls(url + "," + other)
+            .connector(RaftHttpConnector.builder().duplex(false).build())
+            .requestTimeout(WAIT)
+            .build();
+    closing.add(0, client.closeGracefully());
+    // The client prefers the first URL once that has responded to a ping.
+    await()
+        .atMost(WAIT)
+        .until(
+            () -> {
+              principals.clear();
+              client.group(7).read("q").block(WAIT);
+              return principals.stream().allMatch("alice"::equals);
+            });
+
+    denies.set(true);
+
+    assertThat(client.group(7).read("q").block(WAIT)).isEqualTo("v");
   }
 
   @Test

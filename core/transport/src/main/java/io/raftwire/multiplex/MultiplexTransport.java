@@ -116,7 +116,8 @@ public interface MultiplexTransport {
 
   /**
    * Sends a request to the {@linkplain #serve service} of the host at a peer URL, like {@link
-   * GroupConnector#exchange}. The host need not be a peer.
+   * GroupConnector#exchange}. The host need not be a peer. A denied connection is always reported
+   * as {@code NOT_RUNNING}.
    */
   Flux<GroupResponse> forward(PeerUrl url, GroupRequest request);
 

@@ -163,7 +163,7 @@ class SslBundleTest {
                             .isInstanceOf(AccessDeniedException.class);
                         bundles.updateBundle("anonymous", bundle(own));
                         Mono<Long> command = group.propose(5L).retryWhen(AFTER_PAUSE);
-                        // The client remembers the denial until its next handshake.
+                        // A handshake with the former certificate may still be in progress.
                         Fixtures.eventually()
                             .ignoreException(AccessDeniedException.class)
                             .until(() -> command.block() == 5);

@@ -113,7 +113,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
         id, other, this::exchange, this::exchangeAll, TransportThreads.CLIENT_RESULTS);
   }
 
-  // The client refuses within subscribe if it is closed, full or denied. A subscriber that retries
+  // The client refuses within subscribe if it is closed or full. A subscriber that retries
   // would then spin on its thread, which may be the event loop that has to drain the queue.
   private Flux<GroupResponse> exchange(GroupRequest request) {
     Flux<GroupResponse> responses = session.exchange(request);

@@ -41,6 +41,8 @@ final class Endpoint {
   private boolean pinging;
   private int failures;
   private long updatedAt;
+  // When the last ping that has a response was sent.
+  private long askedAt;
   private long backoffNanos;
 
   /**
@@ -80,9 +82,14 @@ final class Endpoint {
     return last != null && last.status() == status;
   }
 
-  /** Returns whether the {@link #state} has a status, and is not older than a given time. */
-  synchronized boolean isSince(Status status, long nanos) {
-    return is(status) && updatedAt - nanos >= 0;
+  /** Returns whether a ping has shown after a given time that the process has no leader. */
+  synchronized boolean isCutOffAfter(long nanos) {
+    return is(Status.NO_LEADER) && updatedAt - nanos >= 0;
+  }
+
+  /** Returns whether the process has denied a ping that was sent after a given time. */
+  synchronized boolean deniesAfter(long nanos) {
+    return is(Status.FORBIDDEN) && askedAt - nanos >= 0;
   }
 
   /** Sends a ping, unless one is pending, or the last one is within the backoff or a given age. */
@@ -93,6 +100,7 @@ final class Endpoint {
       }
       pinging = true;
     }
+    long sentAt = now();
     Flux.defer(() -> service.exchange(PING))
         .single()
         .onErrorResume(cause -> Mono.just(broken(cause)))
@@ -101,6 +109,7 @@ final class Endpoint {
               boolean changed = !is(response.status());
               synchronized (this) {
                 pinging = false;
+                askedAt = sentAt;
                 update(response);
               }
               if (changed) {

@@ -234,7 +234,7 @@ public final class Router implements GroupService {
         fail();
       } else if (running == null) {
         proceed();
-      } else if (running.to.isSince(Status.NO_LEADER, running.startedAt + pingNanos)) {
+      } else if (running.to.isCutOffAfter(running.startedAt + pingNanos)) {
         abandon(running);
       } else if (now - running.startedAt >= pingNanos) {
         running.to.ping(pingNanos);
@@ -269,7 +269,7 @@ public final class Router implements GroupService {
       }
       if (to != null) {
         send(new Attempt(this, to, excluded));
-      } else if (isClosed() || request.retried() || isDeniedEverywhere()) {
+      } else if (isClosed() || request.retried() || isDenied()) {
         fail();
       }
     }
@@ -300,9 +300,15 @@ public final class Router implements GroupService {
       return anyUp ? null : cutOff;
     }
 
-    // A denial from before this request would fail it although its credentials have been renewed.
-    private boolean isDeniedEverywhere() {
-      return urls().stream().allMatch(url -> endpoint(url).isSince(Status.FORBIDDEN, createdAt));
+    /**
+     * Returns whether most processes deny the client, and the others are down. An earlier denial
+     * does not count, since it would fail a request whose credentials have been renewed.
+     */
+    private boolean isDenied() {
+      List<Endpoint> all = urls().stream().map(Router.this::endpoint).toList();
+      long denying = all.stream().filter(one -> one.deniesAfter(createdAt)).count();
+      long down = all.stream().filter(one -> one.is(Status.NOT_RUNNING)).count();
+      return denying > down && denying + down == all.size();
     }
 
     private void send(Attempt next) {
@@ -356,6 +362,7 @@ public final class Router implements GroupService {
         if (status == Status.NO_LEADER
             || status == Status.NOT_RUNNING
             || status == Status.HOST_OVERLOADED
+            || (status == Status.FORBIDDEN && request.kind() == Kind.PING)
             || (watching && status == Status.TIMEOUT)) {
           prepareNext(from, response);
         } else {
@@ -409,7 +416,7 @@ public final class Router implements GroupService {
               ? ""
               : skipped.url + (state == null ? " has not responded" : ": " + state.message());
       Status status = Status.NO_LEADER;
-      if (isDeniedEverywhere()) {
+      if (isDenied()) {
         status = Status.FORBIDDEN;
       } else if (state != null && state.status() == Status.HOST_OVERLOADED) {
         status = Status.HOST_OVERLOADED;

@@ -22,6 +22,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.test.StepVerifier;
 import reactor.test.publisher.TestPublisher;
@@ -41,20 +42,24 @@ class RouterTest implements Router.Destinations {
   private final Set<String> silent = new HashSet<>();
   private final List<String> attempts = new ArrayList<>();
   private final List<GroupResponse> responses = new ArrayList<>();
+  private List<String> names = List.of("a", "b");
+  private Duration pingDelay = Duration.ZERO;
   private int pings;
 
   @Override
   public List<PeerUrl> urls(GroupRequest request, long leader) {
-    return List.of(PeerUrl.parse("http://a:1"), PeerUrl.parse("http://b:1"));
+    return names.stream().map(name -> PeerUrl.parse("http://" + name + ":1")).toList();
   }
 
   @Override
   public Flux<GroupResponse> send(PeerUrl url, GroupRequest request) {
     if (request.kind() == Kind.PING) {
       pings++;
-      return silent.contains(url.host())
-          ? Flux.never()
-          : Flux.just(pingResponses.getOrDefault(url.host(), OK));
+      Flux<GroupResponse> response =
+          silent.contains(url.host())
+              ? Flux.never()
+              : Flux.just(pingResponses.getOrDefault(url.host(), OK));
+      return pingDelay.isZero() ? response : response.delayElements(pingDelay, time);
     }
     attempts.add(url.host());
     return processes.getOrDefault(url.host(), Flux.never());
@@ -196,8 +201,37 @@ class RouterTest implements Router.Destinations {
     assertThat(responses.get(0).message()).contains("bad certificate");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "FORBIDDEN, FORBIDDEN, NOT_RUNNING, FORBIDDEN",
+    "FORBIDDEN, NOT_RUNNING, NOT_RUNNING, NO_LEADER",
+    "FORBIDDEN, FORBIDDEN, OK, OK",
+  })
+  void aClientIsDeniedIfMostProcessesDenyItAndNoneIsUp(
+      Status a, Status b, Status c, Status result) {
+    names = List.of("a", "b", "c");
+    Map.of("a", a, "b", b, "c", c)
+        .forEach((name, status) -> pingResponses.put(name, behavior(status.name()).blockLast()));
+    processes.put("c", Flux.just(OK));
+    request(Kind.COMMAND);
+    advance(10);
+
+    assertThat(responses).extracting(GroupResponse::status).containsExactly(result);
+  }
+
   @Test
-  void aRequestWithNewCredentialsIsNotFailedByAnEarlierDenial() {
+  void aPingMovesOnWhenItsProcessBeginsToDenyIt() {
+    request(Kind.PING);
+    pingResponses.put("a", GroupResponse.failure(Status.FORBIDDEN, false, "bad certificate"));
+    request(Kind.PING);
+
+    assertThat(responses).extracting(GroupResponse::status).containsExactly(Status.OK, Status.OK);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 50})
+  void aRequestWithNewCredentialsIsNotFailedByAnEarlierDenial(int pingMillis) {
+    pingDelay = Duration.ofMillis(pingMillis);
     GroupResponse denial = GroupResponse.failure(Status.FORBIDDEN, false, "expired token");
     pingResponses.putAll(Map.of("a", denial, "b", denial));
     request(Kind.COMMAND);
