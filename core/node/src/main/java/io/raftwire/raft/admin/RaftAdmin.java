@@ -62,7 +62,7 @@ public interface RaftAdmin {
    * @param timeout for each response, at least a second. Long work takes many responses, so this
    *     does not limit it.
    * @return a {@code Mono} that fails if no URL gives a status. The error of each URL is then a
-   *     suppressed exception, whose cause is a {@code TimeoutException} after a timeout.
+   *     suppressed exception.
    */
   static Mono<RaftAdmin> connect(TransportFactory transport, PeerUrls urls, Duration timeout) {
     return DefaultRaftAdmin.connect(transport, urls, timeout);

@@ -415,7 +415,7 @@ public final class AdminTool {
               split = ",",
               paramLabel = "ID",
               description =
-                  "A member that is lost although something responds at its URL, such as a proxy.")
+                  "A member that is lost although its URL accepts connections, for example at a proxy.")
           @Nullable Set<MemberId> lost,
       @Mixin TlsOptions security)
       throws IOException {

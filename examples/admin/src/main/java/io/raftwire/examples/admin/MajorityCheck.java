@@ -10,6 +10,7 @@ import io.raftwire.raft.admin.GroupStatus;
 import io.raftwire.raft.admin.Inspection.StoredReplica;
 import io.raftwire.raft.admin.RaftAdmin;
 import io.raftwire.raft.node.Member;
+import java.io.FileNotFoundException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
@@ -17,7 +18,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Flux;
@@ -31,14 +31,13 @@ record MajorityCheck(TransportFactory transport, Terminal terminal) {
   /**
    * Asks the members at their stored URLs, and blocks until each has responded or is unreachable.
    *
-   * @param lost the members that the operator declares lost, which are not asked
+   * @param lost the members that the operator declares lost, whose errors are ignored
    * @throws RaftwireException if a member knows a leader, or responds with anything but its status
    */
   void requireLost(StoredReplica replica, Set<MemberId> lost) {
     GroupStatus led =
         Flux.fromIterable(replica.members().all().values())
-            .filter(member -> !lost.contains(member.id()))
-            .flatMap(member -> status(member, replica.cluster()))
+            .flatMap(member -> status(member, replica.cluster(), lost.contains(member.id())))
             .filter(one -> one.leader().isPresent())
             .blockFirst();
     if (led != null) {
@@ -48,12 +47,12 @@ record MajorityCheck(TransportFactory transport, Terminal terminal) {
     }
   }
 
-  private Mono<GroupStatus> status(Member member, ClusterId cluster) {
+  private Mono<GroupStatus> status(Member member, ClusterId cluster, boolean declaredLost) {
     String doubt =
-        "member %s may be running: %s (expected: its status, or no connection; give --cacert, and --cert and --key for mutual TLS, or --lost %1$s if something else responds at its URL)";
+        "member %s may be running: %s (expected: its status, or no connection; give --cacert, and --cert and --key for mutual TLS, or --lost %1$s if you are sure that it is lost)";
     return RaftAdmin.connect(transport, member.urls(), TIMEOUT)
         .onErrorResume(
-            MajorityCheck::isUnreachable,
+            e -> declaredLost || isUnreachable(e),
             e -> {
               terminal.err.println(Terminal.printable("counted as lost: " + e.getMessage()));
               return Mono.empty();
@@ -63,7 +62,7 @@ record MajorityCheck(TransportFactory transport, Terminal terminal) {
         .onErrorMap(e -> new RaftwireException(doubt.formatted(member.id(), e.getMessage())));
   }
 
-  /** Returns whether each URL has failed without a response, not even that of a TLS handshake. */
+  /** Returns whether each URL has failed without a connection. A Unix socket has no file then. */
   private static boolean isUnreachable(Throwable failure) {
     return Arrays.stream(failure.getSuppressed())
         .filter(atUrl -> !Exceptions.isTraceback(atUrl))
@@ -75,6 +74,6 @@ record MajorityCheck(TransportFactory transport, Terminal terminal) {
                             cause instanceof ConnectException
                                 || cause instanceof NoRouteToHostException
                                 || cause instanceof UnknownHostException
-                                || cause instanceof TimeoutException));
+                                || cause instanceof FileNotFoundException));
   }
 }

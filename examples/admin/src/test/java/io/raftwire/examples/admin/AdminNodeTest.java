@@ -158,13 +158,16 @@ class AdminNodeTest {
   @Tag("long")
   void aForceDoesNotCountAMemberThatRefusesTheToolAsLost(@TempDir Path root) throws Exception {
     try (Lab lab = new Lab(root, true)) {
-      RaftNode<Long, Long, Lab.Sum> node = lab.cluster(0, 1, 2, 3).get(0);
+      List<RaftNode<Long, Long, Lab.Sum>> nodes = lab.cluster(0, 1, 2, 3);
       String ended = "--cluster=" + lab.admin(1).cluster();
-      node.stop().block(Lab.PATIENCE);
+      nodes.get(0).stop().block(Lab.PATIENCE);
       Path directory = lab.directory(1);
 
       assertThat(lab.fails(1, "force-new-cluster", directory, ended, "-y"))
           .contains("may be running", "--cacert");
+      Lab.await(() -> nodes.get(1).status().ready() && nodes.get(2).status().ready());
+      assertThat(lab.fails(1, "force-new-cluster", directory, ended, "-y", Lab.TLS, "--lost=2,3"))
+          .contains("a majority of cluster");
       lab.useCertificate("");
       assertThat(lab.fails(1, "force-new-cluster", directory, ended, "-y", Lab.TLS, "--lost=2"))
           .contains("member 3 may be running", "--cert", "--lost 3");

@@ -55,8 +55,6 @@ final class Lab implements AutoCloseable {
   /** Stands for the TLS options in a command, if the lab has any. */
   static final String TLS = "@";
 
-  // A port is chosen before it is bound, so labs that run at once could otherwise choose the same.
-
   /** A sum whose snapshot also has a number of random bytes. */
   static final class Sum implements StateMachine<Long, Long> {
     private final int padding;

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
@@ -148,8 +147,7 @@ public record AdminCalls(
                           () ->
                               new RaftwireException(
                                   "%s does not respond within %d ms"
-                                      .formatted(url, timeout.toMillis()),
-                                  new TimeoutException())))
+                                      .formatted(url, timeout.toMillis()))))
                   .doOnRequest(count -> Objects.requireNonNull(demand.get()).tryEmitEmpty());
             })
         .<ByteString>dematerialize()
