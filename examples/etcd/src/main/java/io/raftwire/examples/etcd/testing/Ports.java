@@ -5,16 +5,19 @@ package io.raftwire.examples.etcd.testing;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reserves local ports for the members that a test starts.
@@ -31,8 +34,8 @@ public final class Ports {
   /** A process releases its older ports, so that several long runs cannot exhaust the range. */
   private static final int MAX_RESERVED = 500;
 
-  private static final FileChannel LOCKS = openLocks();
-  private static final Map<Integer, FileLock> RESERVED = new LinkedHashMap<>();
+  private static final @Nullable FileChannel LOCKS = openLocks();
+  private static final Map<Integer, Closeable> RESERVED = new LinkedHashMap<>();
 
   private Ports() {}
 
@@ -56,27 +59,37 @@ public final class Ports {
   }
 
   private static boolean reserve(int port) {
+    if (RESERVED.containsKey(port)) {
+      return false;
+    }
     try {
-      FileLock lock = RESERVED.containsKey(port) ? null : LOCKS.tryLock(port, 1, false);
-      if (lock == null) {
-        return false;
+      Closeable reservation = () -> {};
+      if (LOCKS != null) {
+        FileLock lock = LOCKS.tryLock(port, 1, false);
+        if (lock == null) {
+          return false;
+        }
+        reservation = lock::release;
       }
-      RESERVED.put(port, lock);
+      RESERVED.put(port, reservation);
       if (RESERVED.size() > MAX_RESERVED) {
-        RESERVED.remove(RESERVED.keySet().iterator().next()).release();
+        RESERVED.remove(RESERVED.keySet().iterator().next()).close();
       }
       return true;
+    } catch (OverlappingFileLockException heldByAnotherClassLoader) {
+      return false;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static FileChannel openLocks() {
+  /** Returns null if the temporary directory is read-only. Ports are then reserved only here. */
+  private static @Nullable FileChannel openLocks() {
     String name = "raftwire-etcd-ports-" + System.getProperty("user.name") + ".lock";
     try {
       return FileChannel.open(Path.of(System.getProperty("java.io.tmpdir"), name), CREATE, WRITE);
     } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      return null;
     }
   }
 }
