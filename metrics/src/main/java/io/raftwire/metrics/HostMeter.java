@@ -40,10 +40,7 @@ public enum HostMeter implements DocumentedMeter {
       "Longest time for which a group has now been without a leader, or 0 if all have one"),
   /** Groups that are not ready. */
   UNREADY_GROUPS(
-      "raftwire.host.unready.groups",
-      GAUGE,
-      "",
-      "Groups that cannot serve a linearizable read on this host"),
+      "raftwire.host.unready.groups", GAUGE, "", "Groups whose replica on this host is not ready"),
   /** Quiescent groups. */
   QUIESCENT_GROUPS(
       "raftwire.host.quiescent.groups",

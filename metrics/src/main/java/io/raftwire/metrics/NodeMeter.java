@@ -21,7 +21,7 @@ import java.util.List;
 @SuppressWarnings("ImmutableEnumChecker") // the lists are from List.of or Stream.toList
 public enum NodeMeter implements DocumentedMeter {
   /** Readiness. */
-  READY("raftwire.node.ready", "", "1 if a linearizable read would succeed now, otherwise 0"),
+  READY("raftwire.node.ready", "", "1 if reads and writes would succeed now, otherwise 0"),
   /** The current period without readiness. */
   UNREADY_TIME(
       "raftwire.node.unready.time", "seconds", "Time for which this member has not been ready"),
