@@ -15,6 +15,7 @@ import io.raftwire.faults.FaultyTransport;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
+import io.raftwire.raftpb.MessageType;
 import io.raftwire.testing.MemoryNetwork;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,55 @@ class NodeLeadershipTest extends ClusterFixture {
     assertThat(cluster.leader()).isEqualTo(2);
 
     cluster.restart(3);
+    awaitLeader(3);
+  }
+
+  @Test
+  @Tag("long")
+  void aPreferredMemberLeadsOnlyAfterItHasAppliedItsBacklog() {
+    // A leader that stalls would transfer the leadership to any member.
+    cluster.configure((id, builder) -> builder.electionTimeout(Duration.ofSeconds(2)));
+    startWithPriorities(1, 0, 2);
+    awaitLeader(3);
+    cluster.stop(3);
+    increment(1, 20_000);
+    int transfers = count(1, Event.LEADERSHIP_TRANSFER);
+    RaftNode<Long, Long, Sum> preferred = cluster.create(3, builder -> {});
+    cluster.stateMachine(3).beforeApply = () -> gate.await(2, TimeUnit.MILLISECONDS);
+    get(preferred.start());
+
+    await(() -> cluster.stateMachine(3).applyCalls > 3000);
+    assertThat(count(1, Event.LEADERSHIP_TRANSFER)).isEqualTo(transfers);
+
+    gate.countDown();
+    awaitLeader(3);
+  }
+
+  @Test
+  @Tag("long")
+  void aVoterWithPriorityZeroPassesOnAPromotionThatTheLearnerHasMissed() {
+    // The learner could not receive the first entry of a further term, and would not be promoted.
+    cluster.configure((id, builder) -> builder.electionTimeout(Duration.ofSeconds(1)));
+    startWithPriorities(1, 0);
+    TestEnvironment learner = new TestEnvironment(id(3), System::nanoTime);
+    get(
+        cluster
+            .create(3, builder -> builder.learner(true).priority(1).environment(learner))
+            .start());
+    await(() -> node(3).status().ready() && node(2).status().members().all().size() == 3);
+    await(() -> node(2).status().members().all().get(id(3)).priority() == 1);
+    add(3, 1);
+    // The leader records its intention, and promotes once the learner has acknowledged that entry.
+    get(learner.hang(Pool.LOG, gate));
+    change(node(1).membership().promote(id(3))).onErrorComplete().subscribe();
+    await(() -> node(2).status().members().all().get(id(3)).promoting());
+    cluster.transport(1).faults(id(3), Faults.none().drop(1).only(MessageType.MsgApp));
+    gate.countDown();
+    await(() -> node(2).status().members().voters().contains(id(3)));
+
+    cluster.kill(1);
+
+    assertThat(node(3).status().members().voters()).doesNotContain(id(3));
     awaitLeader(3);
   }
 

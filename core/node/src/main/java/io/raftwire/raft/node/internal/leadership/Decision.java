@@ -107,6 +107,7 @@ record Decision(
    * @param running false if its replica has stopped, or its disk hangs
    * @param inContact whether its replica responds to this one
    * @param caughtUp whether the leader knows that it has the entries committed a tick ago
+   * @param lagging whether it has reported a backlog of entries to apply, as after a restart
    */
   record Replica(
       MemberId id,
@@ -119,7 +120,8 @@ record Decision(
       boolean stopping,
       boolean shortOfSpace,
       boolean inContact,
-      boolean caughtUp) {
+      boolean caughtUp,
+      boolean lagging) {
 
     boolean mayLead() {
       return voter && priority > 0 && running && !stalled && !stopping;
@@ -327,14 +329,18 @@ record Decision(
   /** Returns the members that could take over for a cause, the best one first. */
   private static List<Replica> successors(Facts facts, Cause cause) {
     // No command is accepted while a successor catches up, so a leader that serves waits for one.
+    // A successor with a backlog would run no deadline and no change of members until it is
+    // applied.
     boolean serves = cause == Cause.REACH || cause == Cause.SLOW || cause.isOptional();
     return facts.others().stream()
-        .filter(member -> member.mayLead() && member.inContact && (member.caughtUp || !serves))
+        .filter(member -> member.mayLead() && member.inContact)
+        .filter(member -> !serves || (member.caughtUp && !member.lagging))
         .filter(member -> !facts.request.leaving.contains(member.id))
         .filter(member -> cause.isUrgent() || advantage(facts, member) == cause)
         .sorted(
             Comparator.comparing(facts::canServe)
                 .thenComparing(Replica::caughtUp)
+                .thenComparing(member -> !member.lagging)
                 .thenComparingLong(facts::verifiedReach)
                 .thenComparingLong(facts::reach)
                 .thenComparing(facts.self::reaches)

@@ -12,6 +12,8 @@ import io.raftwire.raft.node.internal.raft.RaftState;
 import io.raftwire.raft.node.internal.runtime.HostMonitor;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * Observes whether this member is in contact with a leader that has a quorum, and keeps up with its
@@ -46,6 +48,8 @@ public final class LeaderContact {
 
   private long ledTerm;
   private long commitAtElection;
+  // The followers whose last response to a heartbeat stated that they are not caught up.
+  private final Set<Long> lagging = new HashSet<>();
 
   private boolean asleep;
   private long sleptInTerm = -1;
@@ -80,9 +84,15 @@ public final class LeaderContact {
     divergence.describe(extension);
   }
 
-  /** Notes a received message, if it is from a current leader. */
+  /** Notes a received message, if it is from a current leader or responds to a heartbeat. */
   public void received(Message message, HeartbeatExtension extension, long now) {
     MessageType type = message.getType();
+    if (type == MessageType.MsgHeartbeatResp) {
+      lagging.remove(message.getFrom());
+      if (extension.getLagging()) {
+        lagging.add(message.getFrom());
+      }
+    }
     boolean fromLeader =
         type == MessageType.MsgHeartbeat
             || type == MessageType.MsgApp
@@ -120,6 +130,7 @@ public final class LeaderContact {
     if (state.isLeader() && ledTerm != state.term) {
       ledTerm = state.term;
       commitAtElection = state.commitIndex;
+      lagging.clear();
     }
   }
 
@@ -164,6 +175,11 @@ public final class LeaderContact {
   /** Returns whether this member kept up with a leader at the last {@link #update}. */
   public boolean isCaughtUp() {
     return caughtUp;
+  }
+
+  /** Returns whether a follower of this leader has reported that it does not keep up. */
+  public boolean isLagging(MemberId follower) {
+    return !lagging.isEmpty() && lagging.contains(follower.value());
   }
 
   // A leader confirms reads once it has committed an entry of its own term.

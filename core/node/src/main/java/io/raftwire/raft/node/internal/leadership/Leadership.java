@@ -66,6 +66,8 @@ public final class Leadership implements Reconfiguration.Succession {
   // The ticks since this member first refused its vote to a candidate with a shorter log; -1 if it
   // has not.
   private int blockingTicks = -1;
+  // The ticks for which this member has had no leader, although another one could lead.
+  private int leaderlessTicks;
   private @Nullable Runnable onResigned;
   private boolean stopping;
   private boolean stalled;
@@ -124,6 +126,7 @@ public final class Leadership implements Reconfiguration.Succession {
     if (blockingTicks >= 0 && ++blockingTicks > LAST_RESORT_WINDOW * node.electionTicks()) {
       blockingTicks = -1;
     }
+    leaderlessTicks = awaitsElection() ? leaderlessTicks + 1 : 0;
     if (stalled != (health.stall() != Health.Stall.NONE)) {
       stalled = !stalled;
       groups.setStalled(node.group(), stalled);
@@ -132,6 +135,14 @@ public final class Leadership implements Reconfiguration.Succession {
       decide();
     }
     previousCommit = state.commitIndex;
+  }
+
+  private boolean awaitsElection() {
+    return node.priority() == 0
+        && !contact.hasLeader()
+        && peers.members().all().values().stream()
+            .filter(one -> !one.id().equals(node.id()) && monitor.report(one.id()) != null)
+            .anyMatch(one -> peer(one).mayLead());
   }
 
   /** Returns whether this member's own facts are those of a ready member with nothing to do. */
@@ -190,10 +201,12 @@ public final class Leadership implements Reconfiguration.Succession {
       leader = member.id().value() == state.leader ? replica : leader;
     }
     // A voter that does not campaign can have the longest log, and then blocks every election that
-    // needs its vote (Raft thesis, section 3.6.1).
+    // needs its vote (Raft thesis, section 3.6.1). It gets no request for that vote from a member
+    // that has missed its own promotion.
     boolean lastResort =
         knowsPriorities
             && (blockingTicks > node.electionTicks()
+                || leaderlessTicks > LAST_RESORT_WINDOW * node.electionTicks()
                 || (node.priority() == 0 && !hasAlternative()));
     // A host has no replica that stays a learner, except that of the catalog.
     boolean mustVote = node.settings().addressing() == Addressing.BY_HOST && node.group() >= 0;
@@ -233,7 +246,8 @@ public final class Leadership implements Reconfiguration.Succession {
         stopping || (groups.isStopping() && !state.isLeader()),
         node.needsSpace() && writer.volume().isShort(),
         /* inContact= */ true,
-        /* caughtUp= */ true);
+        /* caughtUp= */ true,
+        /* lagging= */ false);
   }
 
   private Replica peer(Member member) {
@@ -252,7 +266,8 @@ public final class Leadership implements Reconfiguration.Succession {
         node.needsSpace() && report.getShortOfSpace(),
         // A leader that stops has no time to find out that a member has stopped just before.
         contact.isInContact(id) && (!stopping || peers.isConnected(id)),
-        state.raft.match(id.value()) >= previousCommit);
+        state.raft.match(id.value()) >= previousCommit,
+        contact.isLagging(id));
   }
 
   private boolean hasAlternative() {
@@ -268,6 +283,7 @@ public final class Leadership implements Reconfiguration.Succession {
     postponePriorities();
     if (state.leader != 0) {
       blockingTicks = -1;
+      leaderlessTicks = 0;
     }
     decide();
   }

@@ -682,7 +682,7 @@ final class ReadyLoop {
     } else if (extension.getQuiescent()) {
       heartbeat = message.toBuilder().setCommit(state.commitIndex).build();
     } else {
-      lease.describe(message, extension);
+      lease.describe(message, extension.setLagging(!contact.isCaughtUp()));
     }
     peers.send(PeerMessages.extend(heartbeat, extension.build()));
   }

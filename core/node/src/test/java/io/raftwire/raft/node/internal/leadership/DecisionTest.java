@@ -65,6 +65,8 @@ class DecisionTest {
           no quorum has space            | leader short / short / .                             | NONE          |
           priority                       | leader / priority=2 / priority=3                     | PRIORITY      | 20>3
           priority, lagging              | leader / priority=2 lagging / .                      | PRIORITY      |
+          priority, replaying            | leader / priority=2 replaying / .                    | PRIORITY      |
+          stopping, and one replays      | leader stopping / replaying / .                      | STOPPING      | 0>3 5>2 10>3 15>2 20>3 25>2 30>3 35>2 40>3
           priority, starting             | leader / priority=2 starting / .                     | NONE          |
           priority, stalled              | leader / priority=2 stalled / .                      | NONE          |
           priority, short of space       | leader / priority=2 short / .                        | NONE          |
@@ -210,7 +212,8 @@ class DecisionTest {
         words.contains("stopping"),
         words.contains("short"),
         !words.contains("dead"),
-        !words.contains("lagging"));
+        !words.contains("lagging"),
+        words.contains("replaying"));
   }
 
   private static List<Long> ids(List<String> words, String key) {
