@@ -71,7 +71,7 @@ abstract class ClusterFixture {
     cluster.close();
   }
 
-  /** Starts a cluster in which only member 1 may lead. */
+  /** Starts a cluster in which only member 1 keeps the leadership. */
   final void startLedByOne(int size) {
     startWithPriorities(IntStream.rangeClosed(1, size).map(id -> id == 1 ? 1 : 0).toArray());
     assertThat(cluster.leader()).isEqualTo(1);

@@ -75,7 +75,6 @@ class NodeLeadershipTest extends ClusterFixture {
             .create(3, builder -> builder.learner(true).priority(1).environment(learner))
             .start());
     await(() -> node(3).status().ready() && node(2).status().members().all().size() == 3);
-    await(() -> node(2).status().members().all().get(id(3)).priority() == 1);
     add(3, 1);
     // The leader records its intention, and promotes once the learner has acknowledged that entry.
     get(learner.hang(Pool.LOG, gate));

@@ -231,7 +231,7 @@ class NodeProposalTest extends ClusterFixture {
 
   @Test
   void aProposalThatWasForwardedFailsIndeterminately() {
-    startLedByOne(3);
+    startWithoutElections(1, 0, 0);
     cluster.transport(1).faults(id(2), Faults.none().drop(1).only(MessageType.MsgApp));
     Mono<Long> result = Mono.fromFuture(node(2).propose(1L).toFuture());
     await(() -> cluster.stateMachine(1).value == 1);

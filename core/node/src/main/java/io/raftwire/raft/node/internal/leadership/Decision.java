@@ -107,7 +107,7 @@ record Decision(
    * @param running false if its replica has stopped, or its disk hangs
    * @param inContact whether its replica responds to this one
    * @param caughtUp whether the leader knows that it has the entries committed a tick ago
-   * @param lagging whether it has reported a backlog of entries to apply, as after a restart
+   * @param lagging whether it has reported that it has yet to apply what the leader has committed
    */
   record Replica(
       MemberId id,
@@ -329,12 +329,13 @@ record Decision(
   /** Returns the members that could take over for a cause, the best one first. */
   private static List<Replica> successors(Facts facts, Cause cause) {
     // No command is accepted while a successor catches up, so a leader that serves waits for one.
-    // A successor with a backlog would run no deadline and no change of members until it is
-    // applied.
     boolean serves = cause == Cause.REACH || cause == Cause.SLOW || cause.isOptional();
+    // A leader with a backlog runs no deadline and no change of members. That is better only than a
+    // member without any leader.
+    boolean acceptsBacklog = !serves || cause == Cause.REACH;
     return facts.others().stream()
         .filter(member -> member.mayLead() && member.inContact)
-        .filter(member -> !serves || (member.caughtUp && !member.lagging))
+        .filter(member -> (member.caughtUp || !serves) && (!member.lagging || acceptsBacklog))
         .filter(member -> !facts.request.leaving.contains(member.id))
         .filter(member -> cause.isUrgent() || advantage(facts, member) == cause)
         .sorted(

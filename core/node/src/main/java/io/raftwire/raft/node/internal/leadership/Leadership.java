@@ -42,6 +42,8 @@ public final class Leadership implements Reconfiguration.Succession {
   private static final int TRANSFER_TIMEOUT = 2;
   private static final int LAST_RESORT_WINDOW = 4;
 
+  private static final int MAX_LAST_RESORT_SHIFT = 4;
+
   private record Transfer(Request<Void> request, MemberId to, long deadline) {}
 
   private final NodeContext node;
@@ -68,6 +70,8 @@ public final class Leadership implements Reconfiguration.Succession {
   private int blockingTicks = -1;
   // The ticks for which this member has had no leader, although another one could lead.
   private int leaderlessTicks;
+  // Backs off while the others stay unable to take over, since each attempt costs a term.
+  private int lastResortShift;
   private @Nullable Runnable onResigned;
   private boolean stopping;
   private boolean stalled;
@@ -206,7 +210,7 @@ public final class Leadership implements Reconfiguration.Succession {
     boolean lastResort =
         knowsPriorities
             && (blockingTicks > node.electionTicks()
-                || leaderlessTicks > LAST_RESORT_WINDOW * node.electionTicks()
+                || leaderlessTicks > (LAST_RESORT_WINDOW * node.electionTicks()) << lastResortShift
                 || (node.priority() == 0 && !hasAlternative()));
     // A host has no replica that stays a learner, except that of the catalog.
     boolean mustVote = node.settings().addressing() == Addressing.BY_HOST && node.group() >= 0;
@@ -284,6 +288,9 @@ public final class Leadership implements Reconfiguration.Succession {
     if (state.leader != 0) {
       blockingTicks = -1;
       leaderlessTicks = 0;
+      Member leader = peers.members().all().get(MemberId.of(state.leader));
+      boolean asLastResort = leader != null && leader.priority() == 0;
+      lastResortShift = asLastResort ? Math.min(lastResortShift + 1, MAX_LAST_RESORT_SHIFT) : 0;
     }
     decide();
   }

@@ -36,7 +36,7 @@ class DecisionTest {
           """
           healthy                        | leader / . / .                                       | NONE          |
           a dead member                  | leader silent=3 / silent=3 / dead                    | NONE          |
-          stopping                       | leader stopping / lagging / .                        | STOPPING      | 0>3 5>2 10>3 15>2 20>3 25>2 30>3 35>2 40>3
+          stopping                       | leader stopping / trailing / .                       | STOPPING      | 0>3 5>2 10>3 15>2 20>3 25>2 30>3 35>2 40>3
           stopping, by priority          | leader stopping / . / priority=2 stalled / priority=0 | STOPPING     | 0>2 5>2 10>2 15>2 20>2 25>2 30>2 35>2 40>2
           all stop                       | leader stopping / stopping / stopping                | STOPPING      |
           stalled                        | leader stalled / stalled / .                         | STALLED       | 0>3 5>3 10>3 15>3 20>3!
@@ -44,29 +44,31 @@ class DecisionTest {
           stalled, by its own timeout    | leader stalled / dead / stalled timeout=40           | STALLED       | 20!
           stalled, and one is starting   | leader stalled / starting / .                        | STALLED       | 0>3 5>2 10>3 15>2 20>3!
           stalled and alone              | leader stalled / learner                             | STALLED       |
-          priority 0                     | leader priority=0 / lagging / priority=0             | PRIORITY_ZERO | 0>2 5>2 10>2 15>2 20>2!
+          priority 0                     | leader priority=0 / trailing / priority=0            | PRIORITY_ZERO | 0>2 5>2 10>2 15>2 20>2!
           only priority 0                | leader priority=0 / priority=0 / priority=0          | NONE          |
-          removal                        | leader leaving=12 / . / lagging                      | REMOVAL       | 0>3 5>3 15>3 35>3
+          removal                        | leader leaving=12 / . / trailing                     | REMOVAL       | 0>3 5>3 15>3 35>3
           a cut link                     | leader silent=3 / verified=13 / dead                 | REACH         | 5>2 10>2 20>2 40>2
           a link cut in one direction    | leader / verified=13 / silent=1                      | REACH         | 5>2 10>2 20>2 40>2
           a link that loses commands     | leader / verified=13 / broken=1                      | REACH         | 5>2 10>2 20>2 40>2
           the hub has a longer timeout   | leader silent=3 / verified=13 timeout=40 / dead      | REACH         | 20>2 25>2 35>2
           the hub has verified nothing   | leader silent=3 / verified=1 / dead                  | NONE          |
-          the hub lags                   | leader silent=3 / verified=13 lagging / dead         | REACH         |
+          the hub has a backlog          | leader silent=3 / verified=13 lagging / dead         | REACH         | 5>2 10>2 20>2 40>2
+          a slow host, and a backlog     | leader sluggish / sluggish / lagging                 | SLOW          |
+          the hub trails                 | leader silent=3 / verified=13 trailing / dead        | REACH         |
           the hub is a learner           | leader silent=3 / verified=134 learner / dead / .    | NONE          |
           the hub has no space           | leader silent=3 / verified=13 short / dead / . / .   | NONE          |
           the cut-off member has stopped | leader silent=3 / verified=13 / stopped              | NONE          |
           a follower loses all commands  | leader broken=3 / verified=1 / broken=1              | NONE          |
           reach precedes priority        | leader / priority=2 silent=3 / .                     | NONE          |
-          no quorum                      | leader broken=23 / verified=3 lagging / .            | NO_QUORUM     | 5>2!
+          no quorum                      | leader broken=23 / verified=3 trailing / .           | NO_QUORUM     | 5>2!
           a quorum with a hung disk      | leader silent=45 / stopped / verified=145 / dead / dead | NO_QUORUM  | 5>3!
           no member reaches a quorum     | leader broken=23 / broken=3 / .                      | NONE          |
-          no space                       | leader short / lagging / short / . / .               | NO_SPACE      | 5>4 10>5 20>2 40>4
+          no space                       | leader short / trailing / short / . / .              | NO_SPACE      | 5>4 10>5 20>2 40>4
           no quorum has space            | leader short / short / .                             | NONE          |
           priority                       | leader / priority=2 / priority=3                     | PRIORITY      | 20>3
+          priority, trailing             | leader / priority=2 trailing / .                     | PRIORITY      |
           priority, lagging              | leader / priority=2 lagging / .                      | PRIORITY      |
-          priority, replaying            | leader / priority=2 replaying / .                    | PRIORITY      |
-          stopping, and one replays      | leader stopping / replaying / .                      | STOPPING      | 0>3 5>2 10>3 15>2 20>3 25>2 30>3 35>2 40>3
+          stopping, and one lags         | leader stopping / lagging / .                        | STOPPING      | 0>3 5>2 10>3 15>2 20>3 25>2 30>3 35>2 40>3
           priority, starting             | leader / priority=2 starting / .                     | NONE          |
           priority, stalled              | leader / priority=2 stalled / .                      | NONE          |
           priority, short of space       | leader / priority=2 short / .                        | NONE          |
@@ -76,10 +78,10 @@ class DecisionTest {
           balance, to a lower priority   | leader priority=2 offered=3 / . / .                  | NONE          |
           balance, to a slow host        | leader offered=3 / . / sluggish                      | NONE          |
           priority, on a slow host       | leader / priority=2 sluggish / .                     | NONE          |
-          a slow host                    | leader sluggish priority=2 lagging / sluggish / .    | SLOW          | 5>3 10>3 20>3 40>3
-          a slow host, and one lags      | leader sluggish / sluggish / lagging                 | SLOW          |
+          a slow host                    | leader sluggish priority=2 trailing / sluggish / .   | SLOW          | 5>3 10>3 20>3 40>3
+          a slow host, and one trails    | leader sluggish / sluggish / trailing                | SLOW          |
           all hosts are slow             | leader sluggish / sluggish / sluggish                | NONE          |
-          etcd members                   | leader stalled / etcd / etcd lagging                 | STALLED       | 0>2 5>3 10>2 15>3 20>2!
+          etcd members                   | leader stalled / etcd / etcd trailing                | STALLED       | 0>2 5>3 10>2 15>3 20>2!
           a follower                     | stalled / leader / priority=2                        | NONE          |
           """)
   void whoLeads(String name, String members, Cause cause, String expected) {
@@ -212,8 +214,8 @@ class DecisionTest {
         words.contains("stopping"),
         words.contains("short"),
         !words.contains("dead"),
-        !words.contains("lagging"),
-        words.contains("replaying"));
+        !words.contains("trailing"),
+        words.contains("lagging"));
   }
 
   private static List<Long> ids(List<String> words, String key) {
