@@ -87,9 +87,9 @@ final class Endpoint {
     return is(Status.NO_LEADER) && updatedAt - nanos >= 0;
   }
 
-  /** Returns whether the process has denied a ping that was sent after a given time. */
-  synchronized boolean deniesAfter(long nanos) {
-    return is(Status.FORBIDDEN) && askedAt - nanos >= 0;
+  /** Returns whether a ping that was sent after a given time has resulted in a status. */
+  synchronized boolean isConfirmed(Status status, long nanos) {
+    return is(status) && askedAt - nanos >= 0;
   }
 
   /** Sends a ping, unless one is pending, or the last one is within the backoff or a given age. */

@@ -301,13 +301,15 @@ public final class Router implements GroupService {
     }
 
     /**
-     * Returns whether most processes deny the client, and the others are down. An earlier denial
-     * does not count, since it would fail a request whose credentials have been renewed.
+     * Returns whether most processes deny the client, and the others are down. An earlier state
+     * does not count, since the credentials may have been renewed, or a process may have started.
      */
     private boolean isDenied() {
       List<Endpoint> all = urls().stream().map(Router.this::endpoint).toList();
-      long denying = all.stream().filter(one -> one.deniesAfter(createdAt)).count();
-      long down = all.stream().filter(one -> one.is(Status.NOT_RUNNING)).count();
+      long denying =
+          all.stream().filter(one -> one.isConfirmed(Status.FORBIDDEN, createdAt)).count();
+      long down =
+          all.stream().filter(one -> one.isConfirmed(Status.NOT_RUNNING, createdAt)).count();
       return denying > down && denying + down == all.size();
     }
 
