@@ -184,6 +184,7 @@ class GroupProtocolTest {
             JSON
                 + "Idempotency-Key: é+a%20b\r\nRaftwire-Session: ff 3 2 40 1\r\nRaftwire-Min-Index: 9\r\n"
                 + "Raftwire-Cluster: c1\r\nRaftwire-Retried: true\r\nx-b3-traceid: 1\r\nCookie: c\r\n"
+                + "Raftwire-Application-Version: 2\r\n"
                 + ("baggage: " + "b".repeat(3000) + "\r\n"),
             "{}");
 
@@ -199,7 +200,8 @@ class GroupProtocolTest {
                 new GroupRequest.Session(255, 3, 2, 40, 1),
                 0xc1,
                 true,
-                Map.of("X-B3-TraceId", "1")));
+                Map.of("X-B3-TraceId", "1"),
+                2));
     assertThat(response.status()).isEqualTo(200);
     assertThat(response.body()).isEqualTo("3");
     assertThat(response.headers())
@@ -256,9 +258,11 @@ class GroupProtocolTest {
             new GroupRequest.Session(-5, 3, 2, 40, 2),
             -2,
             true,
-            Map.of("traceparent", "00-1", "X-B3-Sampled", "1"));
+            Map.of("traceparent", "00-1", "X-B3-Sampled", "1"),
+            2);
     GroupRequest query =
-        new GroupRequest(Kind.QUERY, 7, ByteString.EMPTY, "stale", 9, "", null, 0, false, Map.of());
+        new GroupRequest(
+            Kind.QUERY, 7, ByteString.EMPTY, "stale", 9, "", null, 0, false, Map.of(), 0);
     assertThat(call(command)).isEqualTo(GroupResponse.ok(command.body()));
     assertThat(call(query)).isEqualTo(ok(""));
     assertThat(seen).containsExactly(command, query);

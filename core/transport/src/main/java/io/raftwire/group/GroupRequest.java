@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param retried whether the sender tries again by itself, so that the receiver must not wait for a
  *     leader
  * @param trace the headers that continue a trace, such as {@code traceparent}
+ * @param applicationVersion the lowest one that can apply a {@code COMMAND}, according to the
+ *     sender's codec; or 0
  */
 public record GroupRequest(
     Kind kind,
@@ -34,7 +36,8 @@ public record GroupRequest(
     @Nullable Session session,
     long cluster,
     boolean retried,
-    Map<String, String> trace) {
+    Map<String, String> trace,
+    int applicationVersion) {
 
   /** What a request asks for. */
   public enum Kind {
@@ -82,42 +85,102 @@ public record GroupRequest(
 
   /** Returns a request without options. */
   public static GroupRequest of(Kind kind, long group, ByteString body) {
-    return new GroupRequest(kind, group, body, "", 0, "", null, 0, false, Map.of());
+    return new GroupRequest(kind, group, body, "", 0, "", null, 0, false, Map.of(), 0);
   }
 
   /** Returns a copy with another body. */
   public GroupRequest withBody(ByteString next) {
     return new GroupRequest(
-        kind, group, next, consistency, minIndex, requestId, session, cluster, retried, trace);
+        kind,
+        group,
+        next,
+        consistency,
+        minIndex,
+        requestId,
+        session,
+        cluster,
+        retried,
+        trace,
+        applicationVersion);
   }
 
   /** Returns a copy with another min index. */
   public GroupRequest withMinIndex(long next) {
     return new GroupRequest(
-        kind, group, body, consistency, next, requestId, session, cluster, retried, trace);
+        kind,
+        group,
+        body,
+        consistency,
+        next,
+        requestId,
+        session,
+        cluster,
+        retried,
+        trace,
+        applicationVersion);
   }
 
   /** Returns a copy with a session. */
   public GroupRequest withSession(Session next) {
     return new GroupRequest(
-        kind, group, body, consistency, minIndex, requestId, next, cluster, retried, trace);
+        kind,
+        group,
+        body,
+        consistency,
+        minIndex,
+        requestId,
+        next,
+        cluster,
+        retried,
+        trace,
+        applicationVersion);
   }
 
   /** Returns a copy with another request id. */
   public GroupRequest withRequestId(String next) {
     return new GroupRequest(
-        kind, group, body, consistency, minIndex, next, session, cluster, retried, trace);
+        kind,
+        group,
+        body,
+        consistency,
+        minIndex,
+        next,
+        session,
+        cluster,
+        retried,
+        trace,
+        applicationVersion);
   }
 
   /** Returns a copy for one attempt of a sender that tries again by itself. */
   public GroupRequest asAttempt(long expectedCluster) {
     return new GroupRequest(
-        kind, group, body, consistency, minIndex, requestId, session, expectedCluster, true, trace);
+        kind,
+        group,
+        body,
+        consistency,
+        minIndex,
+        requestId,
+        session,
+        expectedCluster,
+        true,
+        trace,
+        applicationVersion);
   }
 
   /** Returns a copy with other trace headers. */
   public GroupRequest withTrace(Map<String, String> headers) {
     return new GroupRequest(
-        kind, group, body, consistency, minIndex, requestId, session, cluster, retried, headers);
+        kind,
+        group,
+        body,
+        consistency,
+        minIndex,
+        requestId,
+        session,
+        cluster,
+        retried,
+        headers,
+        applicationVersion);
   }
 }

@@ -59,7 +59,9 @@ final class Frames {
   private static final int HAS_SESSION = 2;
   private static final int HAS_AFTER = 4;
   private static final int HAS_MIN_INDEX = 8;
-  private static final int KNOWN_FLAGS = RETRIED | HAS_SESSION | HAS_AFTER | HAS_MIN_INDEX;
+  private static final int HAS_VERSION = 16;
+  private static final int KNOWN_FLAGS =
+      RETRIED | HAS_SESSION | HAS_AFTER | HAS_MIN_INDEX | HAS_VERSION;
   private static final int MAX_SHARED_HEAD_BYTES = 256;
 
   // The flags of a response.
@@ -88,7 +90,8 @@ final class Frames {
         (request.retried() ? RETRIED : 0)
             | (session != null ? HAS_SESSION : 0)
             | (after != 0 ? HAS_AFTER : 0)
-            | (request.minIndex() != 0 ? HAS_MIN_INDEX : 0));
+            | (request.minIndex() != 0 ? HAS_MIN_INDEX : 0)
+            | (request.applicationVersion() != 0 ? HAS_VERSION : 0));
     out.writeLong(request.group()).writeLong(request.cluster());
     if (session != null) {
       out.writeLong(session.id()).writeLong(session.sequence());
@@ -99,6 +102,9 @@ final class Frames {
     }
     if (request.minIndex() != 0) {
       out.writeLong(request.minIndex());
+    }
+    if (request.applicationVersion() != 0) {
+      out.writeInt(request.applicationVersion());
     }
     writeText(out, request.consistency());
     writeText(out, request.requestId());
@@ -169,6 +175,7 @@ final class Frames {
               : new Session(in.getLong(), in.getLong(), in.getLong(), in.getLong());
       long after = (flags & HAS_AFTER) == 0 ? 0 : in.getLong();
       long minIndex = (flags & HAS_MIN_INDEX) == 0 ? 0 : in.getLong();
+      int version = (flags & HAS_VERSION) == 0 ? 0 : in.getInt();
       String consistency = readText(in);
       String requestId = readText(in);
       Map<String, String> trace = GroupProtocol.trace(readMap(in));
@@ -182,7 +189,8 @@ final class Frames {
           session == null ? null : session.withAfter(after),
           cluster,
           (flags & RETRIED) != 0,
-          trace);
+          trace,
+          version);
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException(
           "request: truncated (expected: all fields within " + MAX_HEAD_BYTES + " bytes)", e);

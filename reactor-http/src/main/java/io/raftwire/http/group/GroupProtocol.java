@@ -50,6 +50,7 @@ final class GroupProtocol {
   private static final String REQUEST_ID = "Idempotency-Key";
   private static final String SESSION = "Raftwire-Session";
   private static final String MIN_INDEX = "Raftwire-Min-Index";
+  private static final String VERSION = "Raftwire-Application-Version";
   private static final String CLUSTER = "Raftwire-Cluster";
   private static final String RETRIED = "Raftwire-Retried";
   private static final String INDEX = "Raftwire-Index";
@@ -115,6 +116,7 @@ final class GroupProtocol {
     String session = header(headers, SESSION);
     String cluster = header(headers, CLUSTER);
     String minIndex = header(headers, MIN_INDEX);
+    String version = header(headers, VERSION);
     return new GroupRequest(
         kind,
         kind == Kind.PING ? 0 : parse("group", path.group(1), Long::valueOf, "a 64-bit number"),
@@ -127,7 +129,8 @@ final class GroupProtocol {
             : parse(SESSION, session, GroupProtocol::session, "four or five numbers"),
         cluster == null ? 0 : parse(CLUSTER, cluster, GroupProtocol::hex, "a hexadecimal id"),
         "true".equals(header(headers, RETRIED)),
-        trace(headers::get));
+        trace(headers::get),
+        version == null ? 0 : parse(VERSION, version, Integer::valueOf, "a 32-bit number"));
   }
 
   // To ignore an empty or a second idempotency key could apply a command twice.

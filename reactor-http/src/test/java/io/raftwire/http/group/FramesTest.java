@@ -73,7 +73,17 @@ class FramesTest {
     assertBytes(
         0x0102030405060708L,
         new GroupRequest(
-            Kind.COMMAND, 7, text("add"), "", 0, "\u00e9", session, 0xc1, true, Map.of("b3", "1")),
+            Kind.COMMAND,
+            7,
+            text("add"),
+            "",
+            0,
+            "\u00e9",
+            session,
+            0xc1,
+            true,
+            Map.of("b3", "1"),
+            0),
         COMMAND);
   }
 
@@ -81,7 +91,7 @@ class FramesTest {
   void aQueryWithAConsistency() {
     assertBytes(
         9,
-        new GroupRequest(Kind.QUERY, -1, text("q"), "stale", 0, "", null, 0, false, Map.of()),
+        new GroupRequest(Kind.QUERY, -1, text("q"), "stale", 0, "", null, 0, false, Map.of(), 0),
         """
         00000023 13 0000000000000009
         00 ffffffffffffffff 0000000000000000 00000005 7374616c65 00000000 00000000 71
@@ -109,6 +119,17 @@ class FramesTest {
         """
         00000026 13 0000000000000009
         08 0000000000000007 0000000000000000 0000000000000078 00000000 00000000 00000000 71
+        """);
+  }
+
+  @Test
+  void aCommandWithAnApplicationVersion() {
+    assertBytes(
+        9,
+        new GroupRequest(Kind.COMMAND, 7, text("c"), "", 0, "", null, 0, false, Map.of(), 2),
+        """
+        00000022 12 0000000000000009
+        10 0000000000000007 0000000000000000 00000002 00000000 00000000 00000000 63
         """);
   }
 
@@ -188,11 +209,11 @@ class FramesTest {
   @Test
   void aRequestWithAnUnknownFlagIsRefused() {
     byte[] request = only(bytes(COMMAND)).payload().toByteArray();
-    request[0] |= 16;
+    request[0] |= 32;
 
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Frames.readRequest(Kind.COMMAND, request))
-        .withMessage("flags: 19 (expected: 0 to 15)");
+        .withMessage("flags: 35 (expected: 0 to 31)");
   }
 
   @Test

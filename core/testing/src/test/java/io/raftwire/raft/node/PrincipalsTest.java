@@ -20,11 +20,14 @@ import io.raftwire.group.GroupService;
 import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.multiplex.MultiplexTransport.Frame;
 import io.raftwire.raft.client.AccessDeniedException;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.RequestIdReusedException;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raftpb.MessageType;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -109,6 +112,42 @@ class PrincipalsTest extends HostFixture {
 
   private GroupResponse call(String principal, GroupRequest request) {
     return get(service(principal, 1).exchange(request).single());
+  }
+
+  @Test
+  @Tag("long")
+  void aNewCommandIsRefusedAlthoughTheCodecOfTheReplicaDoesNotKnowItAsNew() {
+    startTwo();
+    Codec<Long> upgraded =
+        new Codec<>() {
+          @Override
+          public ByteString encode(Long command) throws IOException {
+            return CODECS.commands().encode(command);
+          }
+
+          @Override
+          public Long decode(ByteString bytes) throws IOException {
+            return CODECS.commands().decode(bytes);
+          }
+
+          @Override
+          public int applicationVersion(Long command) {
+            return 2;
+          }
+        };
+    RaftGroup<Long, Long, Long, Long> group =
+        client(service("alice", 2))
+            .group(0, new Codecs<>(upgraded, Codec.LONG, Codec.LONG, Codec.LONG));
+
+    Flux<String> outcomes =
+        Flux.just(group.propose(1L), group.proposeAll(Mono.just(1L)).single())
+            .flatMap(
+                command ->
+                    command.thenReturn("applied").onErrorResume(e -> Mono.just(e.getMessage())));
+
+    assertThat(get(outcomes.collectList()))
+        .hasSize(2)
+        .allMatch(text -> text.contains("version: 2 (expected: at most 0"));
   }
 
   @ParameterizedTest
@@ -395,7 +434,7 @@ class PrincipalsTest extends HostFixture {
     forwards = (request, responses) -> responses.doOnSubscribe(any -> forwarded.incrementAndGet());
     ByteString one = request(Kind.QUERY, 1).body();
     GroupRequest invalid =
-        new GroupRequest(Kind.QUERY, 0, one, "%".repeat(4000), 0, "", null, 0, true, Map.of());
+        new GroupRequest(Kind.QUERY, 0, one, "%".repeat(4000), 0, "", null, 0, true, Map.of(), 0);
 
     assertThat(get(service("alice", 2).exchange(invalid).single()).status())
         .isEqualTo(Status.INVALID);

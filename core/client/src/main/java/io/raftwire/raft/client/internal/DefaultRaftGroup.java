@@ -90,7 +90,7 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
   public Flux<R> proposeAll(Publisher<? extends C> commands) {
     Flux<GroupRequest> requests =
         Flux.<C>from(Objects.requireNonNull(commands, "commands"))
-            .map(command -> GroupRequest.of(Kind.COMMAND, id, encode(codecs.commands(), command)));
+            .map(command -> request(Kind.COMMAND, codecs.commands(), command, "", ""));
     return streams
         .exchangeAll(requests, results)
         .mapNotNull(response -> decode(codecs.results(), response, true));
@@ -131,19 +131,22 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
 
   private <T> Flux<GroupResponse> exchange(
       Kind kind, Codec<T> codec, T value, String consistency, String requestId) {
-    ByteString body;
+    GroupRequest request;
     try {
-      body = encode(codec, value);
+      request = request(kind, codec, value, consistency, requestId);
     } catch (IllegalArgumentException e) {
       return Flux.error(e);
     }
-    return service.exchange(
-        new GroupRequest(kind, id, body, consistency, 0, requestId, null, 0, false, Map.of()));
+    return service.exchange(request);
   }
 
-  private static <T> ByteString encode(Codec<T> codec, T value) {
+  private <T> GroupRequest request(
+      Kind kind, Codec<T> codec, T value, String consistency, String requestId) {
     try {
-      return Objects.requireNonNull(codec.encode(value), "encode returned null");
+      ByteString body = Objects.requireNonNull(codec.encode(value), "encode returned null");
+      int version = kind == Kind.COMMAND ? codec.applicationVersion(value) : 0;
+      return new GroupRequest(
+          kind, id, body, consistency, 0, requestId, null, 0, false, Map.of(), version);
     } catch (Throwable e) {
       String problem = "the codec cannot encode a " + value.getClass().getName() + ": " + e;
       throw new IllegalArgumentException(problem, e);

@@ -198,7 +198,7 @@ class ClientSessionTest {
     session
         .exchange(
             new GroupRequest(
-                Kind.QUERY, 0, ByteString.EMPTY, consistency, 0, "", null, 0, false, Map.of()))
+                Kind.QUERY, 0, ByteString.EMPTY, consistency, 0, "", null, 0, false, Map.of(), 0))
         .subscribe();
   }
 

@@ -161,10 +161,12 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
         .flatMap(
             version -> {
               Session number = request.session();
+              // The codec of an older release may decode a new command, and not know it as new.
+              int needed = Math.max(version, request.applicationVersion());
               return replica.propose(
                   id,
                   number == null ? null : new Caller(number, limits()),
-                  new EncodedCommand(request.body(), version),
+                  new EncodedCommand(request.body(), needed),
                   id.isEmpty() ? null : replica.lookup(id));
             })
         .map(this::result)
