@@ -69,7 +69,10 @@ public final class PeerResponses {
       String text) {
     HttpResponseStatus status = response.status();
     HttpHeaders headers = response.responseHeaders();
-    if (status.equals(removed)) {
+    // A proxy or another service at a member's former address would otherwise stop all members.
+    boolean fromCluster =
+        PeerHeaders.clusterId(headers).equals(member.config().clusterId().toString());
+    if (status.equals(removed) && fromCluster) {
       LinkFailure failure =
           failure(channel, Reason.REMOVED, "this member was removed from the cluster");
       member.reportRemoved(failure);

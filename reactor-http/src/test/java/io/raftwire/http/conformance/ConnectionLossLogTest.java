@@ -108,7 +108,7 @@ class ConnectionLossLogTest {
     member.addAppender(cancel);
     member.setLevel(Level.INFO);
     RaftHttpTransport transport =
-        RaftHttpTransport.create(RaftHttpConfig.builder(MemberId.of(1), ClusterId.of(1)).build());
+        RaftHttpTransport.create(RaftHttpConfig.builder(MemberId.of(1), RawServer.CLUSTER).build());
     RawServer.Script removed =
         (connection, head) -> connection.send(RawServer.refusal(403, "removed")).rest();
     try (RawServer server = new RawServer(head -> removed)) {

@@ -299,6 +299,24 @@ class GuardTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "X-Etcd-Cluster-ID: 99\r\n"})
+  void theSameStatusesFromAProxyOrAnotherClusterAreNoRemoval(String header) {
+    try (RawServer server =
+            RawServer.start(
+                (request, reply) ->
+                    reply.send(request.path().equals("/raft") ? 403 : 410, header, "no"));
+        RaftwirePeer dialler = RaftwirePeer.create(5)) {
+      dialler.addPeer(PEER, server.url());
+      dialler.start();
+      dialler.send(TestMessages.numbered(dialler.id(), PEER, 1));
+
+      Await.until("the POST has failed", () -> dialler.records(PEER).dropped.get() == 1);
+      Await.until("further dials", () -> server.dials("/raft/stream").size() >= 4);
+      assertThat(dialler.events(TransportEvent.MemberRemoved.class)).isEmpty();
+    }
+  }
+
   private static void assertRemovedOnce(RaftwirePeer dialler, RawServer server, int times) {
     Await.until(
         "it is reported", () -> dialler.events(TransportEvent.MemberRemoved.class).size() >= times);
