@@ -29,6 +29,8 @@ import reactor.netty.resources.LoopResources;
  */
 public final class HttpClients {
 
+  private static final Duration MAX_LIFETIME = Duration.ofSeconds(30);
+
   private final PeerHeaders headers;
   private final PeerRecorder recorder;
   private final Mono<Void> loopsStarted;
@@ -68,6 +70,8 @@ public final class HttpClients {
             .pendingAcquireMaxCount(-1)
             .pendingAcquireTimeout(Duration.ZERO)
             .maxIdleTime(PeerPipeline.idleTimeout(config.linkTimeout()).dividedBy(2))
+            // A busy connection would keep the address of a stale DNS record for good.
+            .maxLifeTime(MAX_LIFETIME)
             .lifo()
             // Reactor Netty 1.4 cannot load its meters with Micrometer 1.15. It loads them to close
             // a pool that has no registrar, and to open one whose metrics are enabled.
