@@ -12,6 +12,8 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -22,6 +24,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 final class PeerTrust extends X509ExtendedTrustManager {
 
   private final X509ExtendedTrustManager chains;
+  private final X509Certificate[] authorities;
   private final X509CRL[] revocationLists;
   private final AllowedNames names;
 
@@ -42,6 +45,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     factory.init(store);
     this.chains = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    this.authorities = authorities;
     this.revocationLists = revocationLists;
     this.names = names;
   }
@@ -59,7 +63,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
   }
 
   private void check(X509Certificate[] chain) throws CertificateException {
-    for (X509Certificate certificate : chain) {
+    for (X509Certificate certificate : withIssuers(chain)) {
       for (X509CRL list : revocationLists) {
         // Expired CRLs apply, as in etcd; the JDK's revocation checker would ignore them.
         X509CRLEntry entry = list.getRevokedCertificate(certificate);
@@ -69,6 +73,31 @@ final class PeerTrust extends X509ExtendedTrustManager {
       }
     }
     names.check(chain[0]);
+  }
+
+  /** Adds the trusted issuers to a chain, since a peer could omit one that is revoked. */
+  private List<X509Certificate> withIssuers(X509Certificate[] chain) {
+    List<X509Certificate> path = new ArrayList<>(List.of(chain));
+    for (int i = 0; revocationLists.length > 0 && i < path.size(); i++) {
+      for (X509Certificate authority : authorities) {
+        if (!path.contains(authority) && hasIssued(authority, path.get(i))) {
+          path.add(authority);
+        }
+      }
+    }
+    return path;
+  }
+
+  private static boolean hasIssued(X509Certificate authority, X509Certificate certificate) {
+    if (!authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+      return false;
+    }
+    try {
+      certificate.verify(authority.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException successorWithTheSameName) {
+      return false;
+    }
   }
 
   private static CertificateException revoked(X509Certificate certificate, X509CRLEntry entry) {

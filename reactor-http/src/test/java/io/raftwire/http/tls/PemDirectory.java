@@ -103,6 +103,12 @@ final class PemDirectory {
     return this;
   }
 
+  /** Like {@link #identity}, but omits the issuers. */
+  void identityWithoutChain(X509Bundle leaf) throws IOException {
+    identity(leaf);
+    Files.writeString(certificate, leaf.getCertificatePEM());
+  }
+
   /** Replaces the trusted CAs. */
   PemDirectory trust(X509Bundle... authorities) throws IOException {
     Files.writeString(

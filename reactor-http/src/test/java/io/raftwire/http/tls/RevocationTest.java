@@ -122,6 +122,20 @@ class RevocationTest {
         .startsWith("the peer's certificate of CN=below, serial number ");
   }
 
+  @Test
+  void aPeerCannotOmitARevokedIntermediateCaThatIsTrusted() throws Exception {
+    X509Bundle between =
+        leaf().subject("CN=between").setIsCertificateAuthority(true).ecp256().buildIssuedBy(ca);
+    X509Bundle below = leaf().subject("CN=below").ecp256().buildIssuedBy(between);
+    first.identityWithoutChain(below);
+    second.trust(ca, between).writeCrls(revocationList(ca, east));
+    assertAccepted();
+
+    second.writeCrls(revocationList(ca, between));
+
+    assertThat(refusal()).startsWith("the peer's certificate of CN=between, serial number ");
+  }
+
   // ---- lists that change
 
   @Test
