@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.PeerUrl;
+import io.raftwire.raft.admin.GroupHealth;
 import io.raftwire.raft.node.internal.proto.AdminRequest;
 import io.raftwire.raft.node.internal.proto.AdminRequestEnvelope;
 import io.raftwire.raft.node.internal.proto.AdminResponseEnvelope;
@@ -31,6 +32,24 @@ import reactor.core.publisher.Mono;
 
 /** What a host keeps after calls that lead nowhere, and after snapshots that hang or fail. */
 class RaftHostBoundsTest extends HostFixture {
+
+  @Test
+  @Tag("long")
+  void aReplicaWhoseStopHangsCountsAsStopped() {
+    settings = builder -> builder.requestTimeout(Duration.ofSeconds(6));
+    start(1, 2, 3);
+    create(1, 1, 2, 3);
+    awaitHealth(1, 0, GroupHealth.HEALTHY);
+    Sum hanging = sum(3, 0);
+    hanging.beforeApply = gate::await;
+    long calls = hanging.applyCalls;
+    node(1, 0).propose(1L).onErrorComplete().subscribe();
+    await(() -> hanging.applyCalls > calls);
+
+    ClusterFixture.assertFails(host(3).stopGroup(0));
+
+    awaitHealth(1, 0, GroupHealth.AT_RISK);
+  }
 
   @Test
   @Tag("long")
