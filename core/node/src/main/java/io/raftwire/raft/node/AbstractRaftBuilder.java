@@ -207,10 +207,12 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
    * Each command carries its proposer's value, so all members expire the same ids. The ids of
    * handles and clients are also limited by {@link #memoryBytes}, of which all groups together may
    * use as much again. A group keeps fewer beyond its share, but at least 1,000, and logs that.
-   * Default 100,000.
+   * Default 100,000, at most 1,000,000.
    */
   public B retainedRequestIds(int count) {
-    this.retainedRequestIds = (int) atLeast(1, "retainedRequestIds", count);
+    // More ids might not fit into the header of a snapshot, and the log would never be compacted.
+    Arguments.check(count >= 1 && count <= 1_000_000, "retainedRequestIds", count, "1 to 1000000");
+    this.retainedRequestIds = count;
     return self();
   }
 

@@ -223,6 +223,7 @@ class NodeLifecycleTest extends ClusterFixture {
     assertInvalid(builder -> builder.electionTimeout(Duration.ofMillis(250)), "electionTimeout");
     assertInvalid(builder -> builder.requestTimeout(Duration.ZERO), "requestTimeout: PT0S");
     assertInvalid(builder -> builder.priority(-1), "priority: -1");
+    assertInvalid(builder -> builder.retainedRequestIds(1_000_001), "retainedRequestIds: 1000001");
     assertInvalid(builder -> builder.applicationVersion(-1), "applicationVersion: -1");
     assertInvalid(builder -> builder.maxCommandBytes(0), "maxCommandBytes: 0");
     // A member with a small heap would stop replicating at such a command.

@@ -114,15 +114,16 @@ class PrincipalsTest extends HostFixture {
     return get(service(principal, 1).exchange(request).single());
   }
 
-  @Test
-  @Tag("long")
-  void aNewCommandIsRefusedAlthoughTheCodecOfTheReplicaDoesNotKnowItAsNew() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNewCommandIsRefusedAlthoughTheCodecOfTheReplicaDoesNotKnowItAsNew(boolean authorized) {
     startTwo();
     Codec<Long> upgraded =
         new Codec<>() {
           @Override
           public ByteString encode(Long command) throws IOException {
-            return CODECS.commands().encode(command);
+            // The replica's codec can decode only the first of these.
+            return command == 1 ? CODECS.commands().encode(command) : ByteString.EMPTY;
           }
 
           @Override
@@ -136,17 +137,17 @@ class PrincipalsTest extends HostFixture {
           }
         };
     RaftGroup<Long, Long, Long, Long> group =
-        client(service("alice", 2))
+        client(ports.get(2L).of("alice", authorized ? authorizer : null))
             .group(0, new Codecs<>(upgraded, Codec.LONG, Codec.LONG, Codec.LONG));
 
     Flux<String> outcomes =
-        Flux.just(group.propose(1L), group.proposeAll(Mono.just(1L)).single())
+        Flux.just(group.propose(1L), group.proposeAll(Mono.just(1L)).single(), group.propose(2L))
             .flatMap(
                 command ->
                     command.thenReturn("applied").onErrorResume(e -> Mono.just(e.getMessage())));
 
     assertThat(get(outcomes.collectList()))
-        .hasSize(2)
+        .hasSize(3)
         .allMatch(text -> text.contains("version: 2 (expected: at most 0"));
   }
 

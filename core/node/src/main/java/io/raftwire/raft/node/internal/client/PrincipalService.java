@@ -75,6 +75,10 @@ public final class PrincipalService implements GroupService {
     if (authorizer == null || (kind != Kind.COMMAND && kind != Kind.QUERY && kind != Kind.WATCH)) {
       return access.serveClient(scoped(request));
     }
+    GroupResponse tooNew = ReplicaService.checkVersion(request, host.config);
+    if (tooNew != null) {
+      return Flux.just(tooNew);
+    }
     return access
         .authorizerQueue(principal)
         .call(principal, () -> allows(authorizer, request))

@@ -28,6 +28,7 @@ import io.raftwire.raft.node.internal.apply.SessionCommand;
 import io.raftwire.raft.node.internal.apply.SessionCommand.Caller;
 import io.raftwire.raft.node.internal.apply.SessionException;
 import io.raftwire.raft.node.internal.concurrent.CodecQueue;
+import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.internal.proposal.EncodedCommand;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -153,6 +154,11 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
   private Mono<GroupResponse> command(GroupRequest request) {
     Codec<C> commands = replica.spec.codecs().commands();
     ByteString id = ByteString.copyFromUtf8(request.requestId());
+    // Holding the command would let any client stall the session that this host's callers share.
+    GroupResponse tooNew = checkVersion(request, replica.node.settings());
+    if (tooNew != null) {
+      return Mono.just(tooNew);
+    }
     // A committed command that cannot be decoded would stop every replica.
     return codecs
         .call(
@@ -161,7 +167,6 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
         .flatMap(
             version -> {
               Session number = request.session();
-              // The codec of an older release may decode a new command, and not know it as new.
               int needed = Math.max(version, request.applicationVersion());
               return replica.propose(
                   id,
@@ -171,6 +176,17 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
             })
         .map(this::result)
         .defaultIfEmpty(NO_RESULT);
+  }
+
+  /** Returns the refusal of a command that this release could misread, or null. */
+  static @Nullable GroupResponse checkVersion(GroupRequest request, HostConfig config) {
+    if (request.applicationVersion() <= config.applicationVersion()) {
+      return null;
+    }
+    String problem =
+        "the command's application version: %d (expected: at most %d, that of %s)"
+            .formatted(request.applicationVersion(), config.applicationVersion(), config);
+    return GroupResponse.failure(Status.REJECTED, false, problem);
   }
 
   private SessionCommand.Limits limits() {
