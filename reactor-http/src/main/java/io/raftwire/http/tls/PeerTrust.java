@@ -12,8 +12,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -24,7 +23,6 @@ import javax.net.ssl.X509ExtendedTrustManager;
 final class PeerTrust extends X509ExtendedTrustManager {
 
   private final X509ExtendedTrustManager chains;
-  private final X509Certificate[] authorities;
   private final X509CRL[] revocationLists;
   private final AllowedNames names;
 
@@ -38,16 +36,26 @@ final class PeerTrust extends X509ExtendedTrustManager {
       store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
       for (X509Certificate authority : authorities) {
-        store.setCertificateEntry(Integer.toString(store.size()), authority);
+        // A peer could omit a revoked intermediate CA from its chain, if that were trusted itself.
+        if (!isRevokedIntermediate(authority, revocationLists)) {
+          store.setCertificateEntry(Integer.toString(store.size()), authority);
+        }
+      }
+      if (store.size() == 0) {
+        throw new CertificateException("all trusted CAs are revoked (expected: one that is not)");
       }
     }
     TrustManagerFactory factory =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     factory.init(store);
     this.chains = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
-    this.authorities = authorities;
     this.revocationLists = revocationLists;
     this.names = names;
+  }
+
+  private static boolean isRevokedIntermediate(X509Certificate authority, X509CRL[] lists) {
+    return !authority.getIssuerX500Principal().equals(authority.getSubjectX500Principal())
+        && Stream.of(lists).anyMatch(list -> list.getRevokedCertificate(authority) != null);
   }
 
   /**
@@ -63,7 +71,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
   }
 
   private void check(X509Certificate[] chain) throws CertificateException {
-    for (X509Certificate certificate : withIssuers(chain)) {
+    for (X509Certificate certificate : chain) {
       for (X509CRL list : revocationLists) {
         // Expired CRLs apply, as in etcd; the JDK's revocation checker would ignore them.
         X509CRLEntry entry = list.getRevokedCertificate(certificate);
@@ -73,31 +81,6 @@ final class PeerTrust extends X509ExtendedTrustManager {
       }
     }
     names.check(chain[0]);
-  }
-
-  /** Adds the trusted issuers to a chain, since a peer could omit one that is revoked. */
-  private List<X509Certificate> withIssuers(X509Certificate[] chain) {
-    List<X509Certificate> path = new ArrayList<>(List.of(chain));
-    for (int i = 0; revocationLists.length > 0 && i < path.size(); i++) {
-      for (X509Certificate authority : authorities) {
-        if (!path.contains(authority) && hasIssued(authority, path.get(i))) {
-          path.add(authority);
-        }
-      }
-    }
-    return path;
-  }
-
-  private static boolean hasIssued(X509Certificate authority, X509Certificate certificate) {
-    if (!authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
-      return false;
-    }
-    try {
-      certificate.verify(authority.getPublicKey());
-      return true;
-    } catch (GeneralSecurityException successorWithTheSameName) {
-      return false;
-    }
   }
 
   private static CertificateException revoked(X509Certificate certificate, X509CRLEntry entry) {
