@@ -34,9 +34,7 @@ import reactor.core.publisher.Mono;
 class RaftHostBoundsTest extends HostFixture {
 
   @Test
-  @Tag("long")
   void aReplicaWhoseStopHangsCountsAsStopped() {
-    settings = builder -> builder.requestTimeout(Duration.ofSeconds(6));
     start(1, 2, 3);
     create(1, 1, 2, 3);
     awaitHealth(1, 0, GroupHealth.HEALTHY);
@@ -46,7 +44,7 @@ class RaftHostBoundsTest extends HostFixture {
     node(1, 0).propose(1L).onErrorComplete().subscribe();
     await(() -> hanging.applyCalls > calls);
 
-    ClusterFixture.assertFails(host(3).stopGroup(0));
+    node(3, 0).stop().onErrorComplete().subscribe();
 
     awaitHealth(1, 0, GroupHealth.AT_RISK);
   }

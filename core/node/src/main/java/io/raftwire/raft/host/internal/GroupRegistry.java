@@ -295,16 +295,6 @@ final class GroupRegistry {
 
   Mono<Void> stop(long group) {
     DefaultRaftNode<?, ?, ?> node = nodes.get(group);
-    if (node == null) {
-      return Mono.empty();
-    }
-    // A replica whose state machine hangs is not released, but no longer counts for its quorum.
-    return node.stop()
-        .doOnError(
-            timeout -> {
-              if (node.equals(nodes.get(group))) {
-                host.running.setStopped(group, true);
-              }
-            });
+    return node == null ? Mono.empty() : node.stop();
   }
 }

@@ -16,6 +16,7 @@ import io.raftwire.raft.node.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.concurrent.SupervisedEnvironment;
 import io.raftwire.raft.node.internal.concurrent.Termination;
+import io.raftwire.raft.node.internal.config.Addressing;
 import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.internal.loop.Mailbox;
 import io.raftwire.raft.node.internal.loop.ReplicaParts;
@@ -475,6 +476,12 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
     }
   }
 
+  private void reportStop() {
+    if (node.settings().addressing() == Addressing.BY_HOST && node.group() >= 0) {
+      groups.setStopped(node.group(), true);
+    }
+  }
+
   /** Starts the shutdown, and returns whether this was the first reason for it. */
   boolean terminate(Termination why) {
     if (!termination.compareAndSet(null, why)) {
@@ -492,6 +499,8 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
     Flux.concatDelayError(
             opened.asMono(),
             raft.close(why),
+            // A state machine that hangs delays the release, while the group lacks this voter.
+            Mono.<Void>fromRunnable(this::reportStop),
             Mono.defer(this::closeTransport),
             applier.close(why.clean(), () -> writer.directory().retain(node.group())),
             // A host that stops starts no further node, and opening the log again makes it durable.
