@@ -269,7 +269,7 @@ public final class Router implements GroupService {
       }
       if (to != null) {
         send(new Attempt(this, to, excluded));
-      } else if (isClosed() || request.retried() || isDenied()) {
+      } else if (isClosed() || request.retried() || isDenied(false)) {
         fail();
       }
     }
@@ -303,13 +303,21 @@ public final class Router implements GroupService {
     /**
      * Returns whether most processes deny the client, and the others are down. An earlier state
      * does not count, since the credentials may have been renewed, or a process may have started.
+     *
+     * @param late whether no time is left to confirm that a process is still down
      */
-    private boolean isDenied() {
+    private boolean isDenied(boolean late) {
       List<Endpoint> all = urls().stream().map(Router.this::endpoint).toList();
       long denying =
           all.stream().filter(one -> one.isConfirmed(Status.FORBIDDEN, createdAt)).count();
       long down =
-          all.stream().filter(one -> one.isConfirmed(Status.NOT_RUNNING, createdAt)).count();
+          all.stream()
+              .filter(
+                  one ->
+                      late
+                          ? one.is(Status.NOT_RUNNING)
+                          : one.isConfirmed(Status.NOT_RUNNING, createdAt))
+              .count();
       return denying > down && denying + down == all.size();
     }
 
@@ -418,7 +426,7 @@ public final class Router implements GroupService {
               ? ""
               : skipped.url + (state == null ? " has not responded" : ": " + state.message());
       Status status = Status.NO_LEADER;
-      if (isDenied()) {
+      if (isDenied(true)) {
         status = Status.FORBIDDEN;
       } else if (state != null && state.status() == Status.HOST_OVERLOADED) {
         status = Status.HOST_OVERLOADED;

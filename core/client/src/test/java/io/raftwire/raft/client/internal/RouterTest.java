@@ -220,6 +220,24 @@ class RouterTest implements Router.Destinations {
   }
 
   @Test
+  void aDenialWaitsForAProcessThatWasDownBeforeTheRequest() {
+    names = List.of("a", "b", "c");
+    GroupResponse denial = GroupResponse.failure(Status.FORBIDDEN, false, "bad certificate");
+    pingResponses.putAll(Map.of("a", denial, "b", denial, "c", DOWN));
+    request(Kind.COMMAND);
+    advance(1);
+    responses.clear();
+
+    silent.add("c");
+    request(Kind.COMMAND);
+    advance(9);
+    assertThat(responses).isEmpty();
+
+    advance(2);
+    assertThat(responses).extracting(GroupResponse::status).containsExactly(Status.FORBIDDEN);
+  }
+
+  @Test
   void aPingMovesOnWhenItsProcessBeginsToDenyIt() {
     request(Kind.PING);
     pingResponses.put("a", GroupResponse.failure(Status.FORBIDDEN, false, "bad certificate"));
