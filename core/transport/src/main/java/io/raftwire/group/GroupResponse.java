@@ -45,7 +45,9 @@ public record GroupResponse(
     UNKNOWN_GROUP,
     /** The group has forgotten the session, and has not applied this copy of the command. */
     SESSION_EXPIRED,
-    /** A member lacks the command's application version. */
+    /**
+     * A member, or the host that authorizes the request, lacks the command's application version.
+     */
     REJECTED,
     /** The command may have been applied earlier, and that outcome is lost. */
     RESULT_UNAVAILABLE,

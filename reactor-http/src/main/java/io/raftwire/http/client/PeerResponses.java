@@ -21,7 +21,8 @@ import reactor.netty.http.client.HttpClientResponse;
 
 /**
  * Interprets a peer's error responses. Streams and POSTs differ only in the status that means
- * "member removed" (rafthttp's {@code checkPostResponse} and {@code streamReader.dial}).
+ * "member removed" (rafthttp's {@code checkPostResponse} and {@code streamReader.dial}). Unlike
+ * etcd, this class believes that status only if the response names the local member's cluster.
  */
 public final class PeerResponses {
 

@@ -41,8 +41,8 @@ public interface Codec<T> {
    * Returns the lowest application version that can apply a command; by default 0. The command
    * waits until the proposing member has caught up, and all members have published that version. If
    * a member's version is still lower after half of the request timeout, it fails with {@code
-   * REJECTED}. A handle and the replica that serves it each ask their own codec, and the higher
-   * version counts. Not called for results.
+   * REJECTED}. A handle sends this version with the command, and a host that has a lower one
+   * refuses it at once. Not called for results.
    */
   default int applicationVersion(T command) {
     return 0;

@@ -101,8 +101,9 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
    * Sets this member's preference as the leader. A leader transfers the leadership to a caught-up
    * voter with a higher priority. A voter with 0 is elected only if its longer log blocks the
    * election of the others, or if one of those runs and none is elected for four election timeouts.
-   * It then transfers the leadership at once, without becoming {@link NodeStatus#readyToLead}; it
-   * keeps the leadership only if no voter has a higher priority. Default 1.
+   * That time doubles with each such election, up to 64. It then transfers the leadership at once,
+   * without becoming {@link NodeStatus#readyToLead}; it keeps the leadership only if no voter has a
+   * higher priority. Default 1.
    */
   public RaftNodeBuilder<C, R, S> priority(int priority) {
     this.priority = (int) atLeast(0, "priority", priority);

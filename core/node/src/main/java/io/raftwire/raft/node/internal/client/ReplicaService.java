@@ -180,7 +180,8 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
 
   /** Returns the refusal of a command that this release could misread, or null. */
   static @Nullable GroupResponse checkVersion(GroupRequest request, HostConfig config) {
-    if (request.applicationVersion() <= config.applicationVersion()) {
+    if (request.kind() != Kind.COMMAND
+        || request.applicationVersion() <= config.applicationVersion()) {
       return null;
     }
     String problem =

@@ -289,7 +289,7 @@ public final class Leadership implements Reconfiguration.Succession {
       blockingTicks = -1;
       leaderlessTicks = 0;
       Member leader = peers.members().all().get(MemberId.of(state.leader));
-      boolean asLastResort = leader != null && leader.priority() == 0;
+      boolean asLastResort = leader != null && leader.priority() == 0 && hasAlternative();
       lastResortShift = asLastResort ? Math.min(lastResortShift + 1, MAX_LAST_RESORT_SHIFT) : 0;
     }
     decide();
