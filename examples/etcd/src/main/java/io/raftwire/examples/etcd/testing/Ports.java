@@ -14,6 +14,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -73,7 +74,9 @@ public final class Ports {
       }
       RESERVED.put(port, reservation);
       if (RESERVED.size() > MAX_RESERVED) {
-        RESERVED.remove(RESERVED.keySet().iterator().next()).close();
+        Iterator<Closeable> oldest = RESERVED.values().iterator();
+        oldest.next().close();
+        oldest.remove();
       }
       return true;
     } catch (OverlappingFileLockException heldByAnotherClassLoader) {
