@@ -22,7 +22,9 @@ public interface Raft {
    *
    * @return completes when the engine has accepted the message. A {@link MemberRemovedException}
    *     notifies the sender of a POST that it has been removed. An error, signalled or thrown,
-   *     affects only this message.
+   *     affects only this message. The {@code Mono} must not throw from {@code subscribe}, as
+   *     {@code Mono.fromRunnable} does with a {@code LinkageError}; that stops the inbound
+   *     messages.
    */
   Mono<Void> process(Message message);
 

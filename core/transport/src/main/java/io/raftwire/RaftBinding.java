@@ -117,7 +117,7 @@ public final class RaftBinding implements Disposable {
   /**
    * Sends a MsgSnap with a body, and reports the result through {@link Raft#reportSnapshot}.
    *
-   * @param body the transport releases each buffer
+   * @param body the transport releases each buffer that it emits, but may never subscribe
    */
   public void sendSnapshot(Message snapshot, Publisher<ByteBuf> body) {
     Objects.requireNonNull(snapshot, "snapshot");

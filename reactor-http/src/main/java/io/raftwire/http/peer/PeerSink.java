@@ -24,6 +24,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
@@ -37,6 +39,8 @@ import reactor.core.scheduler.Schedulers;
  * Thread-safe.
  */
 public final class PeerSink {
+
+  private static final Logger log = LoggerFactory.getLogger(PeerSink.class);
 
   // The number of messages requested from a publisher ahead of free lane capacity.
   private static final int PREFETCH = 32;
@@ -203,8 +207,13 @@ public final class PeerSink {
     Set<Object> full = new HashSet<>();
     for (Waiter waiter : waiters) {
       Object lane = waiter.lane.get();
-      if (!full.contains(lane) && !waiter.retry()) {
-        full.add(lane);
+      try {
+        if (!full.contains(lane) && !waiter.retry()) {
+          full.add(lane);
+        }
+      } catch (Throwable fatal) {
+        // Reactor rethrows a publisher's LinkageError, which would stop the stream of all senders.
+        log.error("a publisher for peer {} has failed, and sends nothing further", peer, fatal);
       }
     }
   }

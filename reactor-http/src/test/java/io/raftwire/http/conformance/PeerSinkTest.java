@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftwire.MemberId;
 import io.raftwire.Peer;
 import io.raftwire.PeerUrls;
+import io.raftwire.SendOutcome;
 import io.raftwire.TransportStoppedException;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.http.peer.PeerSink;
 import io.raftwire.http.server.testkit.RawHttp;
 import io.raftwire.http.server.testkit.RawServer;
 import io.raftwire.http.server.testkit.Sample;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,6 +51,29 @@ class PeerSinkTest {
   @AfterEach
   void stop() {
     Mono.when(sender.stop(), receiver.stop()).block();
+  }
+
+  @Test
+  void aFatalErrorOfAPublisherDoesNotReachTheThreadThatResumedIt() {
+    PeerSink sink = new PeerSink(MemberId.of(2), Runnable::run, Runnable::run);
+    AtomicReference<SendOutcome> outcome = new AtomicReference<>(SendOutcome.FULL);
+    Flux<Message> failing =
+        heartbeats
+            .hide()
+            .doOnNext(
+                message -> {
+                  if (produced.get() == 100) {
+                    throw new NoClassDefFoundError("missing");
+                  }
+                });
+    sink.send(failing, message -> outcome.get(), message -> "lane", Message::getType)
+        .onErrorComplete()
+        .subscribe();
+    outcome.set(SendOutcome.QUEUED);
+
+    sink.signal();
+
+    assertThat(produced).hasValue(100);
   }
 
   @Test
