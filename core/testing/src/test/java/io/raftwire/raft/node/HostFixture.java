@@ -73,6 +73,10 @@ abstract class HostFixture {
   final CountDownLatch gate = new CountDownLatch(1);
 
   final AtomicInteger syncs = new AtomicInteger();
+
+  /** The hosts that any transport has added as its peers. */
+  final Set<MemberId> addedPeers = ConcurrentHashMap.newKeySet();
+
   final AtomicInteger decodedQueries = new AtomicInteger();
   final AtomicInteger controlRequests = new AtomicInteger();
 
@@ -340,6 +344,7 @@ abstract class HostFixture {
 
       @Override
       public HostPeer addPeer(MemberId host, PeerUrls urls) {
+        addedPeers.add(host);
         return real.addPeer(host, urls);
       }
 

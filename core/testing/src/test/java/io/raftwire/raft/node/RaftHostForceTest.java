@@ -282,6 +282,27 @@ class RaftHostForceTest extends HostFixture {
   }
 
   @Test
+  @Tag("long")
+  void aForceThroughAStaleHostKeepsASurvivorThatHasJoinedSince() throws IOException {
+    start(1, 2, 3);
+    ClusterId ended = admin(1).cluster();
+    get(host(1).kill());
+    start(4);
+    awaitReady(4);
+    place(0, 2, 3, 4);
+    wipe(2);
+    wipe(3);
+    addedPeers.clear();
+    start(1);
+    await(() -> addedPeers.contains(id(4)));
+
+    get(host(1).admin().forceHosts(ended));
+
+    assertThat(get(host(1).admin().forceGroups())).containsEntry(0L, "");
+    assertThat(read(4, 0)).isEqualTo(100);
+  }
+
+  @Test
   void theAdminOfAHostReadsTheClusterIdAtSubscription() {
     start(1, 2, 3);
     place(0, 1, 2, 3);

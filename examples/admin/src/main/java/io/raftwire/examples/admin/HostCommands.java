@@ -7,6 +7,7 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.admin.Move;
 import io.raftwire.raft.admin.RaftAdmin;
+import io.raftwire.raft.host.RaftHost;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -87,8 +88,15 @@ final class HostCommands {
           ClusterId ended)
       throws IOException {
     RaftAdmin admin = to.host();
+    List<MemberId> responding =
+        terminal.await("asking the hosts", admin.status()).orElseThrow().members().stream()
+            .filter(member -> member.own().isPresent())
+            .map(member -> RaftHost.hostOf(member.id()))
+            .toList();
     terminal.confirm(
-        "This removes all hosts that are down, for good. Changes to the catalog that only they have are lost."
+        "The hosts %s respond. If a survivor is missing, wait for it, or use its URL."
+                .formatted(responding)
+            + " This removes all hosts that are down, for good. Changes to the catalog that only they have are lost."
             + " They must never start with their directories again, or they may serve as a second cluster.");
     terminal.await("forcing the catalog", admin.forceHosts(ended));
     ClusterId next = to.host().cluster();

@@ -129,10 +129,14 @@ public record Forcing(
    * advanced one removes the other hosts.
    *
    * @param self this host's member of the catalog
+   * @param unknown the members that have joined while this host was down, and have called it since.
+   *     Without them, a stale host would end a more advanced survivor.
    */
-  public Mono<Void> forceHosts(ClusterId ended, MemberId self) {
-    MemberRecord own = NativeMemberFormat.toRecord(Member.of(self, config.urls(), true));
-    return survey(List.of(own)).flatMap(found -> forceHosts(ended, found));
+  public Mono<Void> forceHosts(ClusterId ended, MemberId self, List<Member> unknown) {
+    Stream<Member> first =
+        Stream.concat(Stream.of(Member.of(self, config.urls(), true)), unknown.stream());
+    return survey(first.map(NativeMemberFormat::toRecord).toList())
+        .flatMap(found -> forceHosts(ended, found));
   }
 
   private Mono<Void> forceHosts(ClusterId ended, Survey found) {

@@ -151,7 +151,8 @@ public final class Discovery {
           claimed,
           reply -> {
             if (reply.cluster().equals(identity.cluster())) {
-              raft.peerFound(id, claimed, false);
+              // It may have joined while this member was down. A force must not overlook it.
+              raft.peerFound(id, claimed);
             }
           });
     }
@@ -360,7 +361,7 @@ public final class Discovery {
     } else if (reply.hello().getRemoved()) {
       raft.reportError(new MemberRemovedException(node.id()));
     } else {
-      raft.peerFound(reply.member().id(), reply.member().urls(), true);
+      raft.peerFound(reply.member().id(), reply.member().urls());
       // What a member says about others may be outdated, so they are asked themselves.
       for (String urls : reply.hello().getPeerUrlsList()) {
         PeerUrls hint = OperationCall.redirect(node.urls(), reply.from(), urls);
