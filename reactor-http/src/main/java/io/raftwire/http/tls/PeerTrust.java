@@ -12,6 +12,8 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
@@ -25,24 +27,22 @@ final class PeerTrust extends X509ExtendedTrustManager {
   private final X509ExtendedTrustManager chains;
   private final X509CRL[] revocationLists;
   private final AllowedNames names;
+  private final boolean allRevoked;
 
   /**
    * @param authorities the trusted CA certificates; empty to use the platform's trust store
    */
   PeerTrust(X509Certificate[] authorities, X509CRL[] revocationLists, AllowedNames names)
       throws GeneralSecurityException, IOException {
+    List<X509Certificate> valid = notRevoked(List.of(authorities), revocationLists);
+    this.allRevoked = authorities.length > 0 && valid.isEmpty();
     KeyStore store = null;
     if (authorities.length > 0) {
       store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
-      for (X509Certificate authority : authorities) {
-        // A peer could omit a revoked intermediate CA from its chain, if that were trusted itself.
-        if (!isRevokedIntermediate(authority, revocationLists)) {
-          store.setCertificateEntry(Integer.toString(store.size()), authority);
-        }
-      }
-      if (store.size() == 0) {
-        throw new CertificateException("all trusted CAs are revoked (expected: one that is not)");
+      // The JDK needs at least one, although check() then refuses every peer.
+      for (X509Certificate authority : allRevoked ? List.of(authorities) : valid) {
+        store.setCertificateEntry(Integer.toString(store.size()), authority);
       }
     }
     TrustManagerFactory factory =
@@ -53,9 +53,29 @@ final class PeerTrust extends X509ExtendedTrustManager {
     this.names = names;
   }
 
-  private static boolean isRevokedIntermediate(X509Certificate authority, X509CRL[] lists) {
-    return !authority.getIssuerX500Principal().equals(authority.getSubjectX500Principal())
-        && Stream.of(lists).anyMatch(list -> list.getRevokedCertificate(authority) != null);
+  /**
+   * Returns the authorities without the revoked intermediate ones, and those that they have issued.
+   * A peer could otherwise omit them from its chain.
+   */
+  private static List<X509Certificate> notRevoked(List<X509Certificate> all, X509CRL[] lists) {
+    List<X509Certificate> valid = new ArrayList<>(all);
+    valid.removeIf(
+        one ->
+            !hasIssuer(one, List.of(one))
+                && Stream.of(lists).anyMatch(list -> list.getRevokedCertificate(one) != null));
+    List<X509Certificate> before;
+    do {
+      before = List.copyOf(valid);
+      List<X509Certificate> issuers = before;
+      valid.removeIf(one -> hasIssuer(one, all) && !hasIssuer(one, issuers));
+    } while (valid.size() < before.size());
+    return valid;
+  }
+
+  private static boolean hasIssuer(X509Certificate certificate, List<X509Certificate> among) {
+    return among.stream()
+        .anyMatch(
+            one -> one.getSubjectX500Principal().equals(certificate.getIssuerX500Principal()));
   }
 
   /**
@@ -71,6 +91,9 @@ final class PeerTrust extends X509ExtendedTrustManager {
   }
 
   private void check(X509Certificate[] chain) throws CertificateException {
+    if (allRevoked) {
+      throw new CertificateException("all trusted CAs are revoked (expected: one that is not)");
+    }
     for (X509Certificate certificate : chain) {
       for (X509CRL list : revocationLists) {
         // Expired CRLs apply, as in etcd; the JDK's revocation checker would ignore them.

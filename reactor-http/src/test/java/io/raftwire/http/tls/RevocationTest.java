@@ -137,6 +137,23 @@ class RevocationTest {
     assertThat(refusal()).isNotEmpty();
   }
 
+  @Test
+  void theTrustedCasBelowARevokedOneAreNotTrusted() throws Exception {
+    X509Bundle upper =
+        leaf().subject("CN=upper").setIsCertificateAuthority(true).ecp256().buildIssuedBy(ca);
+    X509Bundle lower =
+        leaf().subject("CN=lower").setIsCertificateAuthority(true).ecp256().buildIssuedBy(upper);
+    first.identityWithoutChain(leaf().subject("CN=below").ecp256().buildIssuedBy(lower));
+    second.trust(ca, upper, lower).writeCrls(revocationList(ca, east));
+    assertAccepted();
+
+    second.writeCrls(revocationList(ca, upper));
+    assertThat(refusal()).isNotEmpty();
+
+    second.trust(upper, lower);
+    assertThat(refusal()).startsWith("all trusted CAs are revoked");
+  }
+
   // ---- lists that change
 
   @Test
