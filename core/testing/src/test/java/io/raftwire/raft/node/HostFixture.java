@@ -37,8 +37,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
@@ -74,8 +76,8 @@ abstract class HostFixture {
 
   final AtomicInteger syncs = new AtomicInteger();
 
-  /** The hosts that any transport has added as its peers. */
-  final Set<MemberId> addedPeers = ConcurrentHashMap.newKeySet();
+  /** The destination of each control request that any host has sent. */
+  final Queue<PeerUrl> called = new ConcurrentLinkedQueue<>();
 
   final AtomicInteger decodedQueries = new AtomicInteger();
   final AtomicInteger controlRequests = new AtomicInteger();
@@ -344,7 +346,6 @@ abstract class HostFixture {
 
       @Override
       public HostPeer addPeer(MemberId host, PeerUrls urls) {
-        addedPeers.add(host);
         return real.addPeer(host, urls);
       }
 
@@ -377,6 +378,7 @@ abstract class HostFixture {
       @Override
       public Flux<ByteString> request(PeerUrl url, ByteString request) {
         controlRequests.incrementAndGet();
+        called.add(url);
         return Flux.deferContextual(
             context ->
                 context.hasKey(TransportFactory.LONG_RUNNING)

@@ -9,6 +9,7 @@ import static io.raftwire.raft.node.ClusterFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.ClusterId;
+import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.multiplex.MultiplexTransport;
@@ -22,6 +23,8 @@ import io.raftwire.raftpb.MessageType;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -281,25 +284,29 @@ class RaftHostForceTest extends HostFixture {
     assertThat(read(5, 0)).isEqualTo(100);
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4})
   @Tag("long")
-  void aForceThroughAStaleHostKeepsASurvivorThatHasJoinedSince() throws IOException {
+  void aForceKeepsAStaleSurvivorAndOneThatHasJoinedSince(int through) throws IOException {
     start(1, 2, 3);
     ClusterId ended = admin(1).cluster();
     get(host(1).kill());
-    start(4);
-    awaitReady(4);
+    start(4, 5);
+    awaitReady(4, 5);
     place(0, 2, 3, 4);
-    wipe(2);
-    wipe(3);
-    addedPeers.clear();
+    for (int lost : List.of(2, 3, 5)) {
+      wipe(lost);
+    }
+    called.clear();
     start(1);
-    await(() -> addedPeers.contains(id(4)));
+    // Host 1 responds to each hello of host 4 with one of its own, and sends one at a time.
+    await(() -> Collections.frequency(called, PeerUrl.parse(url(4))) >= 2);
 
-    get(host(1).admin().forceHosts(ended));
+    get(host(through).admin().forceHosts(ended));
 
-    assertThat(get(host(1).admin().forceGroups())).containsEntry(0L, "");
+    assertThat(get(host(through).admin().forceGroups())).containsEntry(0L, "");
     assertThat(read(4, 0)).isEqualTo(100);
+    assertThat(admin(1).cluster()).isEqualTo(admin(4).cluster());
   }
 
   @Test

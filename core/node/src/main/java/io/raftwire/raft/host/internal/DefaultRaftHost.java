@@ -319,13 +319,11 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
     return switch (request.getKind()) {
       case FORCE_GROUPS -> reconciler.read().thenMany(forcing.forceGroups(request.getClusterId()));
       case FORCE_HOSTS ->
-          reconciler
-              .node()
-              .lifecycle
-              .raft
-              .unknownPeers()
-              .onErrorReturn(List.of())
-              .flatMap(others -> forcing.forceHosts(ended, reconciler.node().id(), others))
+          forcing
+              .forceHosts(
+                  ended,
+                  reconciler.node().id(),
+                  reconciler.node().lifecycle.control.unknownCallers())
               .then(Mono.defer(reconciler::read))
               .thenMany(Flux.empty());
       default -> groups.serially(Catalog.GROUP, () -> forceCatalog(request)).thenMany(Flux.empty());

@@ -479,19 +479,14 @@ public final class Mailbox
     return Optional.ofNullable(loop).map(running -> running.peers);
   }
 
-  /** Emits the peers that have responded as members, but that the log does not have yet. */
-  public Mono<List<Member>> unknownPeers() {
-    return view().map(onRaftThread -> peers().map(Peers::unknown).orElse(List.of()));
-  }
-
   private <T> T get(Function<ReadyLoop, T> value, T otherwise) {
     ReadyLoop running = loop;
     return running == null ? otherwise : value.apply(running);
   }
 
   /** Reports where a member of this cluster is; see {@code Peers.found}. */
-  public void peerFound(MemberId id, PeerUrls urls) {
-    inspect(running -> running.peerFound(id, urls));
+  public void peerFound(MemberId id, PeerUrls urls, boolean mayAdd) {
+    inspect(running -> running.peerFound(id, urls, mayAdd));
   }
 
   // The loop's state is undefined after an exception.

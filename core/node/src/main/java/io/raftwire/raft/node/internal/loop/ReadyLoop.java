@@ -923,8 +923,8 @@ final class ReadyLoop {
     return state.isLeader() ? node.urls() : peers.urls(MemberId.of(state.leader));
   }
 
-  void peerFound(MemberId id, PeerUrls urls) {
-    if (peers.found(id, urls)) {
+  void peerFound(MemberId id, PeerUrls urls, boolean mayAdd) {
+    if (peers.found(id, urls, mayAdd)) {
       wake();
     }
   }

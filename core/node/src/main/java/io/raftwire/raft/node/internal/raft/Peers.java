@@ -114,24 +114,18 @@ public final class Peers implements Roster {
     return member == null ? null : member.urls();
   }
 
-  /** Returns the peers that the log does not have yet. */
-  public List<Member> unknown() {
-    return added.entrySet().stream()
-        .filter(peer -> !members.all().containsKey(peer.getKey()))
-        .map(peer -> Member.of(peer.getKey(), peer.getValue(), true))
-        .toList();
-  }
-
   /**
-   * Dials a member at the URLs that it has named, and returns whether they are new. It becomes a
-   * peer also if the log does not have it yet.
+   * Dials a member at the URLs that it has named, and returns whether they are new.
+   *
+   * @param mayAdd whether the member becomes a peer if the log does not have it yet
    */
-  public boolean found(MemberId id, PeerUrls urls) {
+  public boolean found(MemberId id, PeerUrls urls, boolean mayAdd) {
     PeerUrls current = added.get(id);
     boolean isNew =
         current != null
             ? !current.equals(urls)
-            : found.size() < MAX_FOUND
+            : mayAdd
+                && found.size() < MAX_FOUND
                 && node.settings().addressing().hostOf(id).value() != 0
                 && !isLocal(id)
                 && !members.removed().contains(id);
