@@ -18,7 +18,6 @@ import io.raftwire.raft.storage.identity.LockFile;
 import io.raftwire.raft.storage.identity.Owner;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
 import io.raftwire.raft.storage.wal.GroupLog;
-import io.raftwire.raft.storage.wal.LogRecord;
 import io.raftwire.raft.storage.wal.WriteAheadLog;
 import io.raftwire.raftpb.Entry;
 import java.io.Closeable;
@@ -136,6 +135,8 @@ public final class DataDirectory {
   }
 
   private static void finishSettingAside(Path directory) throws IOException {
+    // A power loss must not undo a killed process's step after this one has taken the next.
+    DurableFiles.syncDirectory(directory);
     Path aside = directory.resolve(SETTING_ASIDE);
     if (DurableFiles.attributes(aside) == null) {
       return;
@@ -297,8 +298,7 @@ public final class DataDirectory {
    */
   public synchronized SnapshotDirectory snapshots(long group) throws IOException {
     checkOpen();
-    LogRecord.State state = log.group(group).index().state();
-    Path path = snapshotPath(directory, group, state.replica().removals());
+    Path path = snapshotPath(directory, group, log.group(group).index().replica().removals());
     if (retained.contains(path)) {
       throw new IOException(
           "the state machine of its previous start is still open (expected: that its snapshot"
@@ -306,7 +306,7 @@ public final class DataDirectory {
     }
     SnapshotDirectory opened = snapshots.get(path);
     if (opened == null || opened.isClosed()) {
-      opened = SnapshotDirectory.open(path, state.snapshot().getMetadata().getIndex());
+      opened = SnapshotDirectory.open(path);
       snapshots.put(path, opened);
     }
     return opened;

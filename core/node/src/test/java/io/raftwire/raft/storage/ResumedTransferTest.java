@@ -50,8 +50,8 @@ class ResumedTransferTest {
 
   @BeforeEach
   void open() throws IOException {
-    sender = SnapshotDirectory.open(sent, 0);
-    receiver = SnapshotDirectory.open(received, 0);
+    sender = SnapshotDirectory.open(sent);
+    receiver = SnapshotDirectory.open(received);
   }
 
   @Test
@@ -60,7 +60,7 @@ class ResumedTransferTest {
     for (int i = 0; i < 5; i++) {
       interrupt(7, 4000);
       receiver.close();
-      receiver = SnapshotDirectory.open(received, 0);
+      receiver = SnapshotDirectory.open(received);
     }
 
     assertThat(transfer(7)).isLessThan(4000);

@@ -31,7 +31,7 @@ class SnapshotDirectoryTest {
 
   @BeforeEach
   void open() throws IOException {
-    snapshots = SnapshotDirectory.open(directory, 0);
+    snapshots = SnapshotDirectory.open(directory);
   }
 
   static void writeTree(Path target) throws IOException {

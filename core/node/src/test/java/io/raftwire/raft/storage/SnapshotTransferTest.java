@@ -67,8 +67,8 @@ class SnapshotTransferTest {
 
   @BeforeEach
   void open() throws IOException {
-    sender = SnapshotDirectory.open(sent, 0);
-    receiver = SnapshotDirectory.open(received, 0);
+    sender = SnapshotDirectory.open(sent);
+    receiver = SnapshotDirectory.open(received);
   }
 
   @AfterEach

@@ -66,7 +66,7 @@ public final class ArchiveFuzzer {
 
   private static void receive(Path sandbox, List<ByteBuf> pieces) throws IOException {
     Path directory = Files.createDirectories(sandbox.resolve("a/b/snapshots"));
-    SnapshotDirectory snapshots = SnapshotDirectory.open(directory, 0);
+    SnapshotDirectory snapshots = SnapshotDirectory.open(directory);
     Message.Builder message = Message.newBuilder();
     message.getSnapshotBuilder().getMetadataBuilder().setIndex(INDEX);
     Long saved =

@@ -101,10 +101,12 @@ public final class SnapshotDirectory {
     this.directory = directory;
   }
 
-  /** Opens a directory, given the index of the snapshot that the log refers to. */
-  public static SnapshotDirectory open(Path directory, long recorded) throws IOException {
+  /** Opens a directory, makes what it finds durable, and deletes the temporary files. */
+  public static SnapshotDirectory open(Path directory) throws IOException {
     SnapshotDirectory snapshots = new SnapshotDirectory(directory);
     for (Path path : list(directory)) {
+      // A power loss must not undo a killed process's rename after this one has acted on it.
+      snapshots.prepare();
       Matcher name = NAME.matcher(DurableFiles.name(path));
       if (DurableFiles.name(path).endsWith(TEMPORARY)) {
         try {
@@ -114,9 +116,6 @@ public final class SnapshotDirectory {
         }
       } else if (name.matches() && name.group(2).equals(SNAPSHOT)) {
         snapshots.withData.add(indexOf(name));
-        if (compareUnsigned(indexOf(name), recorded) > 0) {
-          snapshots.prepare();
-        }
       }
     }
     snapshots.reusable.recover();
@@ -541,7 +540,6 @@ public final class SnapshotDirectory {
     checkOpen();
     if (!prepared) {
       DurableFiles.createDirectories(directory);
-      // A killed process may have left renames that are not durable yet.
       DurableFiles.syncDirectory(directory);
       prepared = true;
     }

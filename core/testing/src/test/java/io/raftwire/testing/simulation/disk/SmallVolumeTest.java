@@ -69,7 +69,7 @@ class SmallVolumeTest {
 
   @Test
   void anArchiveThatCannotFitIsRefusedAtItsManifest(@TempDir Path sent) throws Exception {
-    SnapshotDirectory sender = SnapshotDirectory.open(sent, 0);
+    SnapshotDirectory sender = SnapshotDirectory.open(sent);
     sender.save(7, ByteString.EMPTY, target -> Files.write(target, new byte[950_000]));
     Flux<ByteBuf> start = sender.read(7, Encoding.ARCHIVE, Schedulers.immediate()).take(1);
     SnapshotStore store = receiver(Encoding.ARCHIVE);
@@ -79,7 +79,7 @@ class SmallVolumeTest {
   }
 
   private SnapshotStore receiver(Encoding encoding) throws IOException {
-    return SnapshotDirectory.open(directory, 0).receiver(encoding, Schedulers.immediate());
+    return SnapshotDirectory.open(directory).receiver(encoding, Schedulers.immediate());
   }
 
   private static Flux<ByteBuf> body(int buffers) {
