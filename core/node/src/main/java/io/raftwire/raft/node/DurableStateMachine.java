@@ -35,6 +35,9 @@ public interface DurableStateMachine<C, R extends @Nullable Object> extends Stat
    * Opens or creates the store. Called once, before any other method, while the node holds the lock
    * on its directory.
    *
+   * <p>What the store shows must be durable on return, or at the next {@link #sync}. A killed
+   * process may have written a commit without completing its fsync.
+   *
    * @param directory an existing directory inside the node's, reserved for the store
    * @return the position of the last command in the store, or 0 if there is none
    * @throws Exception fails {@link RaftNode#start}; {@link #close} is then not called

@@ -38,6 +38,8 @@ final class Database {
   /** Opens the file, and creates it and its tables if they are missing. */
   static Database open(Path file) throws SQLException {
     Database db = new Database(file);
+    // A killed process may not have fsynced its last commit, on which the node now relies.
+    db.jdbc.sql("PRAGMA wal_checkpoint(TRUNCATE)").query().singleRow();
     db.update("CREATE TABLE IF NOT EXISTS account (name TEXT PRIMARY KEY, balance INTEGER)");
     db.update(
         "CREATE TABLE IF NOT EXISTS progress AS SELECT CAST(0 AS BIGINT) applied_position, 0 interest_period");

@@ -12,6 +12,7 @@ import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.node.StateMachine.Context;
 import io.raftwire.raft.node.StateMachine.SnapshotWriter;
 import io.raftwire.spring.JsonCodecs;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
@@ -111,5 +112,21 @@ class LedgerTest {
     assertThatThrownBy(() -> apply(command))
         .isInstanceOf(CommandRejectedException.class)
         .hasMessageContaining(message);
+  }
+
+  // A killed process may not have fsynced its last commit. A checkpoint fsyncs both files.
+  @Test
+  void checkpointsTheCommitsOfAKilledProcess(@TempDir Path killed) throws Exception {
+    ledger.sync();
+    Files.copy(directory.resolve("ledger.db"), killed.resolve("ledger.db"));
+    Path wal = Files.copy(directory.resolve("ledger.db-wal"), killed.resolve("ledger.db-wal"));
+
+    Ledger next = new Ledger();
+    try {
+      assertThat(next.open(killed)).isEqualTo(index);
+      assertThat(wal).isEmptyFile();
+    } finally {
+      next.close();
+    }
   }
 }

@@ -48,6 +48,8 @@ final class StoreDirectory {
     if (Files.exists(old) && !Files.exists(current)) {
       Files.move(old, current);
     }
+    // A power loss must not undo a killed process's swap after the old store has been emptied.
+    DurableFiles.syncDirectory(dataDir);
     DurableFiles.deleteRecursively(old);
   }
 
@@ -85,7 +87,10 @@ final class StoreDirectory {
       DurableFiles.syncDirectory(dataDir);
       DurableFiles.deleteRecursively(old);
     } catch (IOException | RuntimeException e) {
-      log.warn("failed to delete {}, it remains until the next start: {}", old, e.toString());
+      log.warn(
+          "the replacement of {} may not be durable until the next start: {}",
+          current,
+          e.toString());
     }
   }
 }

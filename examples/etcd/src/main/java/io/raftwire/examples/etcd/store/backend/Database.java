@@ -74,6 +74,8 @@ final class Database implements AutoCloseable {
       session.initialize();
       if (mode == Mode.VERIFY) {
         session.verify();
+        // A killed process may not have fsynced its last commit, on which the node now relies.
+        checkpoint(session);
         DurableFiles.syncDirectory(file.directory());
       }
       commits = session.commits();

@@ -15,6 +15,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -317,5 +320,26 @@ class SqliteBackendTest extends BackendContract {
     assertThatIllegalStateException().isThrownBy(() -> backend.get(Bucket.KEY, KEY));
     view.close();
     backend.close();
+  }
+
+  // A killed process may not have fsynced its last commit. A checkpoint fsyncs both files.
+  @Test
+  void checkpointsTheCommitsOfAKilledProcess(@TempDir Path killed) throws Exception {
+    open(other).close();
+    Path file = other.resolve(SqliteBackend.FILE_NAME);
+    Path wal = killed.resolve(SqliteBackend.FILE_NAME + "-wal");
+    try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
+        Statement statement = connection.createStatement()) {
+      statement.execute("CREATE TABLE unused (x)");
+      statement.execute("DROP TABLE unused");
+      Files.copy(file, killed.resolve(SqliteBackend.FILE_NAME));
+      Files.copy(Path.of(file + "-wal"), wal);
+    }
+    assertThat(wal).isNotEmptyFile();
+
+    try (Backend backend = open(killed)) {
+      assertThat(backend.get(Bucket.KEY, KEY)).isNull();
+      assertThat(wal).isEmptyFile();
+    }
   }
 }
