@@ -160,8 +160,12 @@ public final class Disk {
 
   public void losePower() {
     double probability = loop.pick(List.of(0.1, 0.5, 0.5, 1.0));
+    // A file system commits its journal before it reuses the space of deleted files.
+    long deleted =
+        unsynced.stream().filter(link -> link.to == null).mapToLong(link -> used(link.inode)).sum();
+    boolean committed = deleted > capacity - foreignBytes - used();
     for (Link link : unsynced) {
-      if (loop.chance(probability)) {
+      if (loop.chance(probability) && !committed) {
         loop.count(Statistic.DIRECTORY_OPERATION_LOST);
       } else {
         persist(link);

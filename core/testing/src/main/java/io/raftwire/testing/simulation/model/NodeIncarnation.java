@@ -10,8 +10,10 @@ import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.testing.simulation.kernel.Statistic;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
@@ -32,7 +34,7 @@ public final class NodeIncarnation extends Incarnation {
     } else {
       node.id = host.id;
       builder = RaftNode.builder(host.id, node.replica, cluster.codecs);
-      if (!joinsWithId()) {
+      if (!joinsWithId() && !isStranded()) {
         builder.initialMembers(group.initialMembers);
       } else {
         builder.urls(host.urls).join(group.seeds()).learner(host.learner);
@@ -74,6 +76,15 @@ public final class NodeIncarnation extends Incarnation {
           () -> equals(host.current) && joining(),
           () -> {
             if (group.consensus.latest().removed().containsAll(seeds)) {
+              host.crash(false);
+            }
+          });
+    } else if (!cluster.settings.generatedIds && !isStranded()) {
+      loop.repeat(
+          cluster.timeouts(5),
+          () -> equals(host.current) && !cluster.network.isAdmitted(host.id),
+          () -> {
+            if (isStranded()) {
               host.crash(false);
             }
           });
@@ -129,6 +140,18 @@ public final class NodeIncarnation extends Incarnation {
 
   private boolean joinsWithId() {
     return !cluster.settings.generatedIds && !group.initialMembers.containsKey(host.id);
+  }
+
+  /**
+   * Returns whether the other founders were removed before this one had learned of the cluster. Its
+   * log then tells the operator to let it join.
+   */
+  private boolean isStranded() {
+    Set<MemberId> others = new HashSet<>(group.initialMembers.keySet());
+    return others.remove(host.id)
+        && !others.isEmpty()
+        && !cluster.network.isAdmitted(host.id)
+        && group.consensus.latest().removed().containsAll(others);
   }
 
   private boolean joining() {

@@ -8,6 +8,7 @@ import static io.raftwire.testing.simulation.scenario.PlacementChecker.raft;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.admin.Move;
+import io.raftwire.raft.admin.Placement;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.testing.simulation.disk.Disk;
 import io.raftwire.testing.simulation.kernel.RunSettings;
@@ -23,7 +24,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One seed in the life of hosts in poor condition, whose volumes and groups differ in size. The
@@ -379,7 +383,7 @@ final class ConditionRun {
         return List.of("host " + host.id + " does not run");
       }
       for (Move move : raft(host).catalog().moves()) {
-        if (move.obstacle().isEmpty() && move.to().isPresent()) {
+        if (move.obstacle().isEmpty() && move.to().isPresent() && !isLeaderBehind(move.group())) {
           found.add("host " + host.id + " lists " + move);
         } else if (move.obstacle().orElse("").contains("too little disk space")) {
           loop.count(State.MOVE_DID_NOT_FIT);
@@ -392,10 +396,23 @@ final class ConditionRun {
       boolean ample =
           good().stream()
               .anyMatch(host -> host.disk.capacity == Disk.UNLIMITED && !voters.contains(host));
-      if (dead == 1 && ample) {
+      if (dead == 1 && ample && !isLeaderBehind(group.id)) {
         found.add(group + " is not repaired: " + group.voters());
       }
     }
     return found;
+  }
+
+  /** Returns whether a group's leader cannot receive the catalog's snapshot that has its move. */
+  private boolean isLeaderBehind(long group) {
+    Function<Machine, @Nullable Placement> seen =
+        host -> raft(host).catalog().placements().get(group);
+    return Objects.requireNonNull(cluster.groups.get(group)).leaders().stream()
+        .map(leader -> leader.host)
+        .filter(host -> cluster.network.link(host.id, host.id).refusesSnapshots)
+        .anyMatch(
+            host ->
+                good().stream()
+                    .noneMatch(other -> Objects.equals(seen.apply(other), seen.apply(host))));
   }
 }

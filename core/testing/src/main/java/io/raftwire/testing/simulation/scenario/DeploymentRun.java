@@ -564,7 +564,9 @@ final class DeploymentRun {
         Objects.requireNonNull(via.raft.catalog().placements().get(group.id)).cluster();
     Path file = via.fileSystem.getPath("/", BACKUP + "-" + ended);
     long certain = group.history.horizon(survivor.replica.position());
-    for (Machine away : loop.shuffled(cluster.hosts).subList(0, (cluster.hosts.size() - 1) / 2)) {
+    // With zones, the catalog may have only three voters, and the force needs their majority.
+    int minority = ((zoned ? Math.min(3, cluster.hosts.size()) : cluster.hosts.size()) - 1) / 2;
+    for (Machine away : loop.shuffled(cluster.hosts).subList(0, minority)) {
       if (!away.equals(via.host)) {
         away.downUntil = Long.MAX_VALUE;
         away.crash(false);

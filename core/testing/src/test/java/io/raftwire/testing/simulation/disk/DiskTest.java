@@ -41,6 +41,23 @@ class DiskTest {
   }
 
   @Test
+  void aDeletedFileWhoseSpaceWasReusedDoesNotReturn() throws IOException {
+    for (int seed = 0; seed < 50; seed++) {
+      Disk disk = new Disk(new SimulationLoop(seed, null));
+      disk.capacity = 1500;
+      Path root = mount(disk).getPath("/");
+      force(Files.write(root.resolve("old"), new byte[1000]));
+      force(root);
+      Files.delete(root.resolve("old"));
+      force(Files.write(root.resolve("new"), new byte[1000]));
+
+      disk.losePower();
+
+      assertThat(disk.root.children).doesNotContainKey("old");
+    }
+  }
+
+  @Test
   void anUnsyncedRenameIsAtomic() throws IOException {
     Set<String> outcomes = new TreeSet<>();
     for (int seed = 0; seed < 50; seed++) {
