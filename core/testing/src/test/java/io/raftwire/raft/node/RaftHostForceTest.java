@@ -606,6 +606,29 @@ class RaftHostForceTest extends HostFixture {
     assertThat(RaftFiles.verify(aside).groups()).hasSize(1);
   }
 
+  // "group delete" would destroy the only copy.
+  @Test
+  @Tag("long")
+  void aForceNamesAReplacedReplicaThatCouldNotBeSetAside() throws IOException {
+    settings = builder -> builder.deadHostTimeout(Duration.ofHours(1));
+    start(1, 2, 3, 4);
+    place(0, 4);
+    get(ClusterFixture.change(host(1).admin().addReplica(0, id(3))));
+    awaitPlaced(0, 3, 4);
+    get(ClusterFixture.change(host(1).admin().addReplica(0, id(2))));
+    awaitPlaced(0, 2, 3, 4);
+    get(host(4).stop());
+    get(ClusterFixture.change(host(1).admin().removeReplica(0, id(4))));
+    get(ClusterFixture.change(host(1).admin().removeReplica(0, id(2))));
+    awaitPlaced(0, 3);
+    wipe(3);
+    Files.createFile(directory(4).resolve("ended"));
+
+    start(4);
+
+    assertThat(get(admin(1).forceGroups()).get(0L)).contains("have survived on the hosts [4]");
+  }
+
   private Path aside(int host, ClusterId cluster) {
     return directory(host).resolve("ended").resolve("0-" + cluster + "-" + node(host, 0).id());
   }

@@ -94,9 +94,9 @@ final class HostCommands {
       throws IOException {
     RaftAdmin admin = to.host();
     terminal.confirm(
-        "This keeps the hosts at %s, and removes all others for good. Changes to the catalog that only those have are lost."
+        "This keeps the hosts at %s, and removes all others for good. Changes to the catalog that only the removed hosts have are lost."
                 .formatted(survivors)
-            + " They must never start with their directories again, or they may serve as a second cluster.");
+            + " A removed host must never start with its directory again, or it may serve in a second cluster.");
     terminal.await("forcing the catalog", admin.forceHosts(ended, survivors));
     ClusterId next = to.host().cluster();
     terminal.done(

@@ -5,12 +5,12 @@ package io.raftwire.raft.host.internal;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
-import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.raft.admin.internal.AdminCalls;
 import io.raftwire.raft.host.internal.Survey.Replica;
 import io.raftwire.raft.host.internal.placement.Catalog;
 import io.raftwire.raft.host.internal.placement.GroupRecords;
+import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.internal.config.Arguments;
 import io.raftwire.raft.node.internal.config.HostConfig;
@@ -108,20 +108,22 @@ public record Forcing(
             .setEnded(group.getClusterId());
     return Mono.justOrEmpty(found.best())
         .flatMap(best -> run(best, task).thenReturn(""))
-        .defaultIfEmpty(remedy(all));
+        .switchIfEmpty(hostsWithData(group.getGroup()).collectList().map(Forcing::remedy));
+  }
+
+  // Also those that have no place in the group: a replaced replica may not be set aside yet.
+  private Flux<MemberId> hostsWithData(long group) {
+    return Flux.defer(() -> Flux.fromIterable(catalog.hosts().keySet()))
+        .flatMapSequential(host -> ask(group, host))
+        .filter(one -> one.report().getLastIndex() > 0)
+        .map(Replica::host);
   }
 
   // A replica that cannot be forced may still be the only copy, which "group delete" would destroy.
-  private static String remedy(Survey all) {
-    List<MemberId> hosts =
-        all.replicas().stream()
-            .filter(one -> one.report().getLastIndex() > 0)
-            .map(Replica::host)
-            .sorted()
-            .toList();
+  private static String remedy(List<MemberId> hosts) {
     return hosts.isEmpty()
         ? "no replica has survived on a running host, unless an older one is in a host's directory \"ended\"; if the others are lost for good, run \"group delete\", and then \"group restore\" with the same ids if there is a backup"
-        : "replicas have survived on the hosts %s, but are being forced, or are no members according to their logs; try again, and copy those directories before you delete the group"
+        : "replicas have survived on the hosts %s, but are being forced, or are no longer members; try again, and copy those directories before you delete the group"
             .formatted(hosts);
   }
 
@@ -213,31 +215,33 @@ public record Forcing(
 
   private Mono<Survey> survey(GroupRecord group) {
     return Flux.fromIterable(GroupRecords.members(group).toList())
-        // Each of thousands of groups would otherwise wait for the same lost hosts.
-        .filter(member -> !monitor.isDown(MemberId.of(member)))
         .flatMapSequential(
             member ->
-                Mono.justOrEmpty(catalog.host(GroupRecords.hostOf(member)))
-                    .flatMap(host -> ask(group.getGroup(), member, host.urls())))
+                ask(group.getGroup(), GroupRecords.hostOf(member))
+                    .filter(one -> one.report().getMember() == member))
         .collectList()
         .map(Survey::new);
   }
 
-  /** Emits a member's replica, or nothing if its host is down or does not have it. */
-  private Mono<Replica> ask(long group, long member, PeerUrls urls) {
-    MemberId host = GroupRecords.hostOf(member);
+  /** Emits a host's replica, or nothing if the host is down or has none. */
+  private Mono<Replica> ask(long group, MemberId host) {
+    Member listed = catalog.host(host);
+    // Each of thousands of groups would otherwise wait for the same lost hosts.
+    if (listed == null || monitor.isDown(host)) {
+      return Mono.empty();
+    }
     AdminRequest request = replicaRequest(group).setResponder(host.value()).build();
     String problem =
         "host %s neither responds nor is known to be down (expected: either; try again)";
     // Without a quorum, a host that has moved cannot publish its URLs in the catalog.
     return Mono.fromSupplier(
-            () -> Stream.concat(dialledUrls.apply(host).stream(), urls.urls().stream()))
+            () -> Stream.concat(dialledUrls.apply(host).stream(), listed.urls().urls().stream()))
         .flatMap(all -> callsTo(host).askAny(all.distinct().toList(), request))
         .onErrorComplete(e -> monitor.isDown(host))
         .retryWhen(retries())
         .onErrorMap(e -> new RaftwireException(problem.formatted(host), e))
         .map(found -> new Replica(host, found.getKey(), found.getValue().getGroups(0)))
-        .filter(one -> one.report().getMember() == member && one.report().getClusterId() != 0);
+        .filter(one -> one.report().getClusterId() != 0);
   }
 
   private static AdminRequest.Builder replicaRequest(long group) {

@@ -331,7 +331,10 @@ final class Reconciler implements Ticker.Target {
               .then(store.force(group, ClusterId.of(requireNonNull(wanted).getClusterId())))
               .then(again);
       case REMOVE -> keepIfLast(group).then(remove).then(again);
-      case SET_ASIDE -> setAside(group, "a force has ended it").then(remove).then(again);
+      case SET_ASIDE ->
+          setAside(group, "a force has ended it, or the catalog has refused it")
+              .then(remove)
+              .then(again);
     };
   }
 

@@ -22,7 +22,10 @@ public enum ReplicaStep {
   FORCE,
   /** Deletes the replica. The host keeps a copy first if it may be the last one. */
   REMOVE,
-  /** Keeps a copy first, since a force has ended the replica, and it may have unique writes. */
+  /**
+   * Keeps a copy first, since the replica is not of the group's cluster, and may have unique
+   * writes.
+   */
   SET_ASIDE;
 
   /** Whether the catalog knows of a stored replica. */
@@ -31,7 +34,7 @@ public enum ReplicaStep {
     REGISTERED,
     /** A force has given it a new cluster. */
     FORCED,
-    /** It comes from a backup, and has never run. */
+    /** It comes from a backup or was set aside, and has not run since. */
     RESTORED
   }
 
@@ -78,7 +81,8 @@ public enum ReplicaStep {
       return isAfter(stored.member, tombstone) ? CREATE : NONE;
     }
     boolean ended = wanted.getReplaces() != 0 && wanted.getClusterId() != stored.cluster;
-    return ended ? SET_ASIDE : REMOVE;
+    // A copy that was set aside counts as restored, and may be the last one.
+    return ended || stored.origin == Origin.RESTORED ? SET_ASIDE : REMOVE;
   }
 
   /** Returns the member that a group has on a host, or the id 0. */

@@ -46,9 +46,10 @@ class ReplicaStepTest {
           forced here, and refused     | 9 8 a1       | 8 a1 FORCED     |    | true  | SET_ASIDE
           restored                     |              | 8 a1 RESTORED   |    | false | ADOPT
           restored, and accepted       | 8 0 a1       | 8 a1 RESTORED   |    | true  | REGISTER
-          restored, created elsewhere  | 7 0 a2       | 8 a1 RESTORED   |    | true  | REMOVE
+          restored, created elsewhere  | 7 0 a2       | 8 a1 RESTORED   |    | true  | SET_ASIDE
           restored, created here       | 7 0 a1 a2    | 8 a1 RESTORED   |    | true  | CREATE
-          restored, another id is here | 7 0 a2 +b1   | 8 a1 RESTORED   |    | true  | REMOVE
+          restored, another id is here | 7 0 a2 +b1   | 8 a1 RESTORED   |    | true  | SET_ASIDE
+          restored, and deleted        | 0 0          | 8 a1 RESTORED   |    | true  | SET_ASIDE
           """)
   void theNextStep(
       String name,
