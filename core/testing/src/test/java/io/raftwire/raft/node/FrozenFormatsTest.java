@@ -332,7 +332,12 @@ class FrozenFormatsTest extends HostFixture {
 
   @Test
   void everyFieldAndEnumValueKeepsItsNumberAndType() throws IOException {
-    assertThat(schema()).containsAll(lines("schema"));
+    List<String> frozen = new ArrayList<>(lines("schema"));
+    frozen.addAll(lines("schema-additions"));
+
+    assertThat(schema())
+        .as("append a new field to schema-additions.txt, and never change a line")
+        .containsExactlyInAnyOrderElementsOf(frozen);
   }
 
   @Test
