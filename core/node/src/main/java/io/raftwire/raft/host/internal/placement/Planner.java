@@ -45,9 +45,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A replica goes only to a host that has no {@link Refusal} for it. Among those, it goes to the
  * zone that has the fewest of its group, and there to the host that has the fewest of all groups.
- * Parts 3 to 5 move only groups that are healthy and not pinned. Each move of 3 and 5 lowers a sum
- * of squares, of the replicas per zone or per host, so the plan comes to rest. A host that is only
- * down keeps its replicas, so a restart moves nothing. A move waits until its group's size is
+ * Parts 3 to 5 move no pinned group, and 3 and 5 only healthy ones. Each move of 3 and 5 lowers a
+ * sum of squares, of the replicas per zone or per host, so the plan comes to rest. A host that is
+ * only down keeps its replicas, so a restart moves nothing. A move waits until its group's size is
  * known.
  */
 public final class Planner {
@@ -220,6 +220,10 @@ public final class Planner {
       this.hasSize = size.isKnown();
     }
 
+    boolean mayMove() {
+      return !planned && stored.getVersion() == 0 && !stored.getPinned() && hasSize;
+    }
+
     boolean hasStalledOn(Host host) {
       return stored.getStalledList().stream()
           .anyMatch(member -> GroupRecords.hostOf(member).equals(host.facts.id()));
@@ -302,7 +306,7 @@ public final class Planner {
     planner.forEach(all, planner::repair);
     planner.forEach(all, planner::drain);
     planner.forEach(all, planner::spread);
-    planner.hosts.values().forEach(planner::relieve);
+    planner.hosts.values().forEach(host -> planner.relieve(host, all));
     if (balances) {
       planner.balance();
     }
@@ -510,7 +514,7 @@ public final class Planner {
   }
 
   private boolean spread(Group group) {
-    if (group.stored.getVersion() != 0 || group.stored.getPinned() || !group.hasSize) {
+    if (!group.mayMove()) {
       return false;
     }
     Host from = null;
@@ -537,15 +541,19 @@ public final class Planner {
   }
 
   // One replica at a time, because only the next report shows whether that has been enough.
-  private void relieve(Host from) {
+  private void relieve(Host from, List<Group> all) {
     if (!from.facts.needsSpace() || from.givesReplica) {
       return;
     }
-    from.movable.sort(Comparator.comparingLong(group -> -group.bytes));
-    for (Group group : from.movable) {
-      boolean frees = !group.planned && group.bytes > 0;
-      Host to =
-          frees ? target(group, from, group.countIn(from.zone, from), Urgency.ORDINARY) : null;
+    // Also a group with a host that is down: it refuses commands, since its quorum needs this one.
+    List<Group> candidates =
+        all.stream()
+            .filter(group -> group.hosts.contains(from) && group.bytes > 0)
+            .filter(group -> group.mayMove() && noQuorum(group) == null)
+            .sorted(Comparator.comparingLong(group -> -group.bytes))
+            .toList();
+    for (Group group : candidates) {
+      Host to = target(group, from, group.countIn(from.zone, from), Urgency.ORDINARY);
       if (to != null) {
         group.planned = true;
         schedule(group, from, to);
