@@ -81,6 +81,7 @@ public final class GroupAccess {
   // Groups share a few queues, so that a slow codec delays only some of the others.
   private static final int CODEC_QUEUES = 16;
   private static final int MAX_REFRESHES = 1024;
+  private static final int MAX_WAITING = 4096;
 
   private final Host host;
   private final HostConfig config;
@@ -91,6 +92,7 @@ public final class GroupAccess {
   private final List<CodecQueue> codecQueues;
   private final List<CodecQueue> authorizerQueues;
   private final Semaphore refreshes = new Semaphore(MAX_REFRESHES);
+  private final Semaphore waiting = new Semaphore(MAX_WAITING);
 
   public GroupAccess(Host host, Directory directory) {
     this.host = host;
@@ -154,7 +156,18 @@ public final class GroupAccess {
   Flux<GroupResponse> serveClient(GroupRequest request) {
     if (isMisdirected(request)) {
       return misdirected(request);
+    } else if (request.retried()) {
+      return dispatch(request);
     }
+    // The router repeats each waiting request on a Raft thread, which a flood of them would stall.
+    return Flux.defer(
+        () ->
+            waiting.tryAcquire()
+                ? dispatch(request).doFinally(signal -> waiting.release())
+                : dispatch(request.asAttempt(request.cluster())));
+  }
+
+  private Flux<GroupResponse> dispatch(GroupRequest request) {
     return switch (request.kind()) {
       // A client then gives up its pending requests, and sends them to another process.
       case PING ->
