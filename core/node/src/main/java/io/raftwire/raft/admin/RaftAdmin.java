@@ -237,14 +237,17 @@ public interface RaftAdmin {
   Mono<Void> removeReplica(long group, MemberId from);
 
   /**
-   * Moves a group's replica to a host that has none. The new replica votes before the former one is
-   * removed. Once the catalog has the change, the hosts complete it, even if the caller cancels or
-   * its host stops. The call pins the group, and may be repeated. If the new host is dead or being
-   * removed, a later change takes the replica elsewhere, or leaves it where it was.
+   * Moves a group's replica to a host that has none. The new replica has restored its state and
+   * votes before the former one is removed. Once the catalog has the change, the hosts complete it,
+   * even if the caller cancels or its host stops. The call pins the group, and may be repeated. If
+   * the new host is dead or being removed, a later change takes the replica elsewhere, or leaves it
+   * where it was.
    *
    * @return completes when the group has taken this change and all later ones. That needs a quorum
    *     of the group and the new host, and has no timeout. Fails with a {@link RequestException} if
-   *     the group then still has a replica on {@code from}, or has none on {@code to}.
+   *     the group then still has a replica on {@code from}, or has none on {@code to}. Fails with
+   *     an {@link IllegalArgumentException} if that host's application version is lower than those
+   *     of all hosts of the group.
    */
   Mono<Void> moveReplica(long group, MemberId from, MemberId to);
 

@@ -19,6 +19,7 @@ import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.spi.HostRecorder;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.test.StepVerifier;
 
 /** How the replicas of a group follow the catalog, while hosts stop and lose their directories. */
 class RaftHostPlacementTest extends HostFixture {
@@ -319,6 +321,57 @@ class RaftHostPlacementTest extends HostFixture {
     MemberId again = node(3, 0).id();
     assertThat(again).isEqualTo(MemberId.of(1L << 48 | 3));
     assertThat(add(3, 0, 1)).isEqualTo(6);
+    awaitPlaced(0, 1, 2, 3);
+  }
+
+  @Test
+  @Tag("long")
+  void aMoveKeepsTheFormerReplicaUntilTheNewOneHasRestoredItsSnapshot() {
+    settings = builder -> builder.snapshotCatchUpEntries(0);
+    start(1, 2, 3, 4);
+    get(host(1).createGroup(0, on(1, 2, 3)));
+    awaitPlaced(0, 1, 2, 3);
+    add(1, 0, 5);
+    for (int id = 1; id <= 3; id++) {
+      read(id, 0);
+      get(node(id, 0).snapshot());
+    }
+    AtomicBoolean restores = new AtomicBoolean();
+    machines =
+        group -> {
+          Sum sum = new Sum();
+          sum.beforeRestore =
+              () -> {
+                restores.set(true);
+                gate.await();
+              };
+          return sum;
+        };
+
+    CompletableFuture<Void> move = host(1).admin().moveReplica(0, id(3), id(4)).toFuture();
+    await(restores::get);
+
+    StepVerifier.create(Mono.fromFuture(move, true)).expectTimeout(Duration.ofSeconds(2)).verify();
+    assertThat(node(1, 0).status().members().voters()).contains(id(3));
+    gate.countDown();
+    get(Mono.fromFuture(move));
+    assertThat(read(4, 0)).isEqualTo(5);
+  }
+
+  @Test
+  @Tag("long")
+  void aMoveToAHostWithAnOlderApplicationIsRefused() {
+    settings = builder -> builder.applicationVersion(2);
+    start(1, 2, 3);
+    settings = builder -> builder.applicationVersion(1);
+    start(4);
+    get(host(1).createGroup(0, on(1, 2, 3)));
+    awaitPlaced(0, 1, 2, 3);
+
+    assertFails(host(1).admin().moveReplica(0, id(3), id(4)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("application version of host 4: 1 (expected: at least 2");
+
     awaitPlaced(0, 1, 2, 3);
   }
 

@@ -21,6 +21,7 @@ import io.raftwire.raft.node.internal.membership.BarredMembers;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.AdminRequest;
 import io.raftwire.raft.node.internal.proto.CatalogCommand;
+import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.HostRemoval;
 import io.raftwire.raft.node.internal.proto.MemberRecord;
 import io.raftwire.raft.node.internal.proto.Operation;
@@ -36,6 +37,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -157,9 +159,28 @@ final class HostOperations {
 
   private Mono<Void> move(long group, long from, long to) {
     return reconciler
-        .propose(command(CatalogCommand.Kind.MOVE, group).setFrom(from).setTo(to))
+        .read()
+        .then(Mono.fromRunnable(() -> requireVersion(catalog.group(group), MemberId.of(to))))
+        .then(reconciler.propose(command(CatalogCommand.Kind.MOVE, group).setFrom(from).setTo(to)))
         .then(await(() -> !catalog.unsettled().contains(group)))
         .then(Mono.fromRunnable(() -> requireMoved(group, from, to)));
+  }
+
+  // A replica with an older application would make the group refuse its newer commands.
+  private void requireVersion(@Nullable GroupRecord group, MemberId to) {
+    if (group != null && catalog.host(to) != null) {
+      int lowest =
+          GroupRecords.members(group)
+              .map(GroupRecords::hostOf)
+              .mapToInt(catalog::version)
+              .min()
+              .orElse(0);
+      Arguments.check(
+          catalog.version(to) >= lowest,
+          "application version of host " + to,
+          catalog.version(to),
+          "at least %d, as on the hosts of group %d".formatted(lowest, group.getGroup()));
+    }
   }
 
   // The planner or another caller may have undone the move, either before or after it was complete.

@@ -12,8 +12,8 @@ import io.raftwire.raft.node.internal.raft.RaftState;
 import io.raftwire.raft.node.internal.runtime.HostMonitor;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Observes whether this member is in contact with a leader that has a quorum, and keeps up with its
@@ -48,8 +48,8 @@ public final class LeaderContact {
 
   private long ledTerm;
   private long commitAtElection;
-  // The followers whose last response to a heartbeat stated that they are not caught up.
-  private final Set<Long> lagging = new HashSet<>();
+  // What each follower has stated in its last response to a heartbeat.
+  private final Map<Long, HeartbeatExtension> responses = new HashMap<>();
 
   private boolean asleep;
   private long sleptInTerm = -1;
@@ -88,10 +88,7 @@ public final class LeaderContact {
   public void received(Message message, HeartbeatExtension extension, long now) {
     MessageType type = message.getType();
     if (type == MessageType.MsgHeartbeatResp) {
-      lagging.remove(message.getFrom());
-      if (extension.getLagging()) {
-        lagging.add(message.getFrom());
-      }
+      responses.put(message.getFrom(), extension);
     }
     boolean fromLeader =
         type == MessageType.MsgHeartbeat
@@ -130,7 +127,7 @@ public final class LeaderContact {
     if (state.isLeader() && ledTerm != state.term) {
       ledTerm = state.term;
       commitAtElection = state.commitIndex;
-      lagging.clear();
+      responses.clear();
     }
   }
 
@@ -179,7 +176,16 @@ public final class LeaderContact {
 
   /** Returns whether a follower of this leader has reported that it does not keep up. */
   public boolean isLagging(MemberId follower) {
-    return !lagging.isEmpty() && lagging.contains(follower.value());
+    return lastResponse(follower).getLagging();
+  }
+
+  /** Returns the applied index that a follower of this leader has reported, or 0. */
+  public long appliedIndex(MemberId follower) {
+    return lastResponse(follower).getAppliedIndex();
+  }
+
+  private HeartbeatExtension lastResponse(MemberId follower) {
+    return responses.getOrDefault(follower.value(), HeartbeatExtension.getDefaultInstance());
   }
 
   // A leader confirms reads once it has committed an entry of its own term.

@@ -84,7 +84,7 @@ public final class Divergence {
 
   /** Adds to a leader's heartbeat which command it has last skipped. */
   public void describe(HeartbeatExtension.Builder report) {
-    report.setAppliedIndex(applier.appliedIndex()).setSkippedPosition(applier.skippedPosition());
+    report.setSkippedPosition(applier.skippedPosition());
   }
 
   /**

@@ -261,7 +261,14 @@ final class ReadyLoop {
             applier::appliedIndex);
     reconfiguration =
         new Reconfiguration(
-            node, state, peers, leadership, sender::keepsFailing, parts.dial(), timekeeper::reset);
+            node,
+            state,
+            peers,
+            leadership,
+            sender::keepsFailing,
+            contact::appliedIndex,
+            parts.dial(),
+            timekeeper::reset);
     quiescence =
         new Quiescence(node, clusterMode.isNative(), monitor, state, peers, new Sleeper(ticks));
     periodic = periodicParts(requests);
@@ -676,7 +683,9 @@ final class ReadyLoop {
       return;
     }
     HeartbeatExtension.Builder extension =
-        HeartbeatExtension.newBuilder().setQuiescent(quiescence.marks(message));
+        HeartbeatExtension.newBuilder()
+            .setQuiescent(quiescence.marks(message))
+            .setAppliedIndex(applier.appliedIndex());
     Message heartbeat = message;
     if (message.getType() == MessageType.MsgHeartbeat) {
       contact.describe(message.getTo(), extension);

@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,6 +76,7 @@ public final class Reconfiguration {
   private final Roster peers;
   private final Succession leadership;
   private final Predicate<MemberId> snapshotsFail;
+  private final ToLongFunction<MemberId> appliedIndex;
   private final Function<Member, Mono<Void>> dial;
   private final Supplier<ControlResponse.Builder> resetTime;
   // For each joiner, and each learner that is to be promoted: why this leader cannot dial it, or ""
@@ -91,6 +93,7 @@ public final class Reconfiguration {
       Roster peers,
       Succession leadership,
       Predicate<MemberId> snapshotsFail,
+      ToLongFunction<MemberId> appliedIndex,
       Function<Member, Mono<Void>> dial,
       Supplier<ControlResponse.Builder> resetTime) {
     this.resetTime = resetTime;
@@ -100,6 +103,7 @@ public final class Reconfiguration {
     this.peers = peers;
     this.leadership = leadership;
     this.snapshotsFail = snapshotsFail;
+    this.appliedIndex = appliedIndex;
   }
 
   /** Returns whether no learner awaits its promotion, and the configuration is not joint. */
@@ -568,6 +572,14 @@ public final class Reconfiguration {
               .toList();
       if (!late.isEmpty()) {
         return catchingUp(late);
+      }
+      // A member acknowledges a snapshot before it has restored it, which may take long or fail.
+      // Moves would otherwise replace all working replicas with ones that cannot serve.
+      for (MemberId id : entering) {
+        if (appliedIndex.applyAsLong(id) < peers.configIndex()
+            && leaving.stream().anyMatch(this::follows)) {
+          return waiting("member " + id + " has yet to restore its state").setCatchUp(node.now());
+        }
       }
       List<MemberId> staying =
           members.voters().stream().filter(id -> !remove.contains(id)).toList();

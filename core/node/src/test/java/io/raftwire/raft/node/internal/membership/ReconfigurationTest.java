@@ -56,6 +56,7 @@ class ReconfigurationTest {
           cluster,
           cluster,
           id -> false,
+          id -> cluster.restoring.contains(id) ? 0 : cluster.configIndex,
           member -> cluster.dial,
           ControlResponse::newBuilder);
   // What the leader has proposed or started.
@@ -177,6 +178,9 @@ class ReconfigurationTest {
           # Learners that have caught up take the places of voters in one step, all at once.
           1 2 3 4L+     | +1 +2 +4 -3    | PROPOSED | joint 3 leaving 4
           1 2 3! 4L+    | +1 +2 +4 -3    | PROPOSED | joint 3 leaving 4
+          # One that restores its snapshot (~) replaces only a voter that is of no use.
+          1 2 3 4L~+    | +1 +2 +4 -3    | WAIT     | member 4 has yet to restore
+          1 2 3! 4L~+   | +1 +2 +4 -3    | PROPOSED | joint 3 leaving 4
           1 2 3 4L+ 5L  | +1 +4 +5 -2 -3 | WAIT     | member 5 has not caught up
           1 2 3 4L+ 5L+ | +1 +4 +5 -2 -3 | PROPOSED | joint 2 leaving 3 leaving 4 5
           1 2 3 4L+     | +2 +3 +4 -1    | WAIT     | transfer
@@ -336,6 +340,9 @@ class ReconfigurationTest {
       if (text.contains("!")) {
         cluster.silent.add(member.id());
       }
+      if (text.contains("~")) {
+        cluster.restoring.add(member.id());
+      }
       all.put(member.id(), member);
       ConfChangeType type =
           member.voter()
@@ -420,6 +427,7 @@ class ReconfigurationTest {
   private final class Cluster implements Roster, Reconfiguration.Succession {
 
     final Set<MemberId> silent = new HashSet<>();
+    final Set<MemberId> restoring = new HashSet<>();
     Members members = Members.NONE;
     long configIndex;
     Mono<Void> dial = Mono.empty();
