@@ -110,9 +110,9 @@
     <test.excluded.extended>extended</test.excluded.extended>
     <test.excluded.versions>versions</test.excluded.versions>
     <test.excluded.judges>judges</test.excluded.judges>
-    <!-- Many tests wait, so three JVMs run them. A module with few tests sets 1, since another JVM
-         would cost more than it saves. Interop tests start further processes, and use two. -->
-    <forkCount>3</forkCount>
+    <!-- Many tests wait, so two JVMs run them. A module with few tests sets 1, since another JVM
+         would cost more than it saves. -->
+    <forkCount>2</forkCount>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <test.timeoutSeconds>1800</test.timeoutSeconds>
     <test.jdkArgs />
@@ -125,7 +125,7 @@
     <test.leakRecords>0</test.leakRecords>
     <!-- The quick tests spend much of their time loading classes; the long ones verify the bytecode. -->
     <test.verification>-XX:-PrintWarnings -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.verification>
-    <argLine>-XX:+IgnoreUnrecognizedVMOptions ${test.agent} ${test.jdkArgs} -Xms256m -Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${test.verification} -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${test.leakRecords}</argLine>
+    <argLine>-XX:+IgnoreUnrecognizedVMOptions ${test.agent} ${test.jdkArgs} -Xms768m -Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${test.verification} -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=${test.leakRecords}</argLine>
   </properties>
 
   <dependencyManagement>
@@ -836,7 +836,6 @@
       <id>interop</id>
       <properties>
         <test.excluded.interop>none</test.excluded.interop>
-        <forkCount>2</forkCount>
       </properties>
     </profile>
     <!-- With long and interop: also the tests for which CI has no time. See .ci/release-tests. -->

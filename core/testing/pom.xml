@@ -13,7 +13,6 @@
 
   <properties>
     <release.skip>false</release.skip>
-    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

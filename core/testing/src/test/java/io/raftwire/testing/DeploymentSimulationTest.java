@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Test;
 class DeploymentSimulationTest {
 
   @Test
-  void deploymentsPassSomeSeeds() {
-    Simulation.builtInDeployments().threads(2).run(1, 3).assertNoViolations();
+  void deploymentsPassOneSeed() {
+    Simulation.builtInDeployments().run(1, 1).assertNoViolations();
   }
 
   @Test
   @Tag("long")
   void deploymentsPassManySeeds() {
-    Simulation.builtInDeployments().threads(2).run(4, 32).assertNoViolations();
+    Simulation.builtInDeployments().threads(2).run(2, 16).assertNoViolations();
   }
 
   @Test

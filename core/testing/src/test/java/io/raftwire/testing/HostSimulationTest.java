@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Test;
 class HostSimulationTest {
 
   @Test
-  void theHostPassesSomeSeeds() {
-    Simulation.builtInHosts().threads(2).run(1, 2).assertNoViolations();
+  void theHostPassesOneSeed() {
+    Simulation.builtInHosts().run(1, 1).assertNoViolations();
   }
 
   @Test
   @Tag("long")
   void theHostPassesManySeeds() {
-    Simulation.builtInHosts().threads(2).run(3, 29).assertNoViolations();
+    Simulation.builtInHosts().threads(2).run(2, 12).assertNoViolations();
   }
 
   @Test

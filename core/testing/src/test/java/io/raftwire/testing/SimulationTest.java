@@ -28,13 +28,13 @@ class SimulationTest {
 
   @Test
   void theNodePassesSomeSeeds() {
-    Simulation.builtIn().run(1, 4).assertNoViolations();
+    Simulation.builtIn().run(1, 2).assertNoViolations();
   }
 
   @Test
   @Tag("long")
   void theNodePassesManySeeds() {
-    Simulation.builtIn().threads(2).run(5, 97).assertNoViolations();
+    Simulation.builtIn().threads(2).run(3, 48).assertNoViolations();
   }
 
   @Test

@@ -94,6 +94,7 @@ class RoundTripTest {
   }
 
   @Test
+  @Tag("long")
   void everyByteOfMsgAppsMayComeAlone() {
     Rounds.run(
         10,

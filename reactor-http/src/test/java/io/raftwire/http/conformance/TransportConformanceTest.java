@@ -496,6 +496,7 @@ abstract class TransportConformanceTest {
 
   @Test
   @Tag("long")
+  @Tag("extended")
   @Timeout(600)
   void aSnapshotOfOneGibibyteArrivesWhole() throws Exception {
     snapshotArrives(left, right, 1L << 30, false);

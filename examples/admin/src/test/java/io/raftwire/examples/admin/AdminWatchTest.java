@@ -146,6 +146,7 @@ class AdminWatchTest {
   }
 
   @Test
+  @Tag("long")
   void refusesAMemberWithoutMeters() throws Exception {
     try (Lab lab = new Lab(root, false)) {
       lab.cluster(0, 1);
@@ -154,6 +155,7 @@ class AdminWatchTest {
   }
 
   @Test
+  @Tag("long")
   void refusesAReportThatIsTooLong() throws Exception {
     String report = "{\"id\": \"1\", \"links\": {}}";
     AtomicReference<String> padding =
@@ -178,6 +180,7 @@ class AdminWatchTest {
   }
 
   @Test
+  @Tag("long")
   void dropsTheReportOfAnotherClusterButNotThatOfAWaitingMember() {
     watchFakeMembers();
     clusters.put(2, "b");
@@ -188,6 +191,7 @@ class AdminWatchTest {
   }
 
   @Test
+  @Tag("long")
   void dropsTheReportOfAnotherClusterOfHosts() {
     details.put(1, "\"cluster\": \"a\",");
     watchFakeMembers();
@@ -215,6 +219,7 @@ class AdminWatchTest {
   }
 
   @Test
+  @Tag("long")
   void showsAnInjectedPartitionFromEitherReport() {
     linkDetails = "\"dropsSent\": true,";
     watchFakeMembers();
@@ -228,6 +233,7 @@ class AdminWatchTest {
   }
 
   @Test
+  @Tag("long")
   void showsTheLargestLagOfAHostUnlessOneIsUnknown() {
     details.put(1, "\"lags\": {\"1\": 0, \"2\": 9},");
     details.put(2, "\"lags\": {\"1\": -1, \"2\": 4},");

@@ -60,6 +60,7 @@ class EtcdClusterTest {
   }
 
   @Test
+  @Tag("long")
   void acknowledgedWritesSurviveACrashOfAllMembers() {
     try (EtcdCluster cluster = EtcdCluster.start(1)) {
       client(cluster, 0).put("a", "1").block();
@@ -105,6 +106,7 @@ class EtcdClusterTest {
   }
 
   @Test
+  @Tag("long")
   void aPartitionedMemberServesOnlyStaleReads() {
     try (EtcdCluster cluster = EtcdCluster.start(3, PATIENT)) {
       int isolated = (cluster.leader() + 1) % 3;

@@ -11,6 +11,7 @@ import io.raftwire.testing.TestCluster;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.web.server.ResponseStatusException;
@@ -52,6 +53,7 @@ class LocksTest {
   }
 
   @Test
+  @Tag("long")
   void everyWaitingClientGetsItsTurn() {
     cluster.start(3);
     member(1).acquire("a", "alice", 10).block();

@@ -166,6 +166,7 @@ class EtcdServerTest {
   }
 
   @Test
+  @Tag("long")
   void threeMembersSurviveLossOfLeader() {
     try (Members members = new Members(directory, "a", "b", "c").withLongElectionTimeout()) {
       members.start("a", "b", "c");

@@ -21,9 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that every etcdctl command has the same output against this server as against Go etcd. */
 @Tag("interop")
@@ -53,9 +52,18 @@ class EtcdctlInteropTest {
 
   @TempDir private Path directory;
 
-  @ParameterizedTest
-  @ValueSource(strings = {"3.4", "3.7"})
-  void allCommandsMatchEtcdOutput(String version) throws Exception {
+  @Test
+  void allCommandsMatchEtcdOutput() throws Exception {
+    compareAllCommands("3.7");
+  }
+
+  @Test
+  @Tag("extended")
+  void allCommandsOfTheOldestEtcdctlMatchEtcdOutput() throws Exception {
+    compareAllCommands("3.4");
+  }
+
+  private void compareAllCommands(String version) throws Exception {
     String etcdctl = Programs.etcdctl(version);
     List<String> theirs;
     try (RealMember real = new RealMember(Programs.etcd("3.7"), directory)) {

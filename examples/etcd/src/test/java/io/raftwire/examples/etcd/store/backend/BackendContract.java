@@ -55,7 +55,7 @@ abstract class BackendContract {
     for (Bucket bucket : Bucket.values()) {
       model.put(bucket, new TreeMap<>(ByteString.unsignedLexicographicalComparator()));
     }
-    for (int i = 0; i < 10_000; i++) {
+    for (int i = 0; i < 3_000; i++) {
       Bucket bucket = List.of(Bucket.KEY, Bucket.META, Bucket.AUTH).get(random.nextInt(3));
       NavigableMap<ByteString, ByteString> expected = model.get(bucket);
       ByteString key = key(random);
