@@ -155,9 +155,10 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
    * the subscription. Any member that reaches a quorum can write one, in constant memory, while
    * commands continue. It takes a snapshot unless the latest one is recent enough.
    *
-   * @param file in an existing directory. It appears, or replaces an existing file, only when it is
-   *     complete. Until then its name has the suffix {@code .<id>.tmp}; a failure or cancellation
-   *     deletes that file, but a crash does not.
+   * @param file in an existing directory, preferably on another volume than the log. A tenth of
+   *     that volume stays free, but no more than 256 MiB. The file appears, or replaces an existing
+   *     file, only when it is complete. Until then its name has the suffix {@code .<id>.tmp}; a
+   *     failure or cancellation deletes that file, but a crash does not.
    * @return completes when the file is durable. Fails like {@link #readIndex} and {@link
    *     #snapshot}, or with a {@code RaftwireException} if the file cannot be written.
    */

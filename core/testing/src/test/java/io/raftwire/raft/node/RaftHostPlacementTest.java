@@ -19,6 +19,9 @@ import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.spi.HostRecorder;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -356,6 +359,32 @@ class RaftHostPlacementTest extends HostFixture {
     gate.countDown();
     get(Mono.fromFuture(move));
     assertThat(read(4, 0)).isEqualTo(5);
+  }
+
+  @Test
+  @Tag("long")
+  void aBackupToAHungVolumeDoesNotDelayASnapshotTransfer() {
+    settings = builder -> builder.snapshotCatchUpEntries(0);
+    start(1, 2);
+    get(host(1).createGroup(0, on(1)));
+    add(1, 0, 5);
+    get(node(1, 0).snapshot());
+    AtomicBoolean hangs = new AtomicBoolean();
+    InvocationHandler volume =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("resolveSibling")) {
+            hangs.set(true);
+            gate.await();
+          }
+          return method.invoke(root.resolve("backup"), arguments);
+        };
+    Path file = (Path) Proxy.newProxyInstance(null, new Class<?>[] {Path.class}, volume);
+    host(1).backup(file).onErrorComplete().subscribe();
+    await(hangs::get);
+
+    get(host(1).admin().addReplica(0, id(2)));
+
+    assertThat(read(2, 0)).isEqualTo(5);
   }
 
   @Test

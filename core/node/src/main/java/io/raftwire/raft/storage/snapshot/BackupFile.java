@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.raftwire.internal.file.DurableFiles;
+import io.raftwire.internal.file.FreeSpace;
 import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.file.Envelope;
 import java.io.Closeable;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /**
@@ -173,6 +175,7 @@ public record BackupFile(
     private final Path temporary;
     private final ByteBuffer table;
     private final FileChannel file;
+    private final FreeSpace space;
     private final CRC32C crc = new CRC32C();
     private long sectionStart;
     private long position;
@@ -185,12 +188,15 @@ public record BackupFile(
       table = Envelope.BACKUP.allocate(Long.BYTES + (long) SECTION_BYTES * groups).putLong(id);
       sectionStart = table.capacity();
       position = sectionStart;
+      // The volume may be that of a member's log.
+      space = new FreeSpace(Objects.requireNonNull(temporary.toAbsolutePath().getParent()));
       file = DurableFiles.open(temporary, CREATE_NEW, WRITE);
     }
 
     /** Appends bytes to the current group's archive. */
     public synchronized void write(ByteBuffer bytes) throws IOException {
       int length = bytes.remaining();
+      space.take(length);
       crc.update(bytes.duplicate());
       DurableFiles.write(file, bytes, position);
       position += length;

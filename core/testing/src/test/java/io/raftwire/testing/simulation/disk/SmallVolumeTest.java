@@ -10,6 +10,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.raftwire.DirectorySnapshotStore;
 import io.raftwire.SnapshotStore;
+import io.raftwire.raft.storage.snapshot.BackupFile;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory.Encoding;
 import io.raftwire.raftpb.Message;
@@ -19,6 +20,7 @@ import io.raftwire.testing.simulation.kernel.RunSettings;
 import io.raftwire.testing.simulation.kernel.SimulatedProcess;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
@@ -76,6 +78,17 @@ class SmallVolumeTest {
 
     assertThatThrownBy(() -> store.save(MESSAGE, start.concatWith(Flux.never())).block())
         .hasMessageContainingAll("needs 958", "after the 4222 received", "999874 are free");
+  }
+
+  @Test
+  void aBackupStopsBeforeTheReserve() throws IOException {
+    try (BackupFile.Writer backup = new BackupFile.Writer(directory, 1, 1)) {
+      backup.write(ByteBuffer.allocate(890_000));
+
+      assertThatThrownBy(() -> backup.write(ByteBuffer.allocate(20_000)))
+          .hasMessageContainingAll("needs 20000 bytes", "100000 are reserved");
+    }
+    assertThat(disk.free()).isEqualTo(CAPACITY);
   }
 
   private SnapshotStore receiver(Encoding encoding) throws IOException {

@@ -56,9 +56,9 @@ public final class BackupTask {
 
   /** Writes a member's own backup, and signals on its results thread. */
   public static Mono<Void> run(HostConfig config, Path file, Flux<AdminEvent> events) {
-    Scheduler io = config.scheduler(Environment.Pool.IO, 0);
+    // No group uses this worker, so a volume that hangs stops neither transfers nor log reads.
+    Scheduler io = config.environment().scheduler(Environment.Pool.IO, config.threads());
     LongSupplier ids = () -> config.environment().random().nextLong(1, Long.MAX_VALUE);
-    // Reading a large file back would hold up the snapshot transfers, which share the thread.
     return IsolatedSubscriber.protect(
         write(events.publishOn(io, 1), file, ids, bytes -> {}, /* readBack= */ false)
             .cancelOn(io)
