@@ -5,6 +5,7 @@ package io.raftwire.raft.node;
 import static io.raftwire.raft.node.ClusterFixture.assertFails;
 import static io.raftwire.raft.node.ClusterFixture.await;
 import static io.raftwire.raft.node.ClusterFixture.get;
+import static io.raftwire.raft.node.ClusterFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.raft.client.RequestException.Reason;
@@ -337,5 +338,35 @@ class RaftHostSharingTest extends HostFixture {
     }
     assertThat(maxOpen).hasValue(1);
     assertThat(transfers).hasValue(8);
+  }
+
+  // The move may be the one that frees the space for which the other transfers wait.
+  @Test
+  @Tag("long")
+  void repairsThatKeepFailingDoNotHoldUpAMove() {
+    settings = builder -> builder.maxConcurrentSnapshots(1).snapshotCatchUpEntries(0);
+    start(1, 2, 3);
+    create(6, 1, 2, 3);
+    get(host(1).createGroup(6, on(1)));
+    moveLeaders(1);
+    get(host(3).kill());
+    for (int group = 0; group <= 6; group++) {
+      add(1, group, 5);
+      get(node(1, group).snapshot());
+    }
+    // The other refusals outlast the longest backoff, so a repair is always waiting.
+    AtomicInteger refusals = new AtomicInteger();
+    snapshots =
+        real ->
+            (host, snapshot, body) ->
+                Mono.delay(Duration.ofSeconds(1))
+                    .doOnNext(late -> refusals.incrementAndGet())
+                    .then(Mono.error(new IOException("no space")));
+    launch(3);
+    await(() -> refusals.get() >= 6);
+
+    get(host(1).admin().addReplica(6, id(2)));
+
+    assertThat(read(2, 6)).isEqualTo(5);
   }
 }

@@ -215,11 +215,12 @@ public final class SnapshotReplicator {
     }
     if (recipient.permit == null) {
       MemberId member = MemberId.of(to);
+      // Repairs that a full host refuses would otherwise starve the move that frees its space.
+      boolean urgent = isRepair(member) && !keepsFailing(member);
       recipient.permit =
           turn == Turn.EXCLUSIVE
-              ? permits.requestExclusive(isRepair(member), onPermit)
-              : permits.request(
-                  node.settings().addressing().hostOf(member), isRepair(member), onPermit);
+              ? permits.requestExclusive(urgent, onPermit)
+              : permits.request(node.settings().addressing().hostOf(member), urgent, onPermit);
     }
     if (!recipient.permit.isGranted()) {
       return true;
