@@ -12,9 +12,12 @@ import io.raftwire.group.ClientPort;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupService;
+import io.raftwire.raft.client.Codec;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
@@ -26,7 +29,7 @@ class WaitingRequestsTest extends HostFixture {
 
   // A host repeats each waiting request on a Raft thread, and a LOCATE needs no permission.
   @Test
-  void aHostLetsOnlySomeRequestsOfItsClientsWaitForAReplica() {
+  void aHostLetsOnlySomeRequestsOfItsClientsWaitForAReplica() throws IOException {
     AtomicReference<GroupService> port = new AtomicReference<>();
     ClientPort clientPort =
         context -> {
@@ -37,6 +40,14 @@ class WaitingRequestsTest extends HostFixture {
     start(1);
     create(1, 1);
     GroupRequest locate = GroupRequest.of(GroupRequest.Kind.LOCATE, 0, ByteString.EMPTY);
+
+    // A watch that has emitted a value does not wait, and must not keep a place.
+    ByteString query = Codec.LONG.encode(1L);
+    AtomicBoolean watching = new AtomicBoolean();
+    port.get()
+        .exchange(GroupRequest.of(GroupRequest.Kind.WATCH, 0, query))
+        .subscribe(value -> watching.set(value.isOk()));
+    await(watching::get);
 
     // The second round needs the places that the first one has taken.
     for (int round = 0; round < 2; round++) {

@@ -29,6 +29,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
@@ -159,12 +161,19 @@ public final class GroupAccess {
     } else if (request.retried()) {
       return dispatch(request);
     }
-    // The router repeats each waiting request on a Raft thread, which a flood of them would stall.
     return Flux.defer(
-        () ->
-            waiting.tryAcquire()
-                ? dispatch(request).doFinally(signal -> waiting.release())
-                : dispatch(request.asAttempt(request.cluster())));
+        () -> {
+          // The router repeats each waiting request on a Raft thread, which a flood would stall.
+          if (!waiting.tryAcquire()) {
+            return dispatch(request.asAttempt(request.cluster()));
+          }
+          // A watch stops waiting at its first value.
+          Disposable release = waiting::release;
+          Disposable permit = Disposables.composite(release);
+          return dispatch(request)
+              .doOnNext(any -> permit.dispose())
+              .doFinally(any -> permit.dispose());
+        });
   }
 
   private Flux<GroupResponse> dispatch(GroupRequest request) {
