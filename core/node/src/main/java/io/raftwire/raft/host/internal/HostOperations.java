@@ -160,6 +160,7 @@ final class HostOperations {
   private Mono<Void> move(long group, long from, long to) {
     return reconciler
         .read()
+        .retryWhen(reconciler.node().whileOverloaded())
         .then(Mono.fromRunnable(() -> requireVersion(catalog.group(group), MemberId.of(to))))
         .then(reconciler.propose(command(CatalogCommand.Kind.MOVE, group).setFrom(from).setTo(to)))
         .then(await(() -> !catalog.unsettled().contains(group)))

@@ -22,9 +22,6 @@ import java.util.stream.Stream;
 /** Checks elections and configurations, as far as messages, statuses and log entries show them. */
 public final class ConsensusChecker {
 
-  // The fields of quiescence, the notice of a removal and a link report; see node.proto.
-  private static final List<Integer> SIGNALS = List.of(100, 103, 110);
-
   private record Ballot(long member, long term) {}
 
   /** A response to a heartbeat, on which the leader of a term may base its lease. */
@@ -80,17 +77,12 @@ public final class ConsensusChecker {
         checkCommit(message);
       }
     } else if (type == MessageType.MsgHeartbeatResp) {
-      // The calls and farewells of quiescence respond to nothing, and never reach Raft.
-      if (SIGNALS.stream().noneMatch(message.getUnknownFields()::hasField) || message.hasCommit()) {
-        promises.merge(
-            message.getFrom(),
-            new Promise(message.getTerm(), loop.now(), promiseNanos),
-            // A shorter promise after a restart does not replace a longer one.
-            (old, next) ->
-                old.term == next.term && old.time + old.nanos > next.time + next.nanos
-                    ? old
-                    : next);
-      }
+      promises.merge(
+          message.getFrom(),
+          new Promise(message.getTerm(), loop.now(), promiseNanos),
+          // A shorter promise after a restart does not replace a longer one.
+          (old, next) ->
+              old.term == next.term && old.time + old.nanos > next.time + next.nanos ? old : next);
     } else if (type == MessageType.MsgVote) {
       // The request can get the candidate elected, so it must not forget the term either.
       votes(message.getFrom(), message.getTerm(), message.getFrom());

@@ -575,10 +575,14 @@ public final class Reconfiguration {
       }
       // A member acknowledges a snapshot before it has restored it, which may take long or fail.
       // Moves would otherwise replace all working replicas with ones that cannot serve.
+      boolean working =
+          leaving.stream().anyMatch(id -> peers.isActive(id) && !peers.isCampaigning(id));
       for (MemberId id : entering) {
-        if (appliedIndex.applyAsLong(id) < peers.configIndex()
-            && leaving.stream().anyMatch(this::follows)) {
-          return waiting("member " + id + " has yet to restore its state").setCatchUp(node.now());
+        if (working && appliedIndex.applyAsLong(id) < peers.configIndex()) {
+          // If a restore always counted as progress, one that hangs would block a repair.
+          boolean healthy = members.voters().stream().allMatch(peers::isActive);
+          return waiting("member " + id + " has yet to restore its state")
+              .setCatchUp(healthy ? node.now() : 0);
         }
       }
       List<MemberId> staying =

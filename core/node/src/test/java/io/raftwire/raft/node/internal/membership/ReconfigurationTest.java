@@ -292,6 +292,19 @@ class ReconfigurationTest {
   }
 
   /** Requests a ticket, which must take no step, and repeats the request with it after a pause. */
+  // A restore that hangs would otherwise keep the group from being repaired.
+  @ParameterizedTest
+  @CsvSource({"1 2 3 4L~+, true", "1 2! 3 4L~+, false"})
+  void aRestoreCountsAsProgressOnlyWhileAllVotersAreActive(String members, boolean progress) {
+    lead(members);
+    replica.advance(1);
+
+    ControlResponse response = repeat(replacement("+4 -3"), 0);
+
+    check(response, ControlResponse.Status.WAIT, "member 4 has yet to restore");
+    assertThat(response.getCatchUp() != 0).isEqualTo(progress);
+  }
+
   private ControlResponse repeat(Operation.Builder operation, long millis) {
     operation.setTicket(reconfiguration.handle(operation.build()).getTicket());
     process();
