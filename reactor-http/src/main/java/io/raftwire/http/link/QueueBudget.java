@@ -13,8 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * the others (Choudhury and Hahne's dynamic threshold). The same rule applies to a lane as a whole,
  * so that all queues to a host that does not read take no more than one would.
  *
- * <p>Thread-safe and lock-free. Lanes that add at the same moment may each exceed their threshold
- * by one message.
+ * <p>Thread-safe and lock-free. Each lane may exceed its threshold by one message.
  */
 final class QueueBudget {
 
@@ -34,9 +33,12 @@ final class QueueBudget {
     return Math.min(size, total / 8) + OVERHEAD_BYTES;
   }
 
-  /** Returns whether a charge may be added to a queue and its lane, given their charges so far. */
-  boolean fits(long charge, long ofQueue, long ofLane) {
-    return ofQueue + charge <= total - (used.get() + charge) - (ofLane + charge);
+  /**
+   * Returns whether a queue may take a further message, given its charges and those of its lane.
+   * The message's size does not count, or smaller ones would always take the space first.
+   */
+  boolean fits(long ofQueue, long ofLane) {
+    return ofQueue + ofLane < total - used.get();
   }
 
   void add(long charge) {

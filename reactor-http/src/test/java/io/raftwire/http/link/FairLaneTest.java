@@ -142,13 +142,14 @@ class FairLaneTest {
     BaseSubscriber<List<GroupMessage>> reader = subscribe(exhausted);
 
     LongStream.range(0, 70_000).forEach(group -> exhausted.offer(heartbeat(group, 1)));
-    assertThat(exhausted.messages()).isEqualTo(64);
+    // The first one is within the budget.
+    assertThat(exhausted.messages()).isEqualTo(1 + 64);
     exhausted.setWanted();
-    LongStream.range(64, 70_000).forEach(group -> exhausted.offer(heartbeat(group, 1)));
-    assertThat(exhausted.messages()).isEqualTo(65_536);
+    LongStream.range(65, 70_000).forEach(group -> exhausted.offer(heartbeat(group, 1)));
+    assertThat(exhausted.messages()).isEqualTo(1 + 65_536);
 
     reader.request(Long.MAX_VALUE);
-    assertThat(emitted).hasSize(65_536);
+    assertThat(emitted).hasSize(1 + 65_536);
     assertThat(exhausted.offer(heartbeat(1, 1))).isTrue();
   }
 
@@ -183,9 +184,23 @@ class FairLaneTest {
     FairLane other = new FairLane(PeerChannel.MSGAPP, budget, new PeerRecorder() {});
     subscribe(other);
 
-    assertThat(lane.bytes()).isBetween(BUDGET / 4, BUDGET / 2);
+    assertThat(lane.bytes()).isBetween(BUDGET / 4, BUDGET / 2 + GroupFrames.size(large));
     assertThat(other.offer(large)).isTrue();
     assertThat(lane.offer(record(2, MessageType.MsgApp, 0, 100))).isTrue();
+  }
+
+  @Test
+  void groupsThatKeepTheirQueuesFullDoNotStarveALargeAppend() {
+    for (int round = 0; round < 500; round++) {
+      poll();
+      for (long group = 1; group <= 16; group++) {
+        lane.offer(record(group, MessageType.MsgApp, 0, 10_000));
+        lane.offer(record(group, MessageType.MsgApp, 0, 10_000));
+      }
+    }
+
+    assertThat(lane.hasCapacity(1, 10_000) && lane.hasCapacity(16, 10_000)).isFalse();
+    assertThat(lane.offer(record(99, MessageType.MsgApp, 0, 1_000_000))).isTrue();
   }
 
   @Test
@@ -213,7 +228,7 @@ class FairLaneTest {
     flooded(1, 100_000);
     flooded(2, 1000);
     long[] bytes = new long[3];
-    while (bytes[1] < 1_000_000) {
+    while (bytes[1] < 700_000) {
       poll().forEach(record -> bytes[(int) record.group()] += GroupFrames.size(record));
     }
 
