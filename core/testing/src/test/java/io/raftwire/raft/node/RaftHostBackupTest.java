@@ -319,6 +319,27 @@ class RaftHostBackupTest extends HostFixture {
     assertThat(host(2).catalog().omittedGroups()).hasSize(7);
   }
 
+  // An application could otherwise create it empty, and the next backup would succeed without it.
+  @Test
+  void aGroupThatARestoreHasNotReachedCountsAsOmitted() throws IOException {
+    start(1);
+    create(2, 1);
+    Path all = root.resolve("all");
+    get(host(1).backup(all));
+    byte[] damaged = Files.readAllBytes(all);
+    damaged[damaged.length - 1] ^= 1;
+    Files.write(all, damaged);
+    settings = builder -> builder.initialMembers(members(2));
+    launch(2);
+    get(host(2).found());
+    awaitReady(2);
+
+    assertFails(host(2).admin().restoreGroups(all)).hasMessageContaining("damaged");
+
+    assertThat(host(2).catalog().omittedGroups()).isNotEmpty();
+    assertFails(host(2).backup(all)).hasMessageContaining("to be restored");
+  }
+
   /** Starts six hosts, and creates groups on the first five. Each sum is 100 plus the group. */
   private void spread(int groups) {
     start(1, 2, 3, 4, 5, 6);

@@ -61,6 +61,7 @@ record HostRestore(
   Mono<Set<Long>> lacking(BackupFile backup) {
     return reconciler
         .read()
+        .then(Mono.defer(() -> record(backup)))
         .thenMany(inRounds(backup, group -> foundIfLacking(group, backup)))
         .collect(TreeSet::new, Set::add);
   }
