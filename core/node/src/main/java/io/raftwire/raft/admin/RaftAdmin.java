@@ -238,10 +238,10 @@ public interface RaftAdmin {
 
   /**
    * Moves a group's replica to a host that has none. The new replica votes before the former one is
-   * removed. If the former one is running, the new one first restores its state. Once the catalog
-   * has the change, the hosts complete it, even if the caller cancels or its host stops. The call
-   * pins the group, and may be repeated. If the new host is dead or being removed, a later change
-   * takes the replica elsewhere, or leaves it where it was.
+   * removed. While all voters run, the new one first restores its state. Once the catalog has the
+   * change, the hosts complete it, even if the caller cancels or its host stops. The call pins the
+   * group, and may be repeated. If the new host is dead or being removed, a later change takes the
+   * replica elsewhere, or leaves it where it was.
    *
    * @return completes when the group has taken this change and all later ones. That needs a quorum
    *     of the group and the new host, and has no timeout. Fails with a {@link RequestException} if

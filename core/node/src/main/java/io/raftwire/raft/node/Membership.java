@@ -19,10 +19,10 @@ import reactor.core.publisher.Mono;
  * <p>Each {@code Mono} completes when the result is applied on this member. It fails with a {@link
  * RequestException}: {@code REJECTED} for an operation that would lose the quorum or reuse an id or
  * URL, and {@code TIMEOUT} after a request timeout without progress. Waiting for the leader's
- * snapshot writer counts as progress. So does the restore of a member that replaces a running
- * voter, while all voters run. Entries that reach a new member count only while its lag falls.
- * After an indeterminate failure, some steps may have been taken; repeat the operation, or remove
- * the new member.
+ * snapshot writer counts as progress. While all voters run, a member replaces one only after it has
+ * restored its snapshot, and that wait counts as progress too. Entries that reach a new member
+ * count only while its lag falls. After an indeterminate failure, some steps may have been taken;
+ * repeat the operation, or remove the new member.
  */
 public interface Membership {
 

@@ -133,6 +133,7 @@ public final class PlacementDriver implements Ticker.Target {
         monitor.zone(id),
         state(report, histories.getOrDefault(id, HostHistory.STEADY)),
         monitor.stoppedGroups(id),
+        report == null ? Set.of() : Set.copyOf(report.getStalledGroupsList()),
         catalog.removal(id),
         catalog.version(id),
         report == null ? 0 : report.getSpareBytes(),

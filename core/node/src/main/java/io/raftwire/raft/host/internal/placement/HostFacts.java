@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param zone its zone, or "" if it has none or that is unknown. Such a host is a zone by itself.
  * @param stoppedGroups the groups whose replicas it stores, but does not run
+ * @param stalledGroups the groups whose replicas it runs, but that make no progress
  * @param removal its removal, if that has begun
  * @param version its application version
  * @param spareBytes what further replicas may take of its volume, or less than 0
@@ -22,6 +23,7 @@ public record HostFacts(
     String zone,
     State state,
     Set<Long> stoppedGroups,
+    Set<Long> stalledGroups,
     @Nullable HostRemoval removal,
     int version,
     long spareBytes,
@@ -44,7 +46,8 @@ public record HostFacts(
 
   /** Returns the facts about a host of which nothing is known. */
   static HostFacts unknown(MemberId id) {
-    return new HostFacts(id, "", State.DOWN, Set.of(), null, Integer.MAX_VALUE, 0, Set.of());
+    return new HostFacts(
+        id, "", State.DOWN, Set.of(), Set.of(), null, Integer.MAX_VALUE, 0, Set.of());
   }
 
   /** Returns whether the host is expected to have replicas in the future. */

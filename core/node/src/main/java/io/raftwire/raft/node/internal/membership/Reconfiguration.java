@@ -575,14 +575,11 @@ public final class Reconfiguration {
       }
       // A member acknowledges a snapshot before it has restored it, which may take long or fail.
       // Moves would otherwise replace all working replicas with ones that cannot serve.
-      boolean working =
-          leaving.stream().anyMatch(id -> peers.isActive(id) && !peers.isCampaigning(id));
+      // A group that lacks a voter does not wait, or a restore that hangs would block its repair.
+      boolean healthy = members.voters().stream().allMatch(peers::isActive);
       for (MemberId id : entering) {
-        if (working && appliedIndex.applyAsLong(id) < peers.configIndex()) {
-          // If a restore always counted as progress, one that hangs would block a repair.
-          boolean healthy = members.voters().stream().allMatch(peers::isActive);
-          return waiting("member " + id + " has yet to restore its state")
-              .setCatchUp(healthy ? node.now() : 0);
+        if (healthy && !leaving.isEmpty() && appliedIndex.applyAsLong(id) < peers.configIndex()) {
+          return waiting("member " + id + " has yet to restore its state").setCatchUp(node.now());
         }
       }
       List<MemberId> staying =

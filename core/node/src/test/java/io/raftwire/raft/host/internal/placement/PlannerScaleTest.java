@@ -47,6 +47,7 @@ class PlannerScaleTest {
                         "zone-" + i / 33 % 3,
                         i < dead ? State.DEAD : State.LIVE,
                         Set.of(),
+                        Set.of(),
                         null,
                         0,
                         1L << 40,

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * to spare ({@code %}). A group has 10 bytes, 50 with {@code L}, or an unknown size with {@code u}.
  * A host with {@code &} waits to restore a group. The digits after {@code s} have stalled, and
  * those after {@code x} were joining and now leave. With {@code D}, a group also has a store. A
- * host with {@code ^} has reported a cut link to host 1.
+ * host with {@code ^} has reported a cut link to host 1, and one with {@code _} a stall of group 0.
  */
 class PlannerTest {
 
@@ -136,6 +136,7 @@ class PlannerTest {
           1a 2b 3c$ 4c        | 123u 124       |
           1a 2b 3c$ 4c        | 123 12+4-3     | 1:3>4* BALANCE
           1a 2b 3c$ 4a        | 123            |
+          1a 2b 3c$ 4c_       | 12+4-3 123     | 0:3>4* BALANCE (the new replica), 1:3>4 BALANCE
           1a? 2b 3c$ 4c       | 123            | 0:3>4 BALANCE
           1a? 2b? 3c$ 4c      | 123            |
           1a? 2b 3c$ 4c       | 123p           |
@@ -305,7 +306,9 @@ class PlannerTest {
     List<GroupRecord> groups = groups("123 124L 124 124 124 124");
     for (long spare : new long[] {69, 70}) {
       List<HostFacts> hosts = new ArrayList<>(hosts("1 2 3!"));
-      hosts.add(new HostFacts(MemberId.of(4), "", State.LIVE, Set.of(), null, 2, spare, Set.of()));
+      hosts.add(
+          new HostFacts(
+              MemberId.of(4), "", State.LIVE, Set.of(), Set.of(), null, 2, spare, Set.of()));
 
       assertThat(plan(groups, hosts, false).starts()).hasSize(spare == 70 ? 1 : 0);
     }
@@ -511,6 +514,7 @@ class PlannerTest {
         text.replaceAll("[^a-dC]", ""),
         state,
         text.contains("#") ? Set.of(0L) : Set.of(),
+        text.contains("_") ? Set.of(0L) : Set.of(),
         text.contains("<") ? removal : null,
         text.contains("v") ? 1 : 2,
         text.contains("$") ? -1 : text.contains("%") ? 45 : 1 << 20,

@@ -178,9 +178,10 @@ class ReconfigurationTest {
           # Learners that have caught up take the places of voters in one step, all at once.
           1 2 3 4L+     | +1 +2 +4 -3    | PROPOSED | joint 3 leaving 4
           1 2 3! 4L+    | +1 +2 +4 -3    | PROPOSED | joint 3 leaving 4
-          # One that restores its snapshot (~) replaces only a voter that is of no use.
+          # One that restores its snapshot (~) must wait, unless the group needs it.
           1 2 3 4L~+    | +1 +2 +4 -3    | WAIT     | member 4 has yet to restore
           1 2 3! 4L~+   | +1 +2 +4 -3    | PROPOSED | joint 3 leaving 4
+          1 2! 3 4L~+   | +1 +2 +4 -3    | PROPOSED | joint 3 leaving 4
           1 2 3 4L+ 5L  | +1 +4 +5 -2 -3 | WAIT     | member 5 has not caught up
           1 2 3 4L+ 5L+ | +1 +4 +5 -2 -3 | PROPOSED | joint 2 leaving 3 leaving 4 5
           1 2 3 4L+     | +2 +3 +4 -1    | WAIT     | transfer
@@ -292,19 +293,6 @@ class ReconfigurationTest {
   }
 
   /** Requests a ticket, which must take no step, and repeats the request with it after a pause. */
-  // A restore that hangs would otherwise keep the group from being repaired.
-  @ParameterizedTest
-  @CsvSource({"1 2 3 4L~+, true", "1 2! 3 4L~+, false"})
-  void aRestoreCountsAsProgressOnlyWhileAllVotersAreActive(String members, boolean progress) {
-    lead(members);
-    replica.advance(1);
-
-    ControlResponse response = repeat(replacement("+4 -3"), 0);
-
-    check(response, ControlResponse.Status.WAIT, "member 4 has yet to restore");
-    assertThat(response.getCatchUp() != 0).isEqualTo(progress);
-  }
-
   private ControlResponse repeat(Operation.Builder operation, long millis) {
     operation.setTicket(reconfiguration.handle(operation.build()).getTicket());
     process();
