@@ -104,7 +104,7 @@ final class FairLane extends AbstractLane<GroupMessage> {
       if (queue != null && queue.supersede(record, size)) {
         return true;
       }
-      boolean overdrawn = !fits(queue);
+      boolean overdrawn = !fits(queue, charge);
       if (overdrawn && !mayOverdraw(queue, size, MessageClass.of(record.message()).urgent())) {
         return false;
       }
@@ -129,7 +129,7 @@ final class FairLane extends AbstractLane<GroupMessage> {
   /** Returns whether a message that is not urgent would be accepted. */
   synchronized boolean hasCapacity(long group, long size) {
     Queue queue = queues.get(key(group));
-    return fits(queue) || mayOverdraw(queue, size, false);
+    return fits(queue, budget.charge(size)) || mayOverdraw(queue, size, false);
   }
 
   /** Runs a brief callback once, when a message that was refused may fit. */
@@ -137,10 +137,10 @@ final class FairLane extends AbstractLane<GroupMessage> {
     budget.await(callback);
   }
 
-  private boolean fits(@Nullable Queue queue) {
+  private boolean fits(@Nullable Queue queue, long charge) {
     return queue == null
-        ? budget.fits(0, charged)
-        : queue.length < MAX_QUEUE_MESSAGES && budget.fits(queue.charges, charged);
+        ? budget.fits(charge, 0, charged)
+        : queue.length < MAX_QUEUE_MESSAGES && budget.fits(charge, queue.charges, charged);
   }
 
   private boolean mayOverdraw(@Nullable Queue queue, long size, boolean urgent) {

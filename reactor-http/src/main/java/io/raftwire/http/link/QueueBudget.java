@@ -33,12 +33,12 @@ final class QueueBudget {
     return Math.min(size, total / 8) + OVERHEAD_BYTES;
   }
 
-  /**
-   * Returns whether a queue may take a further message, given its charges and those of its lane.
-   * The message's size does not count, or smaller ones would always take the space first.
-   */
-  boolean fits(long ofQueue, long ofLane) {
-    return ofQueue + ofLane < total - used.get();
+  /** Returns whether a charge may be added to a queue and its lane, given their charges so far. */
+  boolean fits(long charge, long ofQueue, long ofLane) {
+    long free = total - used.get();
+    // If the threshold counted the charge, smaller messages would always take the space first.
+    // The second condition keeps a few large ones to hosts that do not read from taking all of it.
+    return ofQueue + ofLane < free && charge <= free / 2;
   }
 
   void add(long charge) {

@@ -142,14 +142,13 @@ class FairLaneTest {
     BaseSubscriber<List<GroupMessage>> reader = subscribe(exhausted);
 
     LongStream.range(0, 70_000).forEach(group -> exhausted.offer(heartbeat(group, 1)));
-    // The first one is within the budget.
-    assertThat(exhausted.messages()).isEqualTo(1 + 64);
+    assertThat(exhausted.messages()).isEqualTo(64);
     exhausted.setWanted();
-    LongStream.range(65, 70_000).forEach(group -> exhausted.offer(heartbeat(group, 1)));
-    assertThat(exhausted.messages()).isEqualTo(1 + 65_536);
+    LongStream.range(64, 70_000).forEach(group -> exhausted.offer(heartbeat(group, 1)));
+    assertThat(exhausted.messages()).isEqualTo(65_536);
 
     reader.request(Long.MAX_VALUE);
-    assertThat(emitted).hasSize(1 + 65_536);
+    assertThat(emitted).hasSize(65_536);
     assertThat(exhausted.offer(heartbeat(1, 1))).isTrue();
   }
 
@@ -201,6 +200,18 @@ class FairLaneTest {
 
     assertThat(lane.hasCapacity(1, 10_000) && lane.hasCapacity(16, 10_000)).isFalse();
     assertThat(lane.offer(record(99, MessageType.MsgApp, 0, 1_000_000))).isTrue();
+  }
+
+  @Test
+  void largeAppendsToHostsThatDoNotReadLeaveSpaceForTheOthers() {
+    for (int host = 0; host < 8; host++) {
+      FairLane stalled = new FairLane(PeerChannel.MSGAPP, budget, new PeerRecorder() {});
+      subscribe(stalled);
+      LongStream.range(0, 8)
+          .forEach(group -> stalled.offer(record(group, MessageType.MsgApp, 0, 1 << 20)));
+    }
+
+    assertThat(lane.offer(record(1, MessageType.MsgApp, 0, 100_000))).isTrue();
   }
 
   @Test

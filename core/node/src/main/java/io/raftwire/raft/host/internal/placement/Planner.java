@@ -421,14 +421,16 @@ public final class Planner {
         to.incoming += group.hasStalledOn(to) ? 0 : 1;
         to.hasStalledReplica |= group.hasStalledOn(to);
         obstacle = cannotCatchUp(group, to);
-        // The replica is not given up, because its successor's restore would take as long.
-        if (obstacle == null && to.facts.stalledGroups().contains(group.stored.getGroup())) {
-          obstacle =
-              "the new replica is slow to restore, or hangs; see the log of host " + to.facts.id();
-        }
       }
       if (from != null && obstacle == null) {
         from.givesReplica = true;
+      }
+      // The plan does not change for this obstacle, because another restore would take as long.
+      if (obstacle == null
+          && to != null
+          && to.facts.stalledGroups().contains(group.stored.getGroup())) {
+        obstacle =
+            "the new replica is slow to restore, or hangs; see the log of host " + to.facts.id();
       }
       moves.add(move(group, from, to, true, obstacle));
     }

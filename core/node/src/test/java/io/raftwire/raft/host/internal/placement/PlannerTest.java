@@ -136,7 +136,7 @@ class PlannerTest {
           1a 2b 3c$ 4c        | 123u 124       |
           1a 2b 3c$ 4c        | 123 12+4-3     | 1:3>4* BALANCE
           1a 2b 3c$ 4a        | 123            |
-          1a 2b 3c$ 4c_       | 12+4-3 123     | 0:3>4* BALANCE (the new replica), 1:3>4 BALANCE
+          1a 2b 3c$ 4c_       | 12+4-3 123     | 0:3>4* BALANCE (the new replica)
           1a? 2b 3c$ 4c       | 123            | 0:3>4 BALANCE
           1a? 2b? 3c$ 4c      | 123            |
           1a? 2b 3c$ 4c       | 123p           |
