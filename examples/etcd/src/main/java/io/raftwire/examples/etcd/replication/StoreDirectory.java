@@ -45,7 +45,10 @@ final class StoreDirectory {
 
   /** Restores the old store if a replacement failed or was interrupted by a crash. */
   private void recover() throws IOException {
-    if (Files.exists(old) && !Files.exists(current)) {
+    if (!Files.exists(old)) {
+      return;
+    }
+    if (!Files.exists(current)) {
       Files.move(old, current);
     }
     // A power loss must not undo a killed process's swap after the old store has been emptied.
