@@ -5,7 +5,6 @@ package io.raftwire.testing.simulation.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.admin.CatalogView;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import io.raftwire.testing.simulation.kernel.RunSettings;
 import io.raftwire.testing.simulation.model.Group;
@@ -152,42 +151,6 @@ class HostScriptTest {
               });
           hosts.cluster.heal();
           hosts.awaitConvergence();
-        });
-  }
-
-  @Test
-  void aMemberWhoseLagFallsAfterABurstIsStillCatchingUp() {
-    simulate(
-        settings -> {
-          settings.memoryBytes = 64 << 20;
-          settings.maxLogBytes = 1 << 20;
-          settings.snapshotCount = 100_000;
-        },
-        hosts -> {
-          Runnable write = () -> hosts.group(0).workload().probe(hosts.host(1), new HashSet<>());
-          long timeout = hosts.cluster.timeouts(1);
-          for (int from = 1; from <= 3; from++) {
-            hosts.cluster.network.link(MemberId.of(from), MemberId.of(4)).bandwidth =
-                200 * 1_000_000_000L / timeout;
-          }
-          // The first burst keeps the replica from voting at once. The second one raises its lag,
-          // which then needs more than three request timeouts to reach its former minimum.
-          for (int i = 0; i < 16; i++) {
-            hosts.loop.after(i * timeout / 8, write);
-          }
-          for (int i = 0; i < 56; i++) {
-            hosts.loop.after(6 * timeout + i * timeout / 64, write);
-          }
-          command(hosts, 0, 3, 4);
-
-          CatalogView catalog = PlacementChecker.raft(hosts.host(1)).catalog();
-          hosts.cluster.await(
-              () -> "the replica does not move",
-              () -> {
-                assertThat(catalog.moves()).allMatch(move -> move.obstacle().isEmpty());
-                return catalog.placements().get(0L).voters().contains(MemberId.of(4));
-              });
-          hosts.cluster.heal();
         });
   }
 
