@@ -144,7 +144,7 @@ public final class NodeIncarnation extends Incarnation {
 
   /**
    * Returns whether the other founders were removed before this one had learned of the cluster. Its
-   * log then tells the operator to let it join.
+   * log then names the remedy, which is to configure it to join.
    */
   private boolean isStranded() {
     Set<MemberId> others = new HashSet<>(group.initialMembers.keySet());
