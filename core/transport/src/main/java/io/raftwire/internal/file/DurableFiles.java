@@ -45,6 +45,7 @@ public final class DurableFiles {
 
   // The JDK copies a heap buffer through a direct one of the same size, which the thread keeps.
   private static final int MAX_TRANSFER_BYTES = 2 << 20;
+  private static final int PAGE_BYTES = 4 << 10;
 
   private DurableFiles() {}
 
@@ -210,7 +211,9 @@ public final class DurableFiles {
       throws IOException {
     int limit = bytes.limit();
     for (long at = position; bytes.hasRemaining(); bytes.limit(limit)) {
-      bytes.limit(bytes.position() + Math.min(bytes.remaining(), MAX_TRANSFER_BYTES));
+      // A piece ends with a page. After a kill, a sector that is partly written would look damaged.
+      int piece = MAX_TRANSFER_BYTES - (int) (at % PAGE_BYTES);
+      bytes.limit(bytes.position() + Math.min(bytes.remaining(), piece));
       at += channel.write(bytes, at);
     }
   }

@@ -12,12 +12,14 @@ import io.raftwire.raft.storage.DataDirectory;
 import io.raftwire.raft.storage.identity.Identity;
 import io.raftwire.raft.storage.identity.Owner;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
+import io.raftwire.raftpb.Entry;
 import io.raftwire.testing.simulation.kernel.RunSettings;
 import io.raftwire.testing.simulation.kernel.SimulatedProcess;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
@@ -58,15 +60,7 @@ class KillThenPowerLossTest {
   @Test
   void aDirectoryThatIsBeingSetAsideOpens() throws Exception {
     forEachCrash(
-        path -> {
-          DataDirectory data = open(path);
-          data.claim(new Owner(Owner.Kind.HOST, MemberId.of(1), ClusterId.of(0), 7));
-          data.log()
-              .group(0)
-              .writeIdentity(new Identity(MemberId.of(1), ClusterId.of(1), 7, CONTENT));
-          data.log().sync();
-          data.close(true);
-        },
+        path -> claim(open(path)),
         path -> {
           DataDirectory data = open(path);
           data.setAside();
@@ -75,6 +69,36 @@ class KillThenPowerLossTest {
         },
         KillThenPowerLossTest::open,
         KillThenPowerLossTest::open);
+  }
+
+  /** The record ends just after the first of the pieces in which it is written. */
+  @Test
+  void aLargeEntryIsWholeOrAbsentAfterAKillAlone() throws Exception {
+    ByteString data = ByteString.copyFromUtf8("x".repeat(2 << 20));
+    Entry large = Entry.newBuilder().setIndex(1).setTerm(1).setData(data).build();
+    Program append =
+        path -> {
+          DataDirectory directory = DataDirectory.open(path, () -> {}, 8 << 20, 0);
+          directory.log().group(0).append(List.of(large), null);
+          directory.log().sync();
+        };
+    boolean killed = true;
+    for (int call = 1; killed; call++) {
+      SimulationLoop loop = new SimulationLoop(0, null);
+      Disk disk = new Disk(loop);
+      run(loop, disk, 0, DurableFiles::createDirectories);
+      run(loop, disk, 0, path -> claim(DataDirectory.open(path, () -> {}, 8 << 20, 0)));
+      killed = run(loop, disk, call, append);
+      long min = killed ? 0 : 1;
+      run(loop, disk, 0, path -> assertThat(open(path).log().group(0).lastIndex()).isIn(min, 1L));
+    }
+  }
+
+  private static void claim(DataDirectory data) throws IOException {
+    data.claim(new Owner(Owner.Kind.HOST, MemberId.of(1), ClusterId.of(0), 7));
+    data.log().group(0).writeIdentity(new Identity(MemberId.of(1), ClusterId.of(1), 7, CONTENT));
+    data.log().sync();
+    data.close(true);
   }
 
   private static DataDirectory open(Path path) throws IOException {
