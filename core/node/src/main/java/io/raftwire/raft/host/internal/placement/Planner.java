@@ -140,6 +140,8 @@ public final class Planner {
     long incomingBytes;
     final long[] largest = new long[CONCURRENT_SNAPSHOTS];
     boolean givesReplica;
+    // Such a move cannot commit if this host is too full to store entries, so it holds up no other.
+    boolean givesDegradedReplica;
     boolean hasStalledReplica;
     boolean isIsolated;
 
@@ -222,6 +224,10 @@ public final class Planner {
 
     boolean mayMove() {
       return !planned && stored.getVersion() == 0 && !stored.getPinned() && hasSize;
+    }
+
+    boolean runsOnAllHosts() {
+      return hosts.stream().allMatch(host -> host.facts.runs(stored.getGroup()));
     }
 
     boolean hasStalledOn(Host host) {
@@ -423,7 +429,8 @@ public final class Planner {
         obstacle = cannotCatchUp(group, to);
       }
       if (from != null && obstacle == null) {
-        from.givesReplica = true;
+        from.givesReplica |= group.runsOnAllHosts();
+        from.givesDegradedReplica |= !group.runsOnAllHosts();
       }
       // The plan does not change for this obstacle, because another restore would take as long.
       if (obstacle == null
@@ -521,15 +528,12 @@ public final class Planner {
   }
 
   private boolean spread(Group group) {
-    if (!group.mayMove()) {
+    if (!group.mayMove() || !group.runsOnAllHosts()) {
       return false;
     }
     Host from = null;
     int crowd = 0;
     for (Host host : group.hosts) {
-      if (!host.facts.runs(group.stored.getGroup())) {
-        return false;
-      }
       int others = group.countIn(host.zone, host);
       if (from == null || others > crowd || (others == crowd && host.replicas > from.replicas)) {
         from = host;
@@ -557,6 +561,7 @@ public final class Planner {
         all.stream()
             .filter(group -> group.hosts.contains(from) && group.bytes > 0)
             .filter(group -> group.mayMove() && noQuorum(group) == null)
+            .filter(group -> !from.givesDegradedReplica || group.runsOnAllHosts())
             .sorted(Comparator.comparingLong(group -> -group.bytes))
             .toList();
     for (Group group : candidates) {

@@ -140,6 +140,8 @@ class PlannerTest {
           1a? 2b 3c$ 4c       | 123            | 0:3>4 BALANCE
           1a? 2b? 3c$ 4c      | 123            |
           1a? 2b 3c$ 4c       | 123p           |
+          1a? 2b 3c$ 4c 5a    | 12+4-3 523     | 0:3>4* BALANCE, 1:3>4 BALANCE
+          1a? 2b 3c$ 4c 5a    | 12+4-3 123     | 0:3>4* BALANCE
           1a 2b 3c& 4c        | 123 124        | 0:3>4 BALANCE
           1 2 3! 4&           | 123            | 0:3>... REPAIR (no live host)
           1 2 3! 4            | 123u           | 0:3>4... REPAIR (the leader of)
