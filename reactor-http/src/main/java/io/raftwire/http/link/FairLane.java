@@ -53,7 +53,7 @@ final class FairLane extends AbstractLane<GroupMessage> {
   private final LongObjectHashMap<Queue> queues = new LongObjectHashMap<>();
   private final ArrayDeque<Queue> fresh = new ArrayDeque<>();
   private final ArrayDeque<Queue> backlogged = new ArrayDeque<>();
-  private int maxOverdraft = MAX_OVERDRAFT_OF_UNKNOWN_HOST;
+  private boolean wanted;
   private int overdraft;
   private long messages;
   private long bytes;
@@ -85,7 +85,7 @@ final class FairLane extends AbstractLane<GroupMessage> {
 
   /** Notes that the receiving host has been added as a peer, and may exceed the budget by more. */
   synchronized void setWanted() {
-    maxOverdraft = MAX_OVERDRAFT;
+    wanted = true;
   }
 
   // ---- senders ----------------------------------------------------------------------------------
@@ -93,7 +93,6 @@ final class FairLane extends AbstractLane<GroupMessage> {
   /** Returns false if the group's queue is full, or no stream is attached. */
   boolean offer(GroupMessage record) {
     long size = GroupFrames.size(record);
-    long charge = budget.charge(size);
     long key = key(record.group());
     Subscription idle;
     synchronized (this) {
@@ -104,11 +103,12 @@ final class FairLane extends AbstractLane<GroupMessage> {
       if (queue != null && queue.supersede(record, size)) {
         return true;
       }
+      long charge = charge(size);
       boolean overdrawn = !fits(queue, charge);
       if (overdrawn && !mayOverdraw(queue, size, MessageClass.of(record.message()).urgent())) {
         return false;
       }
-      Node node = new Node(record, size, overdrawn);
+      Node node = new Node(record, size, charge, overdrawn);
       if (queue == null) {
         queue = new Queue(key, node);
         queues.put(key, queue);
@@ -129,7 +129,7 @@ final class FairLane extends AbstractLane<GroupMessage> {
   /** Returns whether a message that is not urgent would be accepted. */
   synchronized boolean hasCapacity(long group, long size) {
     Queue queue = queues.get(key(group));
-    return fits(queue, budget.charge(size)) || mayOverdraw(queue, size, false);
+    return fits(queue, charge(size)) || mayOverdraw(queue, size, false);
   }
 
   /** Runs a brief callback once, when a message that was refused may fit. */
@@ -137,15 +137,20 @@ final class FairLane extends AbstractLane<GroupMessage> {
     budget.await(callback);
   }
 
+  // The first message is free. Otherwise slow hosts could keep all large appends from healthy ones.
+  private long charge(long size) {
+    return wanted && messages == 0 ? 0 : budget.charge(size);
+  }
+
   private boolean fits(@Nullable Queue queue, long charge) {
     return queue == null
-        ? budget.fits(charge, 0, charged)
+        ? charge == 0 || budget.fits(charge, 0, charged)
         : queue.length < MAX_QUEUE_MESSAGES && budget.fits(charge, queue.charges, charged);
   }
 
   private boolean mayOverdraw(@Nullable Queue queue, long size, boolean urgent) {
     return size <= SMALL_BYTES
-        && overdraft < maxOverdraft
+        && overdraft < (wanted ? MAX_OVERDRAFT : MAX_OVERDRAFT_OF_UNKNOWN_HOST)
         && (queue == null || (urgent && queue.overdrawn < MAX_QUEUE_OVERDRAFT));
   }
 
@@ -248,12 +253,14 @@ final class FairLane extends AbstractLane<GroupMessage> {
     private final long sinceNanos = System.nanoTime();
     private GroupMessage record;
     private final long size;
+    private final long charge;
     private final boolean overdrawn;
     private @Nullable Node next;
 
-    Node(GroupMessage record, long size, boolean overdrawn) {
+    Node(GroupMessage record, long size, long charge, boolean overdrawn) {
       this.record = record;
       this.size = size;
+      this.charge = charge;
       this.overdrawn = overdrawn;
     }
   }
@@ -276,7 +283,7 @@ final class FairLane extends AbstractLane<GroupMessage> {
 
     /** Updates the totals of the queue and the lane, with 1 for an added node or else -1. */
     void count(Node node, int sign) {
-      long charge = sign * budget.charge(node.size);
+      long charge = sign * node.charge;
       length += sign;
       charges += charge;
       messages += sign;

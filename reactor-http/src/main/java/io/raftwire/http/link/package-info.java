@@ -39,7 +39,7 @@
  * queues of one stream together. Beyond the budget, a queue accepts up to 16 messages of at most 1
  * KiB, if they are votes or heartbeats or the queue is empty, and a stream up to 65,536. A message
  * counts as at most 1/8 of {@code memoryBytes}, so that any size can pass. Frames that are being
- * written do not count.
+ * written do not count, and neither does a message that finds the lane to an added host empty.
  *
  * <p>A stream is not read while its frames that wait for demand occupy 512 KiB of heap. Any client
  * can pose as a host that was never added, so such hosts have two further limits: their waiting

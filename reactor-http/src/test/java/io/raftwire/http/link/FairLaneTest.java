@@ -204,13 +204,17 @@ class FairLaneTest {
 
   @Test
   void largeAppendsToHostsThatDoNotReadLeaveSpaceForTheOthers() {
+    lane.setWanted();
     for (int host = 0; host < 8; host++) {
       FairLane stalled = new FairLane(PeerChannel.MSGAPP, budget, new PeerRecorder() {});
+      stalled.setWanted();
       subscribe(stalled);
       LongStream.range(0, 8)
           .forEach(group -> stalled.offer(record(group, MessageType.MsgApp, 0, 1 << 20)));
     }
 
+    assertThat(lane.hasCapacity(2, 4 << 20)).isTrue();
+    assertThat(lane.offer(record(2, MessageType.MsgApp, 0, 4 << 20))).isTrue();
     assertThat(lane.offer(record(1, MessageType.MsgApp, 0, 100_000))).isTrue();
   }
 
