@@ -46,6 +46,7 @@ public final class TcpProxy implements Closeable {
   private volatile boolean swallowing;
   private volatile boolean refusing;
   private volatile long delayNanos;
+  private volatile int pieceBytes = BUFFER_BYTES;
 
   // These are guarded by this.
   private final List<BiPredicate<String, Direction>> holds = new ArrayList<>();
@@ -125,6 +126,12 @@ public final class TcpProxy implements Closeable {
   /** Holds each read back for a time. */
   public void delay(Duration delay) {
     delayNanos = delay.toNanos();
+  }
+
+  /** Forwards a number of bytes at a time, and holds each such piece back. */
+  public void trickle(int bytes, Duration delay) {
+    pieceBytes = bytes;
+    delay(delay);
   }
 
   /**
@@ -249,7 +256,12 @@ public final class TcpProxy implements Closeable {
       connect();
       // The bytes are counted first, so that a test that has seen their effect also sees them.
       (request ? toServer : toClient).addAndGet(length);
-      (request ? server : client).getOutputStream().write(buffer, 0, length);
+      for (int at = 0, piece = pieceBytes; at < length; at += piece) {
+        LockSupport.parkNanos(at == 0 ? 0 : delayNanos);
+        (request ? server : client)
+            .getOutputStream()
+            .write(buffer, at, Math.min(piece, length - at));
+      }
     }
 
     private void noteHead(byte[] buffer, int length) {

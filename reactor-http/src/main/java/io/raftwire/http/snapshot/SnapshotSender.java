@@ -4,6 +4,7 @@ package io.raftwire.http.snapshot;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -32,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -113,6 +115,7 @@ public final class SnapshotSender {
     private final boolean compresses = member.config().compression() && member.terms().raftwire();
     private final long startNanos = System.nanoTime();
     private final AtomicLong sentBytes = new AtomicLong();
+    private volatile @Nullable Channel connection;
     private volatile PeerRecorder.Request request = PeerRecorder.Request.UNOBSERVED;
     // Guarded by this.
     private boolean ended;
@@ -136,16 +139,28 @@ public final class SnapshotSender {
               .headers(this::head)
               .post()
               .uri(extended && path.equals(PATH) ? Extensions.PATH + "/snapshot" : path)
-              .send((request, out) -> out.send(content(body, eventLoop(out))))
+              .send((request, out) -> out.send(content(body, attach(out))))
               .response(
                   (response, text) ->
                       PeerResponses.checkPostResponse(member, CHANNEL, response, text))
               .then();
-      return ProgressTimeout.limit(exchange, member, CHANNEL, sentBytes::get)
+      return ProgressTimeout.limit(exchange, member, CHANNEL, this::progress)
           .doOnSuccess(ignored -> succeeded())
           .onErrorMap(cause -> failed(Failures.of(CHANNEL, "post", cause)))
           .doFinally(this::cancelled)
           .contextWrite(LateSignals.context());
+    }
+
+    private EventLoop attach(NettyOutbound out) {
+      out.withConnection(opened -> connection = opened.channel());
+      return Objects.requireNonNull(connection).eventLoop();
+    }
+
+    // Reactor Netty takes megabytes from the body at a time, and a thin link needs minutes for
+    // them.
+    private long progress() {
+      Channel channel = connection;
+      return sentBytes.get() - (channel == null ? 0 : channel.bytesBeforeWritable());
     }
 
     // Runs after the cancellation has propagated, so the recorder may remove the peer immediately.
@@ -266,12 +281,6 @@ public final class SnapshotSender {
     private String index() {
       return Long.toUnsignedString(snapshot.getSnapshot().getMetadata().getIndex());
     }
-  }
-
-  private static EventLoop eventLoop(NettyOutbound out) {
-    EventLoop[] loop = new EventLoop[1];
-    out.withConnection(connection -> loop[0] = connection.channel().eventLoop());
-    return loop[0];
   }
 
   private static List<ByteBuf> slices(ByteBuf bytes, int sliceBytes) {

@@ -188,6 +188,8 @@ public abstract class IncomingStream extends ChannelInboundHandlerAdapter {
   @Override
   public final void channelReadComplete(ChannelHandlerContext context) {
     bytesBeforeTurn = bytesRead;
+    // TLS passes on only whole records, and on a thin link one may take longer than the timeout.
+    silentChecks = 0;
     context.fireChannelReadComplete();
   }
 

@@ -12,6 +12,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -32,6 +33,7 @@ import io.raftwire.http.server.testkit.Recording;
 import io.raftwire.http.server.testkit.Sample;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
+import io.raftwire.testkit.TcpProxy;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -110,6 +112,39 @@ class TlsTest {
               Flux.range(0, 30).map(i -> Unpooled.copiedBuffer(bytes, i * 100_000, 100_000)))
           .block(WAIT);
       assertThat(Files.readAllBytes(store.file(11))).isEqualTo(bytes);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aRecordThatTakesLongerThanTheStallTimeoutIsNoSilence() throws Exception {
+    PeerTls tls = files(member).tls().build();
+    Duration election = Member.MAX_DELAY.multipliedBy(2).dividedBy(3);
+    try (Member one = tls(1, tls, SnapshotStore.refusing());
+        Member two =
+            Member.create(2, "https", config -> patient(config).tls(tls).electionTimeout(election))
+                .takingAll()
+                .started();
+        TcpProxy proxy = new TcpProxy(one.port())) {
+      // The pipeline is unreachable, so a message arrives only on a stream.
+      one.transport().addPeer(two.id(), PeerUrls.of("https://127.0.0.1:1"));
+      two.transport().addPeer(one.id(), PeerUrls.of(proxy.url().replace("http:", "https:")));
+      Message heartbeat = Sample.message(MessageType.MsgHeartbeat, 1, 2, 0);
+      await()
+          .atMost(WAIT)
+          .until(
+              () -> {
+                one.transport().send(heartbeat);
+                return !two.inbound().isEmpty();
+              });
+
+      // A record of 16 KiB takes eight seconds.
+      proxy.trickle(100, Duration.ofMillis(50));
+      Message large =
+          heartbeat.toBuilder().setContext(ByteString.copyFrom(new byte[16_000])).build();
+      one.transport().send(large);
+
+      await().atMost(WAIT).until(() -> two.inbound().contains(large));
     }
   }
 
