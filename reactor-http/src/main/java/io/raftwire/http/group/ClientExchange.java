@@ -56,6 +56,8 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
   private static final int MAX_RESPONSE_BYTES =
       (int) Math.max(16L << 20, Math.min(1L << 30, Runtime.getRuntime().maxMemory() / 8));
   private static final int IDLE_TICKS = 120;
+  // Fewer requests do not repay a round of Raft of their own.
+  private static final int MIN_EARLY_WRITE = 64;
   // A younger exchange stays in use after a refusal, which limits the rate of new connections.
   private static final int RETIREMENT_TICKS = 2;
 
@@ -408,6 +410,15 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
       remove(id);
     }
     call.complete(response);
+    // The server works on the subscribers' next requests while the other responses are signalled.
+    // Otherwise all requests would form one batch, and each process would wait for the other.
+    if (isHalfUnsent()) {
+      Objects.requireNonNull(writer).drain();
+    }
+  }
+
+  private synchronized boolean isHalfUnsent() {
+    return ready.size() >= Math.max(MIN_EARLY_WRITE, calls.size() / 2);
   }
 
   private synchronized @Nullable Call find(long id) {
