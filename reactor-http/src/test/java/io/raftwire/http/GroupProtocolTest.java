@@ -3,6 +3,7 @@
 package io.raftwire.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -55,7 +56,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -443,6 +446,23 @@ class GroupProtocolTest {
   }
 
   @Test
+  void aPrincipalGetsNoFurtherWatchesOnConnectionsThatBeganAnonymously() {
+    bind(named().maxWatches(8).authenticator((certificate, token) -> token == null ? "" : token));
+    service = any -> Flux.just(ok("v")).concatWith(Mono.never());
+    List<Status> outcomes = new ArrayList<>();
+    for (int i = 0; i < 7; i++) {
+      AtomicReference<String> token = new AtomicReference<>();
+      GroupConnector late = connector(RaftHttpConnector.builder().authorization(token::get));
+      late.exchange(url, request(Kind.PING, "")).blockFirst(WAIT);
+      token.set("eve");
+      outcomes.add(watch(late));
+    }
+
+    assertThat(outcomes.subList(0, 6)).containsOnly(Status.OK);
+    assertThat(outcomes.get(6)).isEqualTo(Status.HOST_OVERLOADED);
+  }
+
+  @Test
   void aFullPortRefusesNewConnectionsAndKeepsTheAuthorizedOnes() throws IOException {
     bind(RaftHttpClientPort.builder(ANY_PORT).maxConnections(2).timeout(Duration.ofHours(1)));
     GroupConnector second = connector(RaftHttpConnector.builder());
@@ -540,6 +560,38 @@ class GroupProtocolTest {
   }
 
   @Test
+  void aFloodInSmallChunksIsReadSlowly() throws IOException {
+    long work = Duration.ofMillis(4).toNanos();
+    Queue<Long> servedAt = new ConcurrentLinkedQueue<>();
+    service =
+        any -> {
+          long start = System.nanoTime();
+          while (System.nanoTime() - start < work) {
+            Thread.onSpinWait();
+          }
+          servedAt.add(start);
+          return Flux.just(GroupResponse.failure(Status.FORBIDDEN, false, "denied"));
+        };
+    String keepalive = "640d0a" + "00".repeat(13) + "0d0a";
+    IntFunction<String> query =
+        id -> "32610d0a" + "0000001d" + "13" + "%016x".formatted(id) + "00".repeat(29) + "0d0a";
+    String queries = IntStream.range(0, 5).mapToObj(query).collect(joining());
+    String head = "POST /exchange HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n" + FRAMES;
+    try (RawClient client = RawClient.connect(url.port())) {
+      readUntil(client.write((head + "\r\n").getBytes(UTF_8)), "\r\n\r\n");
+      // Each frame is a chunk of its own, and all of them fit into one read.
+      client.write(HexFormat.of().parseHex(keepalive.repeat(32) + queries));
+      await().pollInterval(Duration.ofMillis(1)).atMost(WAIT).until(() -> servedAt.size() == 5);
+      client.write(HexFormat.of().parseHex(query.apply(5)));
+      await().atMost(WAIT).until(() -> servedAt.size() == 6);
+    }
+
+    // The first 32 frames are free, and the rest is nine times as long as the work on the others.
+    List<Long> times = List.copyOf(servedAt);
+    assertThat(times.get(5) - times.get(0)).isGreaterThan(9 * 5 * work);
+  }
+
+  @Test
   void withoutDuplexTheResponseBeginsAfterTheRequest() throws IOException {
     CompletableFuture<Boolean> subscribed = new CompletableFuture<>();
     service = any -> Flux.just(ok("r")).doOnComplete(() -> subscribed.complete(true));
@@ -565,7 +617,10 @@ class GroupProtocolTest {
 
     assertThat(call(request(Kind.COMMAND, "c")))
         .extracting(GroupResponse::status, GroupResponse::indeterminate)
-        .containsExactly(Status.OVERLOADED, true);
+        .containsExactly(Status.RESULT_UNAVAILABLE, true);
+    assertThat(call(request(Kind.QUERY, "q")))
+        .extracting(GroupResponse::status, GroupResponse::indeterminate)
+        .containsExactly(Status.OVERLOADED, false);
   }
 
   // ---- the exchange

@@ -88,9 +88,11 @@ public record Gate(
 
   /** Returns the response to a request or in the place of a result that exceeds the budget. */
   GroupResponse noMemory(long needed, boolean indeterminate) {
+    // No other attempt could succeed with more than the whole budget. After OVERLOADED, a stream of
+    // commands would request its result again without end.
+    Status tooLarge = indeterminate ? Status.RESULT_UNAVAILABLE : Status.OVERLOADED;
     return GroupResponse.failure(
-        // No other attempt could succeed with more than the whole budget.
-        needed > bytes.limit() ? Status.OVERLOADED : Status.HOST_OVERLOADED,
+        needed > bytes.limit() ? tooLarge : Status.HOST_OVERLOADED,
         indeterminate,
         "no memory for %d bytes; the clients hold %d of %d"
             .formatted(needed, bytes.used(), bytes.limit()));
@@ -108,8 +110,11 @@ public record Gate(
   /** The sender of one HTTP request. */
   final class Caller {
     final AcceptedConnection connection;
-    // What its use of the limits is charged to.
+    // What its bytes are charged to.
     final Object owner;
+    // The same for its watches and its connection. Otherwise a principal could get a further share
+    // with each connection that it opens anonymously.
+    private Object holder;
 
     private final @Nullable X509Certificate certificate;
     private String principal;
@@ -121,6 +126,7 @@ public record Gate(
       this.certificate = certificate;
       this.principal = principal;
       this.owner = principal.isEmpty() ? connection : principal;
+      this.holder = owner;
       this.service = services.apply(principal);
     }
 
@@ -132,6 +138,7 @@ public record Gate(
         return Flux.just(GroupResponse.failure(Status.FORBIDDEN, false, UNAUTHENTICATED));
       } else if (!present.equals(principal)) {
         principal = present;
+        holder = present.isEmpty() ? holder : present;
         service = services.apply(present);
       }
       return exchange(request);
@@ -143,15 +150,16 @@ public record Gate(
       if (request.kind() != Kind.WATCH) {
         return serve(own, request);
       }
+      Object charged = holder;
       return Flux.using(
-          () -> watches.tryAdd(owner, 1),
+          () -> watches.tryAdd(charged, 1),
           admitted ->
               admitted
                   ? serve(own, request)
                   : Flux.just(
                       GroupResponse.failure(
                           Status.HOST_OVERLOADED, false, beyond("watches", watches))),
-          admitted -> watches.add(owner, admitted ? -1 : 0));
+          admitted -> watches.add(charged, admitted ? -1 : 0));
     }
 
     /** Records the first response to a request. From any thread. */
@@ -173,7 +181,7 @@ public record Gate(
 
     /** Moves the connection from the listener's limit to the gate's. On its event loop. */
     void protect() {
-      connection.transfer(connections, owner);
+      connection.transfer(connections, holder);
     }
   }
 

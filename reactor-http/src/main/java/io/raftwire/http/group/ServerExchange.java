@@ -59,7 +59,7 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
   // Refusals are not charged, so a client that leaves more of them unread is disconnected.
   private static final int MAX_QUEUED_REFUSALS = 256;
   private static final int MIN_TICKS = 5;
-  // More frames in one part of the body are a flood.
+  // More frames between two ticks are a flood.
   private static final int FLOOD_FRAMES = 32;
   // A frame that is charged to the budget must grow by this much to count as progress.
   private static final int MIN_PROGRESS_BYTES = 2048;
@@ -79,7 +79,8 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
   private @Nullable Call arriving;
   private @Nullable Call writing;
   private boolean responding;
-  private boolean resting;
+  // Null unless the connection rests after a flood.
+  private @Nullable Future<?> rest;
   private int frames;
   private int progressBytes;
   private boolean valueIsNext;
@@ -158,13 +159,13 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
       abort("the client does not read");
     }
     recentSessions.clear();
+    frames = 0;
   }
 
   // ---- reading
 
   private void read(ByteBuf part) {
     long start = System.nanoTime();
-    frames = 0;
     progressBytes += part.readableBytes();
     Wakeups.batch(() -> reader.read(part));
     if (arriving != null && !arriving.admit(reader.heldBytes())) {
@@ -175,11 +176,14 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
       silentTicks = 0;
       progressBytes = 0;
     }
-    long rest = frames > FLOOD_FRAMES ? caller.restAfter(System.nanoTime() - start) : 0;
-    if (rest > 0) {
-      resting = true;
+    long nanos = frames > FLOOD_FRAMES ? caller.restAfter(System.nanoTime() - start) : 0;
+    if (nanos > 0) {
+      // One read may have many parts, and the short rest after the first must not end the others.
+      if (rest != null) {
+        rest.cancel(false);
+      }
+      rest = channel.eventLoop().schedule(this::endRest, nanos, TimeUnit.NANOSECONDS);
       updateReading();
-      channel.eventLoop().schedule(this::endRest, rest, TimeUnit.NANOSECONDS);
     }
     if (queued() > MAX_QUEUED) {
       writer.drain();
@@ -190,13 +194,13 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
   }
 
   private void endRest() {
-    resting = false;
+    rest = null;
     updateReading();
   }
 
   private void updateReading() {
     boolean congested = writer.isBlocked() && queued() > MAX_QUEUED;
-    boolean pauses = congested || (resting && !caller.connection.isTransferred());
+    boolean pauses = congested || (rest != null && !caller.connection.isTransferred());
     if (reading == pauses) {
       reading = !pauses;
       channel.config().setAutoRead(reading);
