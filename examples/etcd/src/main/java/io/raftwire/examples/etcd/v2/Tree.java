@@ -28,10 +28,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class Tree {
 
+  // Each directory of a listing has its whole path, so one deep v3 key could fill the heap.
+  private static final int MAX_LEVELS = 256;
+  private static final int MAX_IMPLIED_CHARS = 32 << 20;
+
   private final KvRead state;
   private final long revision;
   private final Leases leases;
   private final Set<Compare> seen = new LinkedHashSet<>();
+  private long impliedChars;
 
   /**
    * Creates a view.
@@ -161,7 +166,7 @@ final class Tree {
     if (node.dir()) {
       Map<String, Node> nodes = new TreeMap<>();
       nodes.put(node.path(), node);
-      all(node.path()).forEach(stored -> add(stored, node.path(), nodes));
+      all(node.path()).forEach(stored -> add(stored, node.path(), recursive, nodes));
       nodes.remove(node.path());
       nodes.forEach(
           (path, one) ->
@@ -170,17 +175,32 @@ final class Tree {
     return json(node, children, recursive ? Integer.MAX_VALUE : 1);
   }
 
-  /** Adds the node for a key, and its parent directories. */
-  private void add(KeyValue stored, String above, Map<String, Node> nodes) {
+  /** Adds the node for a key and its parent directories, or only the first one below a path. */
+  private void add(KeyValue stored, String above, boolean recursive, Map<String, Node> nodes) {
     String key = stored.getKey().toStringUtf8();
     boolean dir = key.endsWith("/");
     String path = dir ? key.substring(0, key.length() - 1) : key;
-    for (String step : steps(path)) {
-      if (step.length() > above.length() && !nodes.containsKey(step)) {
-        boolean last = step.equals(path);
+    int end = above.length();
+    for (int level = 0; end < path.length() && (recursive || level == 0); level++) {
+      int slash = path.indexOf('/', end + 1);
+      end = slash < 0 ? path.length() : slash;
+      String step = path.substring(0, end);
+      if (!nodes.containsKey(step)) {
+        impliedChars += slash < 0 ? 0 : end;
+        if (level >= MAX_LEVELS || impliedChars > MAX_IMPLIED_CHARS) {
+          throw new V2Exception(
+              Code.INVALID_FIELD,
+              "recursive: too many levels (expected: at most %d, with paths of %d characters in all)"
+                  .formatted(MAX_LEVELS, MAX_IMPLIED_CHARS));
+        }
         Node parent = nodes.getOrDefault(parent(step), Node.ROOT);
         nodes.put(
-            step, node(step, dir || !last, last ? stored : KeyValue.getDefaultInstance(), parent));
+            step,
+            node(
+                step,
+                dir || slash >= 0,
+                slash < 0 ? stored : KeyValue.getDefaultInstance(),
+                parent));
       }
     }
   }

@@ -72,6 +72,17 @@ class V2ApiTest {
   }
 
   @Test
+  void aVeryDeepV3KeyDoesNotFillTheHeap() throws Exception {
+    ByteString key = ByteString.copyFromUtf8("/a".repeat(200_000));
+    propose(InternalRaftRequest.newBuilder().setPut(PutRequest.newBuilder().setKey(key)));
+
+    assertThat(client.send("GET /keys/a").json().at("/node/nodes/0/key").asText())
+        .isEqualTo("/a/a");
+    assertThat(client.send("GET /keys/a?recursive=true").json().at("/cause").asText())
+        .contains("levels (expected: at most 256");
+  }
+
+  @Test
   void aNumberSignDoesNotEndAForm() throws Exception {
     client.send("PUT /keys/colour value=#ff0000");
 
