@@ -189,11 +189,11 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    * no results. The positions, terms and times are the same on every member.
    *
    * <p>The flux fails with a {@link CompactedException} if this member no longer has the next
-   * command; read the state instead. That applies to commands that were compacted, and to those
-   * that the snapshot or the durable state contained when this member started. Within {@code
-   * maxLogBytes}, the log is kept for a subscriber that lags by up to twice the commands that
-   * {@link #applied()} can queue. The flux fails with a {@link RequestException} unless the node is
-   * running.
+   * command; read the state instead. That applies to commands that were compacted, or that many
+   * millions have followed, and to those that the snapshot or the durable state contained when this
+   * member started. Within {@code maxLogBytes}, the log is kept for a subscriber that lags by up to
+   * twice the commands that {@link #applied()} can queue. The flux fails with a {@link
+   * RequestException} unless the node is running.
    *
    * @param fromPosition at least 1; usually {@link SlowSubscriberException#resumePosition}, or the
    *     position of the last command that was processed plus one

@@ -33,6 +33,8 @@ final class Effects {
 
   // An anchor for each entry would take a good part of the heap on a host with many groups.
   private static final int ANCHOR_DISTANCE = 256;
+  // While snapshots fail, the bits and the anchors would otherwise fill the heap.
+  private static final int MAX_COUNTS = 1 << 25;
 
   /** A command that has taken effect, or a deadline without one. */
   record Call(long position, long term, Instant time, Optional<ByteString> command) {}
@@ -75,6 +77,9 @@ final class Effects {
     if (index >= firstIndex) {
       if (anchors.isEmpty() || index + sharedBeforeEntry - lastAnchorCount >= ANCHOR_DISTANCE) {
         anchor(index, time);
+      }
+      if (index + shared - firstCount > MAX_COUNTS) {
+        forgetBefore((anchors.firstKey() + index) / 2);
       }
       effective.set(Math.toIntExact(index + shared - firstCount));
       lastEffectiveIndex = index;

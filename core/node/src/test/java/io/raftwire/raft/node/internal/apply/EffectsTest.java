@@ -57,6 +57,18 @@ class EffectsTest {
   }
 
   @Test
+  void aLogThatIsNeverCompactedKeepsOnlyItsRecentEffects() {
+    long last = 1L << 32;
+    for (long index = 1 << 20; index <= last; index += 1 << 20) {
+      effects.mark(Positions.of(index), Instant.EPOCH);
+    }
+
+    long recent = last - (1 << 23);
+    assertThat(effects.anchorOf(recent + 1)).isEqualTo(recent);
+    assertThat(effects.anchorOf(last / 2 + 1)).isEqualTo(last / 2 + 1);
+  }
+
+  @Test
   void aReaderCannotStartAtWhatTheStoreHad() {
     effects.startAfter(1999);
     run("A BCd e");
