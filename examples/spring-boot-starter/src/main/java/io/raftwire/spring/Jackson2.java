@@ -74,6 +74,8 @@ final class Jackson2 {
             .findAndAddModules()
             .addModule(module)
             .configure(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, use == Use.REQUEST)
+            // A client's 19.99 would otherwise be acknowledged, and applied as 19.
+            .configure(DeserializationFeature.ACCEPT_FLOAT_AS_INT, use != Use.REQUEST)
             .visibility(PropertyAccessor.FIELD, Visibility.ANY)
             // A client could otherwise commit a command at which a member with Jackson 3 stops.
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)

@@ -75,6 +75,8 @@ final class Jackson3 {
             .findAndAddModules()
             .addModule(module)
             .configure(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, use == Use.REQUEST)
+            // A client's 19.99 would otherwise be acknowledged, and applied as 19.
+            .configure(DeserializationFeature.ACCEPT_FLOAT_AS_INT, use != Use.REQUEST)
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             // A field without a getter would otherwise be left out of the command, unnoticed.
             .changeDefaultVisibility(visible -> visible.withFieldVisibility(Visibility.ANY))

@@ -131,6 +131,7 @@ class StrictJsonTest {
         row(Count.class, "{}", "Count.count: missing or null (expected: a value of type int)"),
         row(Count.class, "{'count':null}", "Count.count: missing or null"),
         row(Count.class, "{'count':''}", "count"),
+        row(Count.class, "{'count':19.99}", "19.99"),
         row(Renamed.class, "{}", "Renamed.job_id: missing"),
         row(Flat.class, "{}", "Add.job: missing"),
         row(Tags.class, "[null]", "Tags.tags[]: null"),
@@ -156,7 +157,7 @@ class StrictJsonTest {
         row(box(Map.class, Double.class, Long.class), "{'value':{'NaN':1}}", "finite"),
         row(box(BigDecimal.class), "{'value':1e999999999}", "Box.value: too many digits"),
         row(box(BigDecimal.class), "{'value':'1e-999999999'}", "Box.value: too many digits"),
-        row(box(BigInteger.class), "{'value':1e9999}", "Box.value: too many digits"),
+        row(box(BigInteger.class), "{'value':1e9999}", "1e9999"),
         row(Money.class, "1e999999999", "Money.amount: too many digits"),
         row(Escaped.class, "{'text':'&'}", "read back"),
         row(Chain.class, chain(65), "nesting depth"));

@@ -39,6 +39,7 @@ final class Api {
   // The codec refuses an incomplete command, before it could fail in apply and stop the shard.
   private static final ObjectMapper JSON =
       new ObjectMapper(ANY_NAMES)
+          .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
           .enable(
               DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
               DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES,

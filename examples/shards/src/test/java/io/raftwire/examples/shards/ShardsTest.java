@@ -52,6 +52,7 @@ class ShardsTest {
           {"key": null, "amount": 1}            | Null value for creator property 'key'
           {"key": "a"}                          | Missing creator property 'amount'
           {"key": "a", "amount": null}          | amount
+          {"key": "a", "amount": 19.99}         | 19.99
           {"key": "a", "key": "b", "amount": 1} | Duplicate field 'key'
           {"key": "a", "amount": 1} {}          | Trailing token
           {"key": "\\uD800", "amount": 1}       | lone surrogate
