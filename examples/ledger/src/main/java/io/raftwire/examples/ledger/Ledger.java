@@ -10,6 +10,7 @@ import io.raftwire.raft.node.DurableStateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import org.springframework.stereotype.Component;
@@ -27,6 +28,9 @@ final class Ledger implements DurableStateMachine<Command, Receipt> {
   /** Each period pays 0.01 %, rounded down. */
   private static final long INTEREST_DIVISOR = 10_000;
 
+  /** How far the leader's clock may be ahead of the replicated time. */
+  private static final long MAX_SKEW_SECONDS = 60;
+
   @SuppressWarnings("NullAway.Init") // The node calls open() first.
   private Database db;
 
@@ -41,7 +45,7 @@ final class Ledger implements DurableStateMachine<Command, Receipt> {
       transfer(transfer);
     } else {
       account = BANK;
-      payInterest(((PayInterest) command).period());
+      payInterest(((PayInterest) command).period(), context.time());
     }
     db.update(
         "UPDATE progress SET applied_position = ?", context.position()); // the same transaction
@@ -55,7 +59,11 @@ final class Ledger implements DurableStateMachine<Command, Receipt> {
     db.update("UPDATE account SET balance = ? WHERE name = ?", credited, transfer.to());
   }
 
-  private void payInterest(long period) {
+  private void payInterest(long period, Instant now) {
+    // One leader with a wrong clock would otherwise prevent all interest until that date.
+    if (period > now.getEpochSecond() + MAX_SKEW_SECONDS) {
+      throw new CommandRejectedException("the period " + period + " has not begun");
+    }
     if (period <= db.number("SELECT interest_period FROM progress").orElseThrow()) {
       throw new CommandRejectedException("the interest of period " + period + " is already paid");
     }

@@ -64,6 +64,12 @@ class LedgerTest {
   }
 
   @Test
+  void aLeaderWhoseClockIsAheadDoesNotPreventLaterInterest() {
+    assertRejected(new PayInterest(86_400), "has not begun");
+    assertThat(apply(new PayInterest(120)).balance()).isEqualTo(-1_000_100);
+  }
+
+  @Test
   void interestCannotExceedTheBanksLimit() {
     apply(new Transfer("bank", "bob", Command.MAX_AMOUNT - 1_000_000));
     assertRejected(new PayInterest(60), "insufficient funds");
@@ -105,7 +111,7 @@ class LedgerTest {
   }
 
   private Receipt apply(Command command) {
-    return ledger.apply(command, new Context(++index, 1, Instant.EPOCH, true));
+    return ledger.apply(command, new Context(++index, 1, Instant.ofEpochSecond(120), true));
   }
 
   private void assertRejected(Command command, String message) {
