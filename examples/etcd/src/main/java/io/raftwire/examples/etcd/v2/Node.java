@@ -17,11 +17,6 @@ record Node(String path, boolean dir, KeyValue stored, long expiryMillis) {
 
   static final Node ROOT = new Node("/", true, KeyValue.getDefaultInstance(), 0);
 
-  /** Returns whether directory listings omit this node. */
-  boolean hidden() {
-    return path.startsWith("_", path.lastIndexOf('/') + 1);
-  }
-
   String value() {
     return stored.getValue().toStringUtf8();
   }

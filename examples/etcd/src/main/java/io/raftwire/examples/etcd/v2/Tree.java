@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The v2 view of the store's keys at one revision. A key that starts with a slash is a file, and
  * each of its parent paths is a directory. A directory created by a v2 client has its own key,
  * which ends with a slash. The key {@code /} records the last v2 action. A v2 index is a revision.
+ * A recursive listing fails beyond 256 levels, and a wait ignores a key that {@link #isTooDeep}.
  */
 final class Tree {
 
@@ -84,6 +85,11 @@ final class Tree {
       }
       throw e;
     }
+  }
+
+  /** Returns whether the {@link #steps} of a path would take many megabytes. */
+  static boolean isTooDeep(String path) {
+    return path.chars().filter(c -> c == '/').count() * path.length() > MAX_IMPLIED_CHARS / 4;
   }
 
   /** Returns a path's ancestors, without the root, and the path: /a and /a/b for /a/b. */
@@ -175,7 +181,7 @@ final class Tree {
     return json(node, children, recursive ? Integer.MAX_VALUE : 1);
   }
 
-  /** Adds the node for a key and its parent directories, or only the first one below a path. */
+  /** Adds a key's nodes up to a hidden one, or only the first one below a path. */
   private void add(KeyValue stored, String above, boolean recursive, Map<String, Node> nodes) {
     String key = stored.getKey().toStringUtf8();
     boolean dir = key.endsWith("/");
@@ -185,7 +191,9 @@ final class Tree {
       int slash = path.indexOf('/', end + 1);
       end = slash < 0 ? path.length() : slash;
       String step = path.substring(0, end);
-      if (!nodes.containsKey(step)) {
+      if (step.startsWith("_", step.lastIndexOf('/') + 1)) {
+        return;
+      } else if (!nodes.containsKey(step)) {
         impliedChars += slash < 0 ? 0 : end;
         if (level >= MAX_LEVELS || impliedChars > MAX_IMPLIED_CHARS) {
           throw new V2Exception(
@@ -214,9 +222,7 @@ final class Tree {
     if (depth > 0) {
       ArrayNode nodes = JsonNodeFactory.instance.arrayNode();
       for (Node child : children.getOrDefault(node.path(), List.of())) {
-        if (!child.hidden()) {
-          nodes.add(json(child, children, depth - 1));
-        }
+        nodes.add(json(child, children, depth - 1));
       }
       if (!nodes.isEmpty()) {
         json.set("nodes", nodes);

@@ -92,6 +92,9 @@ final class Wait {
     }
     // The change came from a v3 client or from a lease expiry.
     String path = key.endsWith("/") ? key.substring(0, key.length() - 1) : key;
+    if (Tree.isTooDeep(path)) {
+      return null;
+    }
     Node gone = after.find(path) == null ? before.find(path) : null;
     boolean expired = gone != null && gone.stored().getLease() != 0;
     return event(gone == null ? "set" : expired ? "expire" : "delete", path, before, after);

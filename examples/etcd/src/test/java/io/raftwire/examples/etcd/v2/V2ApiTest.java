@@ -80,6 +80,17 @@ class V2ApiTest {
         .isEqualTo("/a/a");
     assertThat(client.send("GET /keys/a?recursive=true").json().at("/cause").asText())
         .contains("levels (expected: at most 256");
+
+    long index = client.send("PUT /keys/a/b value=1").json().at("/node/modifiedIndex").asLong();
+    String replay = "GET /keys/a?wait=true&recursive=true&waitIndex=" + (index - 1);
+    assertThat(client.send(replay).json().at("/node/key").asText()).isEqualTo("/a/b");
+  }
+
+  @Test
+  void aDeepHiddenKeyFailsNoListing() throws Exception {
+    client.send("PUT /keys/_hidden" + "/a".repeat(300) + " value=1");
+
+    assertThat(client.send("GET /keys?recursive=true").status()).isEqualTo(200);
   }
 
   @Test
