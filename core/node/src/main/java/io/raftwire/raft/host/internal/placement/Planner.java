@@ -551,7 +551,8 @@ public final class Planner {
     return false;
   }
 
-  // One replica at a time, because only the next report shows whether that has been enough.
+  // One replica at a time, besides one of a degraded group, because only the next report shows
+  // whether that has been enough.
   private void relieve(Host from, List<Group> all) {
     if (!from.facts.needsSpace() || from.givesReplica) {
       return;
