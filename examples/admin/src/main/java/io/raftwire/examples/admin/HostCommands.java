@@ -150,25 +150,35 @@ final class HostCommands {
   /** Also finds a removed host, so that a removal whose response was lost can be repeated. */
   private static MemberId findFormer(RaftAdmin admin, String host) {
     Map<MemberId, PeerUrls> hosts = admin.hosts().blockOptional().orElseThrow();
-    return at(hosts, host)
-        .or(() -> at(admin.removedHosts().blockOptional().orElseThrow(), host))
+    return onlyAt(hosts, host)
+        .or(() -> at(admin.removedHosts().blockOptional().orElseThrow(), host).stream().findFirst())
         .orElseThrow(() -> unknown(host, hosts));
   }
 
   /** Returns the host with a URL, or parses an id, which the catalog checks. */
   static MemberId find(RaftAdmin admin, String host) {
     Map<MemberId, PeerUrls> hosts = admin.hosts().blockOptional().orElseThrow();
-    return at(hosts, host).orElseThrow(() -> unknown(host, hosts));
+    return onlyAt(hosts, host).orElseThrow(() -> unknown(host, hosts));
   }
 
-  private static Optional<MemberId> at(Map<MemberId, PeerUrls> hosts, String host) {
+  // A running host may have taken the address of a lost one, and must not be removed in its place.
+  static Optional<MemberId> onlyAt(Map<MemberId, PeerUrls> hosts, String host) {
+    List<MemberId> found = at(hosts, host);
+    if (found.size() > 1) {
+      throw new IllegalArgumentException(
+          "host: %s (expected: one of the ids %s, which all have that URL)".formatted(host, found));
+    }
+    return found.stream().findFirst();
+  }
+
+  private static List<MemberId> at(Map<MemberId, PeerUrls> hosts, String host) {
     if (!host.contains(":")) {
-      return Optional.of(MemberId.parse(host));
+      return List.of(MemberId.parse(host));
     }
     return hosts.entrySet().stream()
         .filter(one -> !Collections.disjoint(one.getValue().urls(), PeerUrls.parse(host).urls()))
         .map(Map.Entry::getKey)
-        .findFirst();
+        .toList();
   }
 
   private static IllegalArgumentException unknown(String host, Map<MemberId, PeerUrls> hosts) {
