@@ -26,8 +26,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -40,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** Hosts with generated ids, which all run the same code and configuration apart from their URL. */
 @Timeout(180)
@@ -122,6 +125,25 @@ class RaftHostIdentityTest {
       start(3);
       awaitSettled();
     }
+  }
+
+  @Test
+  void aRemovalFailsIfItsHostHasJoinedAgainWithAnotherId() throws IOException {
+    found();
+    MemberId third = hosts.get(3).id();
+    // The removal waits for a group that has no quorum.
+    get(hosts.get(2).stopGroup(0).then(hosts.get(3).stopGroup(0)));
+    CompletableFuture<Void> removal = hosts.get(1).admin().removeHost(third, true).toFuture();
+    await(
+        () ->
+            hosts.get(1).catalog().moves().stream()
+                .anyMatch(move -> move.group() == 0 && move.from().equals(Optional.of(third))));
+
+    wipe(3);
+    start(3);
+
+    assertFails(Mono.fromFuture(removal))
+        .hasMessageContaining("has joined again as host " + hosts.get(3).id());
   }
 
   private void assertStaysOut(int number, MemberId removed) {

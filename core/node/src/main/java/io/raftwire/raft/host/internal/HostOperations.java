@@ -11,6 +11,7 @@ import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.host.internal.placement.Catalog;
 import io.raftwire.raft.host.internal.placement.GroupRecords;
 import io.raftwire.raft.host.internal.placement.HostFacts;
+import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.internal.Host;
@@ -28,6 +29,7 @@ import io.raftwire.raft.node.internal.proto.Operation;
 import io.raftwire.raft.node.internal.startup.Restore;
 import io.raftwire.raft.node.spi.Environment;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -217,6 +219,7 @@ final class HostOperations {
         .filter(HostFacts::stays)
         .forEach(other -> drain.putLive(other.id().value(), other.zone()));
     Mono<Void> keepsQuorum = Mono.fromRunnable(() -> driver.requireQuorumWithout(id));
+    Members before = reconciler.node().status().members();
     return keepsQuorum
         .then(reconciler.propose(drain))
         // Without its vote, the catalog's other voters might not survive the loss of a zone.
@@ -227,7 +230,22 @@ final class HostOperations {
         .then(
             reconciler.propose(
                 command(CatalogCommand.Kind.END_DRAIN, 0).setFrom(id.value()).setMember(member)))
-        .then(reconciler.node().membership().remove(MemberId.of(member)));
+        .then(reconciler.node().membership().remove(MemberId.of(member)))
+        .then(Mono.fromRunnable(() -> requireGone(before.all().get(MemberId.of(member)), before)));
+  }
+
+  // A host that loses its directory replaces itself. After a success, the operator would delete it.
+  private void requireGone(@Nullable Member former, Members before) {
+    for (Member now : reconciler.node().status().members().all().values()) {
+      if (former != null
+          && !before.all().containsKey(now.id())
+          && !Collections.disjoint(now.urls().urls(), former.urls().urls())) {
+        String problem =
+            "the host at %s has joined again as host %s, with an empty directory; remove that host"
+                .formatted(former.urls(), RaftHost.hostOf(now.id()));
+        throw new RequestException(RequestException.Reason.REJECTED, true, problem, null);
+      }
+    }
   }
 
   // The catalog lists neither a host that has yet to catch up nor one that was removed.
