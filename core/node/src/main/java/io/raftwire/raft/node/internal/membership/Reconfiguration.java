@@ -377,10 +377,19 @@ public final class Reconfiguration {
                   .formatted(hostOf(other), other.urls()));
         }
       }
-      for (Member former : members.all().values()) {
-        if (!former.id().equals(joiner.id()) && sharesUrl(former, joiner)) {
-          return retire(former, joiner, member != null);
-        }
+      List<Member> formers =
+          members.all().values().stream()
+              .filter(former -> !former.id().equals(joiner.id()) && sharesUrl(former, joiner))
+              .toList();
+      List<MemberId> established =
+          formers.stream().filter(former -> !former.promoting()).map(Member::id).toList();
+      // One of them may only be down, with its data, while another has taken its address.
+      if (established.size() > 1) {
+        return waiting(
+            "the members %s are all recorded at %s (expected: one; start the others at their new URLs, or remove them)"
+                .formatted(established, joiner.urls()));
+      } else if (!formers.isEmpty()) {
+        return retire(formers.get(0), joiner, member != null);
       }
       if (member == null) {
         return addLearner(joiner, List.of());

@@ -130,6 +130,10 @@ class ReconfigurationTest {
           1 2 3! 4P@3!  | 4@3 | 7        | 0    | PROPOSED | AddLearnerNode 3 leaving
           1 2 3L! 4P@3! | 4@3 | 7        | 0    | PROPOSED | RemoveNode 3
           1 2 3 4P@3!   | 4@3 | 7        | 0    | WAIT     | is active
+          # It replaces one member, besides an earlier joiner. Another may only have lost the address.
+          1 2 3! 4P@3!    | 6@3 | 8      | 1000 | PROPOSED | AddLearnerNode 6 promoting
+          1 2 3! 4@3! 5   | 6@3 | 8      | 1000 | WAIT     | members [3, 4]
+          1 2 3! 4L@3!    | 6@3 | 8      | 1000 | WAIT     | members [3, 4]
           """)
   void join(
       String members,
