@@ -162,7 +162,7 @@ public final class LeaseService {
         .setID(lease.id())
         .setTTL(lease.left())
         .setGrantedTTL(lease.ttl())
-        .addAllKeys(request.getKeys() ? lease.keys() : List.of())
+        .addAllKeys(request.getKeys() ? store.leases().keys(lease.id()) : List.of())
         .build();
   }
 

@@ -3,7 +3,6 @@
 package io.raftwire.examples.etcd.store.lease;
 
 import com.google.protobuf.ByteString;
-import java.util.List;
 import java.util.TreeSet;
 
 /** A lease and, on the leader, its expiry time. Guarded by {@link Leases}. */
@@ -46,6 +45,6 @@ final class Lease {
 
   LeaseInfo info(long now) {
     long left = deadline == NEVER ? secondsLeft() : (deadline - now) / 1000;
-    return new LeaseInfo(id, ttl, left, checkpoint, List.copyOf(keys));
+    return new LeaseInfo(id, ttl, left, checkpoint);
   }
 }

@@ -2,9 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.store.lease;
 
-import com.google.protobuf.ByteString;
-import java.util.List;
-
 /**
  * A point-in-time view of a lease.
  *
@@ -13,6 +10,5 @@ import java.util.List;
  *     the value recorded in the log
  * @param checkpoint the remaining TTL at the last checkpoint, or 0 if there is none. A checkpoint
  *     of 0 must be committed before a renewal, or the next leader expires the lease too early
- * @param keys the attached keys, sorted
  */
-public record LeaseInfo(long id, long ttl, long left, long checkpoint, List<ByteString> keys) {}
+public record LeaseInfo(long id, long ttl, long left, long checkpoint) {}

@@ -11,7 +11,6 @@ import io.raftwire.examples.etcd.protocol.EtcdError;
 import io.raftwire.examples.etcd.store.backend.Bucket;
 import io.raftwire.examples.etcd.store.backend.MemoryBackend;
 import java.time.Duration;
-import java.util.List;
 import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -62,8 +61,7 @@ class LeasesTest {
         .isEqualTo(bytes(0x08, 0x82, 0x02, 0x10, 60, 0x18, 30));
 
     leases = open();
-    assertThat(leases.deadlines().get(0x0102))
-        .isEqualTo(new LeaseInfo(0x0102, 60, 30, 30, List.of()));
+    assertThat(leases.deadlines().get(0x0102)).isEqualTo(new LeaseInfo(0x0102, 60, 30, 30));
   }
 
   @Test
