@@ -77,7 +77,17 @@ final class V2Keys {
   private <T> Mono<T> read(Function<Tree, T> reader, LongConsumer taken) {
     LongConsumer json = bytes -> taken.accept(KEY_BYTES + COPIES * bytes);
     Function<EtcdStore, T> whole =
-        store -> store.keys().read(json, keys -> reader.apply(new Tree(keys, 0, store.leases())));
+        store ->
+            store
+                .keys()
+                .read(
+                    json,
+                    keys -> {
+                      // A member that lags may have applied the enabling of auth since the request
+                      // arrived.
+                      requireAuthDisabled();
+                      return reader.apply(new Tree(keys, 0, store.leases()));
+                    });
     return Mono.fromCallable(() -> member.read(whole)).subscribeOn(ApiSchedulers.CALLS);
   }
 

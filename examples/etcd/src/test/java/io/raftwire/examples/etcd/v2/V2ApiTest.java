@@ -162,6 +162,16 @@ class V2ApiTest {
     propose(InternalRaftRequest.newBuilder().setAuthEnable(AuthEnableRequest.getDefaultInstance()));
     assertThat(client.send("GET /keys").status()).isEqualTo(401);
     assertThat(client.send("PUT /keys/a value=1").json().path("errorCode").asInt()).isEqualTo(110);
+
+    // A member that lags passes the first check, and applies the change while the read waits.
+    V2Keys keys =
+        new V2Keys(
+            Internals.host(server.server()),
+            Internals.operations(server.server()),
+            new ReadMemory(1 << 20));
+    StepVerifier.create(keys.get(KeyRequest.of("GET", "/", "quorum=true", "")))
+        .expectErrorMessage(V2Keys.unauthorized().getMessage())
+        .verify(Duration.ofSeconds(60));
   }
 
   private void propose(InternalRaftRequest.Builder request) {
