@@ -41,7 +41,10 @@ public record NodeStatus(
     READY("ready"),
     /** It has no contact with a leader that has a quorum, or it is not running. */
     NO_LEADER("no leader"),
-    /** Heartbeats pass between it and its leader or quorum, but larger messages do not. */
+    /**
+     * Heartbeats pass between it and its leader or quorum, but larger messages do not. If those are
+     * lost only on their way to a leader, that one's own commands may still succeed.
+     */
     COMMANDS_LOST("the network loses commands"),
     /**
      * It refuses commands, because it, its leader or a quorum is short of disk space, or of heap

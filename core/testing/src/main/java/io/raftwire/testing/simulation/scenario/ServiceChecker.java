@@ -269,10 +269,17 @@ final class ServiceChecker {
   }
 
   private void checkReadiness(NodeInstance node, long settledAt) {
-    boolean ready = node.raft().status().ready();
+    NodeStatus status = node.raft().status();
+    boolean ready = status.ready();
+    // A probe does not show in which direction a link loses commands.
+    boolean mayBeOneWay =
+        status.isLeader()
+            && status.condition() == NodeStatus.Condition.COMMANDS_LOST
+            && reach(node) <= voterIds.size() / 2;
     if (ready && !serves(node, settledAt)) {
       fail(node + " is ready, although no write and read through it succeed");
     } else if (!ready
+        && !mayBeOneWay
         && writes.stream().allMatch(write -> !write.via.equals(node) || write.isServed())) {
       fail(node + " is not ready, although all writes and reads through it succeed");
     }
