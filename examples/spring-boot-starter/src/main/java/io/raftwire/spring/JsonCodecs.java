@@ -62,7 +62,8 @@ public final class JsonCodecs {
    *
    * <p>It also refuses what a snapshot might not restore: more than 64 levels of nesting, a number
    * that is not finite or has more than 1,000 digits before or after its decimal point, and a value
-   * that changes when it is written and read back.
+   * that changes when it is written and read back. An integer must have neither a decimal point nor
+   * an exponent.
    */
   public static <T> Codec<T> of(Class<T> type) {
     return ofType(type, Use.REQUEST);

@@ -188,7 +188,8 @@ public interface RaftAdmin {
    * @return completes when the host is removed, or at once if it was removed earlier. The moves
    *     have no timeout. Fails with an {@link IllegalArgumentException} if too few hosts would
    *     remain for the replicas of a group, or the removal is cancelled, and with a {@link
-   *     RequestException} if the catalog needs the host's vote because others are down.
+   *     RequestException} if the catalog needs the host's vote because others are down, or if it
+   *     has lost its directory and joined again with another id; remove that one then.
    */
   default Mono<Void> removeHost(MemberId former) {
     return removeHost(former, false);

@@ -133,7 +133,8 @@ class RaftHostIdentityTest {
     MemberId third = hosts.get(3).id();
     // The removal waits for a group that has no quorum.
     get(hosts.get(2).stopGroup(0).then(hosts.get(3).stopGroup(0)));
-    CompletableFuture<Void> removal = hosts.get(1).admin().removeHost(third, true).toFuture();
+    CompletableFuture<Void> removal =
+        change(hosts.get(1).admin().removeHost(third, true)).toFuture();
     await(
         () ->
             hosts.get(1).catalog().moves().stream()

@@ -219,7 +219,9 @@ final class HostOperations {
         .filter(HostFacts::stays)
         .forEach(other -> drain.putLive(other.id().value(), other.zone()));
     Mono<Void> keepsQuorum = Mono.fromRunnable(() -> driver.requireQuorumWithout(id));
-    Members before = reconciler.node().status().members();
+    Map<MemberId, PeerUrls> hosts = catalog.hosts();
+    Set<Long> listed =
+        hosts.keySet().stream().map(catalog::incarnation).collect(Collectors.toSet());
     return keepsQuorum
         .then(reconciler.propose(drain))
         // Without its vote, the catalog's other voters might not survive the loss of a zone.
@@ -231,18 +233,18 @@ final class HostOperations {
             reconciler.propose(
                 command(CatalogCommand.Kind.END_DRAIN, 0).setFrom(id.value()).setMember(member)))
         .then(reconciler.node().membership().remove(MemberId.of(member)))
-        .then(Mono.fromRunnable(() -> requireGone(before.all().get(MemberId.of(member)), before)));
+        .then(Mono.fromRunnable(() -> requireGone(hosts.get(id), listed)));
   }
 
   // A host that loses its directory replaces itself. After a success, the operator would delete it.
-  private void requireGone(@Nullable Member former, Members before) {
+  private void requireGone(@Nullable PeerUrls former, Set<Long> listedBefore) {
     for (Member now : reconciler.node().status().members().all().values()) {
       if (former != null
-          && !before.all().containsKey(now.id())
-          && !Collections.disjoint(now.urls().urls(), former.urls().urls())) {
+          && !listedBefore.contains(now.id().value())
+          && !Collections.disjoint(now.urls().urls(), former.urls())) {
         String problem =
             "the host at %s has joined again as host %s, with an empty directory; remove that host"
-                .formatted(former.urls(), RaftHost.hostOf(now.id()));
+                .formatted(former, RaftHost.hostOf(now.id()));
         throw new RequestException(RequestException.Reason.REJECTED, true, problem, null);
       }
     }

@@ -382,7 +382,7 @@ public final class Reconfiguration {
               .filter(former -> !former.id().equals(joiner.id()) && sharesUrl(former, joiner))
               .toList();
       List<MemberId> established =
-          formers.stream().filter(former -> !former.promoting()).map(Member::id).toList();
+          formers.stream().filter(former -> !former.promoting()).map(this::hostOf).toList();
       // One of them may only be down, with its data, while another has taken its address.
       if (established.size() > 1) {
         return waiting(
