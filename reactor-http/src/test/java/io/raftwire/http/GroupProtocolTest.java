@@ -567,7 +567,7 @@ class GroupProtocolTest {
         any -> {
           long start = System.nanoTime();
           while (System.nanoTime() - start < work) {
-            Thread.onSpinWait();
+            // BlockHound reports even onSpinWait on an event loop.
           }
           servedAt.add(start);
           return Flux.just(GroupResponse.failure(Status.FORBIDDEN, false, "denied"));
