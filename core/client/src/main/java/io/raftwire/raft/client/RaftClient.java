@@ -121,8 +121,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
       return responses.switchOnFirst(
           (first, all) -> isRefusal(first.get()) ? all.publishOn(timers) : all);
     }
-    return responses
-        .single()
+    return Mono.fromDirect(responses)
         .flatMap(one -> isRefusal(one) ? Mono.just(one).publishOn(timers) : Mono.just(one))
         .flux();
   }

@@ -10,14 +10,15 @@ import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.group.GroupService;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -66,9 +67,7 @@ public final class ClientSession implements GroupService {
     if (request.kind() == Kind.QUERY && request.consistency().equals("stale")) {
       return Flux.defer(() -> router.exchange(request.withMinIndex(written(request.group()))));
     }
-    return needsNumber(request)
-        ? Flux.deferContextual(new Command(request)::join)
-        : router.exchange(request);
+    return needsNumber(request) ? new Command(request).flux() : router.exchange(request);
   }
 
   private long written(long group) {
@@ -158,7 +157,8 @@ public final class ClientSession implements GroupService {
   /** The sequence numbers of one group. */
   private final class Sequences {
     // The commands whose outcome may still be needed, and whether an attempt is running.
-    private final NavigableMap<Long, Boolean> open = new TreeMap<>();
+    // They are added in the order of their numbers.
+    private final Map<Long, Boolean> open = new LinkedHashMap<>();
     // The highest index among the results that the handles have received.
     final AtomicLong written = new AtomicLong();
     private long last;
@@ -178,17 +178,20 @@ public final class ClientSession implements GroupService {
 
     /** Returns the number of a new command, or null if an earlier one is too far behind. */
     synchronized @Nullable Session next() {
-      // A caller that never retries must not make the group store all later outcomes.
-      while (!open.isEmpty()
-          && !open.firstEntry().getValue()
-          && last - open.firstKey() > Session.WINDOW / 2) {
-        open.pollFirstEntry();
+      long floor = last + 1;
+      for (var commands = open.entrySet().iterator(); commands.hasNext(); commands.remove()) {
+        Map.Entry<Long, Boolean> oldest = commands.next();
+        // A caller that never retries must not make the group store all later outcomes.
+        if (oldest.getValue() || last - oldest.getKey() <= Session.WINDOW / 2) {
+          floor = oldest.getKey();
+          break;
+        }
       }
-      if (!open.isEmpty() && last + 1 - open.firstKey() >= Session.WINDOW) {
+      if (last + 1 - floor >= Session.WINDOW) {
         return null;
       }
       open.put(++last, true);
-      return new Session(id, last, open.firstKey(), index);
+      return new Session(id, last, floor, index);
     }
 
     synchronized void setRunning(Session command, boolean running) {
@@ -201,11 +204,11 @@ public final class ClientSession implements GroupService {
   }
 
   /** One command. A subscription joins its running attempt, or else starts one. */
-  private final class Command {
+  private final class Command extends Mono<GroupResponse> {
     private final GroupRequest request;
 
     // Guarded by this. It stays once it has the final outcome.
-    private @Nullable Mono<GroupResponse> attempt;
+    private Sinks.@Nullable One<GroupResponse> attempt;
 
     // It is null unless an attempt is running, or an earlier one may have taken effect.
     private volatile @Nullable Session number;
@@ -216,13 +219,28 @@ public final class ClientSession implements GroupService {
       this.request = request;
     }
 
-    synchronized Mono<GroupResponse> join(ContextView context) {
-      if (attempt == null) {
-        // The attempt goes on after a cancellation, so that a later subscriber gets its outcome.
-        // The cache would then lose the context, and with it the caller's trace.
-        attempt = Mono.defer(this::start).doOnNext(this::finish).contextWrite(context).cache();
+    @Override
+    public void subscribe(CoreSubscriber<? super GroupResponse> actual) {
+      Sinks.One<GroupResponse> outcome;
+      boolean first;
+      synchronized (this) {
+        first = attempt == null;
+        outcome = attempt == null ? Sinks.unsafe().one() : attempt;
+        attempt = outcome;
       }
-      return attempt;
+      try {
+        outcome.asMono().subscribe(actual);
+      } finally {
+        // Later subscribers wait for this attempt, so neither an error nor a cancellation stops it.
+        if (first) {
+          Mono.defer(this::start)
+              .subscribe(
+                  response -> outcome.tryEmitValue(finish(response)),
+                  outcome::tryEmitError,
+                  null,
+                  actual.currentContext());
+        }
+      }
     }
 
     OrderedCommands.Attempts asAttempts(ContextView context) {
@@ -230,7 +248,7 @@ public final class ClientSession implements GroupService {
         @Override
         public Mono<GroupResponse> send(long predecessor) {
           after = predecessor;
-          return join(context);
+          return contextWrite(context);
         }
 
         @Override
@@ -240,12 +258,13 @@ public final class ClientSession implements GroupService {
       };
     }
 
-    private synchronized void finish(GroupResponse response) {
+    private synchronized GroupResponse finish(GroupResponse response) {
       Sequences known = groups.get(request.group());
       if (known != null && response.isOk()) {
         known.written.accumulateAndGet(response.index(), Math::max);
       }
       attempt = isFinal(response.status()) ? attempt : null;
+      return response;
     }
 
     private Mono<GroupResponse> start() {
@@ -268,11 +287,11 @@ public final class ClientSession implements GroupService {
         String problem = "too many commands have followed one that is still pending; retry later";
         return Mono.just(GroupResponse.failure(Status.OVERLOADED, false, problem));
       }
-      sequences.setRunning(session, true);
+      if (earlier != null) {
+        sequences.setRunning(session, true);
+      }
       sequence = session.sequence();
-      return router
-          .exchange(request.withSession(session.withAfter(after)))
-          .single()
+      return Mono.fromDirect(router.exchange(request.withSession(session.withAfter(after))))
           .doOnCancel(() -> sequences.close(session))
           .flatMap(
               response -> {

@@ -112,7 +112,7 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
   // For a constant, such as a refusal, publishOn relies on the scheduler to cancel its task. A
   // node's does not, so the error would reach a subscriber that has cancelled, and be logged.
   private Mono<GroupResponse> singleResponse(Flux<GroupResponse> responses) {
-    return responses.single().hide().publishOn(results);
+    return Mono.fromDirect(responses).hide().publishOn(results);
   }
 
   @Override

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
@@ -87,7 +88,11 @@ public final class Router implements GroupService {
 
   @Override
   public Flux<GroupResponse> exchange(GroupRequest request) {
-    return Flux.create(sink -> new Call(request, sink).start(), FluxSink.OverflowStrategy.LATEST);
+    Consumer<FluxSink<GroupResponse>> call = sink -> new Call(request, sink).start();
+    // Only the values of a watch can race with its end, and so need a sink that serializes them.
+    return request.kind() == Kind.WATCH
+        ? Flux.create(call, FluxSink.OverflowStrategy.LATEST)
+        : Flux.push(call, FluxSink.OverflowStrategy.LATEST);
   }
 
   /** Fails the pending and the later requests. Sessions may still close. */
@@ -473,9 +478,12 @@ public final class Router implements GroupService {
     }
 
     private void complete(GroupResponse outcome) {
-      sink.next(outcome);
-      sink.complete();
-      dispose();
+      try {
+        sink.next(outcome);
+        sink.complete();
+      } finally {
+        dispose();
+      }
     }
   }
 
