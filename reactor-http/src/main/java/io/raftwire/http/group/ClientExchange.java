@@ -190,7 +190,10 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
   }
 
   private void open(Channel channel) {
-    writer = new FrameWriter(channel, this);
+    // An upload counts as silent until a chunk is written, which takes long on a thin link.
+    int chunkBytes =
+        settings.duplex() ? FrameWriter.LARGE_CHUNK_BYTES : FrameWriter.SMALL_CHUNK_BYTES;
+    writer = new FrameWriter(channel, this, chunkBytes);
     wake();
   }
 
@@ -346,10 +349,11 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
     try {
       present = settings.authorization().get();
     } catch (RuntimeException e) {
-      remove(call.id);
-      call.complete(
-          GroupResponse.failure(
-              Status.NOT_RUNNING, false, "no authorization: " + Failures.text(e)));
+      if (remove(call.id)) {
+        call.complete(
+            GroupResponse.failure(
+                Status.NOT_RUNNING, false, "no authorization: " + Failures.text(e)));
+      }
       return ByteString.EMPTY;
     }
     if (!Objects.equals(present, authorization)) {
@@ -377,8 +381,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
       return type == Frames.RESPONSE;
     }
     Call call = find(id);
-    if (call != null) {
-      call.cancel();
+    if (call != null && call.cancel()) {
       boolean command = call.kind == Kind.COMMAND;
       // After an error, the sender would request the same response again.
       call.complete(
@@ -407,7 +410,9 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
         call.kind == Kind.PING ? !response.isOk() : response.status() == Status.HOST_OVERLOADED;
     synchronized (this) {
       retired |= unfit && age >= RETIREMENT_TICKS;
-      remove(id);
+      if (!remove(id)) {
+        return;
+      }
     }
     call.complete(response);
     // The server works on the subscribers' next requests while the other responses are signalled.
@@ -425,8 +430,11 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
     return calls.get(id);
   }
 
-  private synchronized void remove(long id) {
-    ready.remove(calls.remove(id));
+  /** Returns whether the call was pending. Only the thread that removes a call signals its end. */
+  private synchronized boolean remove(long id) {
+    Call call = calls.remove(id);
+    ready.remove(call);
+    return call != null;
   }
 
   /** One request. Its mutable fields are guarded by the exchange. */
@@ -483,10 +491,11 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
       wake();
     }
 
-    void cancel() {
+    /** Returns whether the call was pending. */
+    boolean cancel() {
       synchronized (ClientExchange.this) {
         if (calls.remove(id) == null) {
-          return;
+          return false;
         } else if (unsent == null) {
           ready.add(this);
         } else {
@@ -498,6 +507,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
       } else {
         close(new RaftwireException("the request was cancelled"));
       }
+      return true;
     }
   }
 }

@@ -19,8 +19,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class FrameWriter {
 
-  // The size of a TLS record.
-  private static final int CHUNK_BYTES = 16 * 1024;
+  /** The size of a TLS record. */
+  static final int SMALL_CHUNK_BYTES = 16 * 1024;
+
+  /** With small chunks, a burst of commands reaches the server in parts, and takes more rounds. */
+  static final int LARGE_CHUNK_BYTES = 64 * 1024;
+
   private static final int MAX_CHUNKS_PER_TURN = 64;
 
   /** Provides the frames. */
@@ -38,6 +42,7 @@ final class FrameWriter {
 
   private final Channel channel;
   private final Source source;
+  private final int chunkBytes;
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final Runnable turn = this::turn;
   private final Runnable schedule = this::schedule;
@@ -48,9 +53,10 @@ final class FrameWriter {
   // The ticks since a write has last completed.
   private int quietTicks;
 
-  FrameWriter(Channel channel, Source source) {
+  FrameWriter(Channel channel, Source source, int chunkBytes) {
     this.channel = channel;
     this.source = source;
+    this.chunkBytes = chunkBytes;
   }
 
   /** Writes in the event loop's next turn, so that frames share a chunk. From any thread. */
@@ -79,7 +85,7 @@ final class FrameWriter {
   void drain() {
     boolean idle = false;
     for (int i = 0; i < MAX_CHUNKS_PER_TURN && !idle && !blocked && !stopped; i++) {
-      ByteBuf chunk = channel.alloc().ioBuffer(CHUNK_BYTES);
+      ByteBuf chunk = channel.alloc().ioBuffer(SMALL_CHUNK_BYTES);
       try {
         idle = fill(chunk);
         if (chunk.isReadable()) {
@@ -104,8 +110,8 @@ final class FrameWriter {
 
   /** Adds frames to a chunk, and returns whether the source has no further one. */
   private boolean fill(ByteBuf chunk) {
-    // The head of another frame usually fits without an expansion of the buffer.
-    while (chunk.readableBytes() < CHUNK_BYTES - 256) {
+    // The head of another frame usually fits into the rest of the chunk.
+    while (chunk.readableBytes() < chunkBytes - 256) {
       if (rest.isEmpty()) {
         ByteString body = source.next(chunk);
         if (body == null) {
@@ -117,7 +123,7 @@ final class FrameWriter {
         }
         rest = body;
       }
-      int bytes = Math.min(rest.size(), chunk.writableBytes());
+      int bytes = Math.min(rest.size(), Math.max(0, chunkBytes - chunk.readableBytes()));
       chunk.writeBytes(rest.substring(0, bytes).asReadOnlyByteBuffer());
       rest = rest.substring(bytes);
     }

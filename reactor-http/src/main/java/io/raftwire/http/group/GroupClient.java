@@ -73,7 +73,10 @@ public final class GroupClient implements GroupConnector {
 
   @Override
   public Flux<GroupResponse> exchange(PeerUrl url, GroupRequest request) {
-    return Flux.create(sink -> admit(url, request, sink), FluxSink.OverflowStrategy.LATEST);
+    // Only the values of a watch can race with its end, and so need a sink that serializes them.
+    return request.kind() == Kind.WATCH
+        ? Flux.create(sink -> admit(url, request, sink), FluxSink.OverflowStrategy.LATEST)
+        : Flux.push(sink -> admit(url, request, sink), FluxSink.OverflowStrategy.LATEST);
   }
 
   private void admit(PeerUrl url, GroupRequest request, FluxSink<GroupResponse> sink) {

@@ -100,7 +100,7 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
     this.caller = caller;
     this.authorization = authorization;
     this.channel = caller.connection.channel();
-    this.writer = new FrameWriter(channel, this);
+    this.writer = new FrameWriter(channel, this, FrameWriter.SMALL_CHUNK_BYTES);
   }
 
   /** Completes once the request's body has ended, and all its requests have their responses. */
