@@ -78,6 +78,7 @@
                 <param>io.raftwire.raft.node.internal.proposal.Proposals*</param>
                 <param>io.raftwire.raft.node.internal.proposal.Throttle*</param>
                 <param>io.raftwire.raft.node.internal.read.Lease</param>
+                <param>io.raftwire.raft.node.internal.read.ReadBatcher</param>
                 <param>io.raftwire.raft.node.internal.read.Reads*</param>
               </targetClasses>
               <targetTests>

@@ -18,9 +18,9 @@ public final class Wakeups {
   // Null outside of a batch, so that a thread does not keep this class's loader.
   private static final ThreadLocal<Wakeups> CURRENT = new ThreadLocal<>();
 
-  // Guarded by this.
+  // They are changed under the lock. Only the batch's own thread adds wake-ups.
   private final List<Runnable> postponed = new ArrayList<>();
-  private boolean released;
+  private volatile boolean released;
 
   /** Creates a batch for one call of {@link #run}. */
   public Wakeups() {}
@@ -68,9 +68,11 @@ public final class Wakeups {
     }
   }
 
-  private synchronized boolean postpone(Runnable wakeup) {
-    return !released
-        && (postponed.contains(wakeup)
-            || (postponed.size() < MAX_POSTPONED && postponed.add(wakeup)));
+  private boolean postpone(Runnable wakeup) {
+    return postponed.contains(wakeup) ? !released : add(wakeup);
+  }
+
+  private synchronized boolean add(Runnable wakeup) {
+    return !released && postponed.size() < MAX_POSTPONED && postponed.add(wakeup);
   }
 }

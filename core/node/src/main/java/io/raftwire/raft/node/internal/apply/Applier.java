@@ -405,14 +405,14 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
     done.tryEmitEmpty();
   }
 
-  /** Runs a request's query between two commands. */
-  public void read(Request<?> request) {
-    reads.add(request);
+  /** Runs the queries of some requests between two commands. */
+  public void read(List<Request<?>> requests) {
+    reads.addAll(requests);
     executor.wake();
   }
 
   public void findResult(Request<OutcomeRecord> request, ByteString requestId, ByteString digest) {
-    read(request.withQuery(() -> sessions.find(requestId, digest).toRecord().build()));
+    read(List.of(request.withQuery(() -> sessions.find(requestId, digest).toRecord().build())));
   }
 
   /** Resolves the commands that the sessions know; the others have not been applied so far. */

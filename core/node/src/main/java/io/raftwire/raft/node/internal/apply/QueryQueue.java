@@ -6,9 +6,11 @@ import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raft.node.internal.config.NodeContext;
+import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The queries that wait for the apply thread. They run in slices of limited time, so that they
@@ -21,7 +23,9 @@ final class QueryQueue {
   private static final int MEASURED_SLICES = 4;
 
   private final NodeContext node;
-  private final Deque<Request<?>> queue = new ConcurrentLinkedDeque<>();
+
+  // Guarded by this.
+  private final Deque<Request<?>> queue = new ArrayDeque<>(0);
 
   // Accessed on the apply thread. They cover the latest slices that have left queries waiting.
   private int slices;
@@ -31,22 +35,34 @@ final class QueryQueue {
     this.node = node;
   }
 
-  /** Queues a query. From any thread. */
-  void add(Request<?> query) {
-    queue.add(query);
+  /** Queues queries. From any thread. */
+  synchronized void addAll(List<Request<?>> queries) {
+    queue.addAll(queries);
   }
 
   /** Discards the queries that have timed out or were cancelled. From any thread. */
-  void purge() {
+  synchronized void purge() {
     queue.removeIf(Request::isDone);
   }
 
-  void clear() {
+  synchronized void clear() {
     queue.clear();
   }
 
   boolean isEmpty() {
-    return queue.isEmpty();
+    return size() == 0;
+  }
+
+  private synchronized int size() {
+    return queue.size();
+  }
+
+  private synchronized @Nullable Request<?> poll() {
+    return queue.poll();
+  }
+
+  private synchronized @Nullable Request<?> pollLast() {
+    return queue.pollLast();
   }
 
   /**
@@ -59,8 +75,8 @@ final class QueryQueue {
     long elapsed = 0;
     int count = 0;
     Request<?> next;
-    for (int left = queue.size(); left > 0 && elapsed < nanos; left--) {
-      if (proceeds.getAsBoolean() && (next = queue.poll()) != null && !next.isDone()) {
+    for (int left = size(); left > 0 && elapsed < nanos; left--) {
+      if (proceeds.getAsBoolean() && (next = poll()) != null && !next.isDone()) {
         next.runQuery();
         // The flag would close the next file that the state machine writes.
         Isolation.clearInterrupt();
@@ -68,7 +84,7 @@ final class QueryQueue {
         elapsed = node.now() - start;
       }
     }
-    if (elapsed < nanos || queue.isEmpty()) {
+    if (elapsed < nanos || isEmpty()) {
       slices = 0;
       return;
     }
@@ -81,9 +97,7 @@ final class QueryQueue {
 
   private void refuseBeyond(long capacity) {
     Request<?> last;
-    for (long excess = queue.size() - capacity;
-        excess > 0 && (last = queue.pollLast()) != null;
-        excess--) {
+    for (long excess = size() - capacity; excess > 0 && (last = pollLast()) != null; excess--) {
       last.fail(
           new RequestException(
               RequestException.Reason.OVERLOADED,

@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.concurrent;
 
 import io.raftwire.raft.client.RequestException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.MonoSink;
@@ -55,12 +56,13 @@ public final class Request<T> implements Runnable {
   }
 
   // An abandoned request stays in queues until a tick. It must not retain a client's bytes there.
-  private volatile Receiver<T> receiver;
-  private volatile Supplier<? extends @Nullable T> query = () -> null;
+  // A thread that misses their replacement only does some work in vain.
+  private Receiver<T> receiver;
+  private Supplier<? extends @Nullable T> query = () -> null;
   private final Executor results;
   private final MemoryBudget.@Nullable Share budget;
   private final long bytes;
-  private volatile boolean done;
+  private final AtomicBoolean done = new AtomicBoolean();
 
   // Written by the thread that completes the request, before it queues the task.
   private @Nullable T result;
@@ -116,7 +118,7 @@ public final class Request<T> implements Runnable {
   }
 
   public boolean isDone() {
-    return done;
+    return done.get();
   }
 
   public void complete(@Nullable T value) {
@@ -129,7 +131,7 @@ public final class Request<T> implements Runnable {
 
   /** Fails with what the Raft thread knows about the request's effect. */
   public void fail(RequestException.Reason reason, String message, @Nullable Throwable cause) {
-    if (!done) {
+    if (!isDone()) {
       fail(new RequestException(reason, indeterminate, message, cause));
     }
   }
@@ -156,10 +158,8 @@ public final class Request<T> implements Runnable {
     }
   }
 
-  private synchronized boolean markDone() {
-    boolean first = !done;
-    done = true;
-    return first;
+  private boolean markDone() {
+    return done.compareAndSet(false, true);
   }
 
   @Override

@@ -53,7 +53,8 @@ public final class SerialExecutor implements Executor {
     schedule();
   }
 
-  private void schedule() {
+  /** Makes sure that the queued tasks run, even if their threads have postponed the wake-up. */
+  public void schedule() {
     if (!scheduled.get()) {
       Wakeups.wake(start);
     }

@@ -27,6 +27,7 @@ import io.raftwire.raft.node.internal.proto.ControlResponse;
 import io.raftwire.raft.node.internal.proto.Operation;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.raft.Peers;
+import io.raftwire.raft.node.internal.read.ReadBatcher;
 import io.raftwire.raft.node.internal.runtime.HostedGroup;
 import io.raftwire.raft.node.internal.runtime.RaftWorker;
 import io.raftwire.raft.node.internal.runtime.RunningGroups;
@@ -37,7 +38,7 @@ import io.raftwire.raft.node.spi.LogAccess;
 import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -64,6 +65,13 @@ public final class Mailbox
     void run(ReadyLoop loop, Request<T> request);
   }
 
+  /** What runs for some requests once the loop has started. */
+  private record Held(List<Request<?>> requests, Consumer<ReadyLoop> action) {
+    boolean isDone() {
+      return requests.stream().allMatch(Request::isDone);
+    }
+  }
+
   // A subscriber misses a status only if more than these are waiting for the results thread.
   private static final int QUEUED_STATUSES = 32;
 
@@ -74,13 +82,14 @@ public final class Mailbox
   private final LongSupplier appliedPosition;
   private final RaftWorker.GroupExecutor executor;
   private final Requests requests;
+  private final ReadBatcher reads;
 
   private final Sinks.Many<NodeStatus> statuses = Sinks.many().replay().latest();
   private volatile NodeStatus status;
   private volatile @Nullable ReadyLoop loop;
   private volatile @Nullable Termination termination;
   // The requests that wait for the loop; null unless the replica is waiting for its admission.
-  private volatile @Nullable Map<Request<?>, Consumer<ReadyLoop>> held;
+  private volatile @Nullable List<Held> held;
   // Releases the loop's part of the host. It is a separate field because a failure clears the loop.
   private Runnable leaveHost = () -> {};
 
@@ -100,6 +109,7 @@ public final class Mailbox
     this.executor = worker.new GroupExecutor(this::afterBurst, this::failed);
 
     this.requests = new Requests(node, requestBytes, results);
+    this.reads = new ReadBatcher(executor, worker::schedule, this::startReads);
     this.status =
         new NodeStatus(
             RaftRole.FOLLOWER,
@@ -115,7 +125,7 @@ public final class Mailbox
 
   /** Lets requests wait for the loop, as they would for a leader. Called before {@link #start}. */
   public void holdRequests() {
-    held = new LinkedHashMap<>();
+    held = new ArrayList<>();
     // The memory budget is divided by the number of groups.
     groups.add(node.group(), this);
   }
@@ -144,15 +154,10 @@ public final class Mailbox
   }
 
   private void releaseRequests(ReadyLoop running) {
-    Map<Request<?>, Consumer<ReadyLoop>> waiting = held;
+    List<Held> waiting = held;
     held = null;
     if (waiting != null) {
-      waiting.forEach(
-          (request, action) -> {
-            if (!request.isDone()) {
-              action.accept(running);
-            }
-          });
+      waiting.stream().filter(one -> !one.isDone()).forEach(one -> one.action().accept(running));
     }
   }
 
@@ -165,7 +170,7 @@ public final class Mailbox
             running.tick();
           } else if (held != null) {
             requests.expire(false, 0);
-            held.keySet().removeIf(Request::isDone);
+            held.removeIf(Held::isDone);
             if (held.isEmpty()) {
 
               worker.ticker.remove(this);
@@ -208,17 +213,17 @@ public final class Mailbox
 
   /** Like {@link #request}, for one without effects, which is forgotten when it is cancelled. */
   private <T> Mono<T> query(Action<T> action) {
-    return query(false, () -> null, action);
+    return query(false, () -> null, request -> submit(request, true, action));
   }
 
   private <T> Mono<T> query(
-      boolean direct, Supplier<? extends @Nullable T> query, Action<T> action) {
+      boolean direct, Supplier<? extends @Nullable T> query, Consumer<Request<T>> submit) {
     return Mono.create(
         sink -> {
           Request<T> request = requests.admit(new Request.SinkReceiver<>(sink, direct), 0);
           if (request != null) {
             sink.onCancel(request.withQuery(query)::abandon);
-            submit(request, true, action);
+            submit.accept(request);
           }
         });
   }
@@ -244,24 +249,26 @@ public final class Mailbox
   }
 
   private <T> void submit(@Nullable Request<T> request, boolean withTimeout, Action<T> action) {
-    if (request == null) {
-      return;
+    if (request != null) {
+      executor.execute(
+          () -> start(List.of(request), withTimeout, running -> action.run(running, request)));
     }
-    executor.execute(
-        () -> {
-          ReadyLoop running = loop;
-          if (held != null) {
-            requests.track(request, withTimeout);
-            held.put(request, started -> action.run(started, request));
-            worker.ticker.add(this);
-          } else if (running == null) {
-            request.fail(notRunning());
-          } else {
-            running.wake();
-            requests.track(request, withTimeout);
-            action.run(running, request);
-          }
-        });
+  }
+
+  private void start(List<Request<?>> batch, boolean withTimeout, Consumer<ReadyLoop> action) {
+    ReadyLoop running = loop;
+    List<Held> waiting = held;
+    if (waiting != null) {
+      requests.track(batch, withTimeout);
+      waiting.add(new Held(batch, action));
+      worker.ticker.add(this);
+    } else if (running == null) {
+      batch.forEach(request -> request.fail(notRunning()));
+    } else {
+      requests.track(batch, withTimeout);
+      running.wake();
+      action.accept(running);
+    }
   }
 
   /** Returns the error of a request to a replica that is not running. */
@@ -312,7 +319,11 @@ public final class Mailbox
   /** Runs a query, given whether its result is {@linkplain Request.Receiver#isDirect direct}. */
   public <T> Mono<T> read(
       ReadConsistency consistency, boolean direct, Supplier<? extends @Nullable T> query) {
-    return query(direct, query, (running, request) -> running.read(request, consistency));
+    return query(direct, query, request -> reads.add(request, consistency));
+  }
+
+  private void startReads(List<Request<?>> batch, ReadConsistency consistency) {
+    start(batch, true, running -> running.read(batch, consistency));
   }
 
   public Mono<Long> readIndex() {

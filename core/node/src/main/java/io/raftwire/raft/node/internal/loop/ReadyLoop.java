@@ -614,13 +614,14 @@ final class ReadyLoop {
     if (!ready.readStates().isEmpty()) {
       Wakeups.batch(() -> ready.readStates().forEach(reads::confirmed));
     }
+    // The write takes longest, so it starts while the messages are encoded.
+    if (ready.append() != null) {
+      append(ready.append());
+    }
     for (Message message : ready.messages()) {
       if (message.getType() != MessageType.MsgVote) {
         send(message);
       }
-    }
-    if (ready.append() != null) {
-      append(ready.append());
     }
     if (!ready.committedEntries().isEmpty()) {
       dispatch(ready.committedEntries());
@@ -856,8 +857,8 @@ final class ReadyLoop {
     proposals.add(request, change);
   }
 
-  void read(Request<?> request, ReadConsistency consistency) {
-    reads.add(request, consistency, index -> applier.read(request));
+  void read(List<Request<?>> batch, ReadConsistency consistency) {
+    reads.addAll(batch, consistency, index -> applier.read(batch));
   }
 
   void awaitApplied(Request<Void> request, long index) {

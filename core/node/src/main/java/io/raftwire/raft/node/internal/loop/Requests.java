@@ -9,6 +9,7 @@ import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raft.node.internal.concurrent.Termination;
 import io.raftwire.raft.node.internal.config.NodeContext;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.MonoSink;
@@ -77,14 +78,19 @@ final class Requests {
     return new Request<>(receiver, results, null, 0);
   }
 
-  void track(Request<?> request, boolean withTimeout) {
-    if (withTimeout) {
-      request.setDeadline(node.now() + node.settings().requestTimeout().toNanos());
-      while (!timed.isEmpty() && timed.element().isDone()) {
-        timed.remove();
-      }
+  void track(List<Request<?>> batch, boolean withTimeout) {
+    if (!withTimeout) {
+      untimed.addAll(batch);
+      return;
     }
-    (withTimeout ? timed : untimed).add(request);
+    while (!timed.isEmpty() && timed.element().isDone()) {
+      timed.remove();
+    }
+    long deadline = node.now() + node.settings().requestTimeout().toNanos();
+    for (int i = 0; i < batch.size(); i++) {
+      batch.get(i).setDeadline(deadline);
+      timed.add(batch.get(i));
+    }
   }
 
   /** Fails overdue requests; {@code unapplied} is the number of committed entries that wait. */

@@ -28,8 +28,14 @@ public final class Reads {
 
   private static final int MAX_ATTEMPTS = 256;
 
-  /** A waiting request; {@code attempt} is the first one that started after its arrival. */
-  private record Waiter(Request<?> request, LongConsumer action, long attempt) {}
+  /** Waiting requests; {@code attempt} is the first one that started after their arrival. */
+  private record Waiter(List<Request<?>> requests, LongConsumer action, long attempt) {
+    /** Discards the requests that are done, and returns whether none is left. */
+    boolean purge() {
+      requests.removeIf(Request::isDone);
+      return requests.isEmpty();
+    }
+  }
 
   /** A {@code MsgReadIndex}; the term is 0 unless this member was the leader. */
   private record Attempt(long number, long sentAt, long leaderTerm, long commitIndex) {}
@@ -65,15 +71,20 @@ public final class Reads {
 
   /** Calls an action with the read index, once that is applied. */
   public void add(Request<?> request, ReadConsistency consistency, LongConsumer action) {
+    addAll(new ArrayList<>(List.of(request)), consistency, action);
+  }
+
+  /** Like {@link #add}, with one action for a batch. Requests that are done may leave that. */
+  public void addAll(List<Request<?>> batch, ReadConsistency consistency, LongConsumer action) {
     if (consistency == ReadConsistency.STALE) {
       action.accept(appliedIndex.getAsLong());
     } else if (consistency == ReadConsistency.LEASE && lease.isHeld()) {
-      node.recorder().event(NodeRecorder.Event.LEASE_READ);
+      batch.forEach(read -> node.recorder().event(NodeRecorder.Event.LEASE_READ));
       wanted |= lease.expiresSoon();
       // Raft may have committed more in this burst, but nothing of that is applied anywhere yet.
-      awaitApplied(request, state.commitIndex, action);
+      awaitApplied(batch, state.commitIndex, action);
     } else {
-      unconfirmed.add(new Waiter(request, action, lastAttempt + 1));
+      unconfirmed.add(new Waiter(batch, action, lastAttempt + 1));
     }
   }
 
@@ -83,12 +94,14 @@ public final class Reads {
   }
 
   public void awaitApplied(Request<?> request, long index, LongConsumer action) {
+    awaitApplied(new ArrayList<>(List.of(request)), index, action);
+  }
+
+  private void awaitApplied(List<Request<?>> batch, long index, LongConsumer action) {
     if (index <= appliedIndex.getAsLong()) {
       action.accept(index);
     } else {
-      unapplied
-          .computeIfAbsent(index, key -> new ArrayList<>())
-          .add(new Waiter(request, action, 0));
+      unapplied.computeIfAbsent(index, key -> new ArrayList<>()).add(new Waiter(batch, action, 0));
     }
   }
 
@@ -131,7 +144,7 @@ public final class Reads {
     }
     while (!unconfirmed.isEmpty() && unconfirmed.element().attempt() <= number) {
       Waiter waiter = unconfirmed.remove();
-      awaitApplied(waiter.request(), response.index(), waiter.action());
+      awaitApplied(waiter.requests(), response.index(), waiter.action());
     }
   }
 
@@ -151,8 +164,8 @@ public final class Reads {
 
   public void tick() {
     retry();
-    unconfirmed.removeIf(waiter -> waiter.request().isDone());
-    unapplied.values().forEach(waiters -> waiters.removeIf(waiter -> waiter.request().isDone()));
+    unconfirmed.removeIf(Waiter::purge);
+    unapplied.values().forEach(waiters -> waiters.removeIf(Waiter::purge));
     unapplied.values().removeIf(List::isEmpty);
   }
 }

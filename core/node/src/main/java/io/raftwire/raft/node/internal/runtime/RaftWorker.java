@@ -59,6 +59,11 @@ public final class RaftWorker implements Executor {
     executor.execute(task);
   }
 
+  /** Makes sure that the queued tasks run. From any thread. */
+  public void schedule() {
+    executor.schedule();
+  }
+
   /** Returns whether the tasks of the current burst had to wait. Only after a burst. */
   public boolean isOverloaded() {
     return overloaded;

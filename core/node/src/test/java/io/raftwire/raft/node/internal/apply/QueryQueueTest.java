@@ -46,12 +46,13 @@ class QueryQueueTest {
               Runnable::run,
               null,
               0);
-      queries.add(
-          request.withQuery(
-              () -> {
-                replica.advance(number == 0 ? firstMillis : millis);
-                return number;
-              }));
+      queries.addAll(
+          List.of(
+              request.withQuery(
+                  () -> {
+                    replica.advance(number == 0 ? firstMillis : millis);
+                    return number;
+                  })));
     }
 
     for (int i = 0; i < slices; i++) {
