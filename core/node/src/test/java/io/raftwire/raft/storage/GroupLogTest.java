@@ -12,6 +12,7 @@ import static io.raftwire.raft.storage.Fixtures.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.wal.GroupLog;
@@ -19,13 +20,17 @@ import io.raftwire.raftpb.Entry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
@@ -136,6 +141,40 @@ class GroupLogTest {
     data.log().sync();
     assertThat(segments(directory)).hasSize(1);
     assertThat(data.log().bytes()).isEqualTo(Files.size(segments(directory).get(0)));
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX) // It shows the files that a process has open.
+  void aSyncDoesNotWaitUntilTheSpaceOfDeletedSegmentsIsFree() throws IOException {
+    open(1024, 0);
+    List<Runnable> freeing = new ArrayList<>();
+    data.log().freeSegmentsOn(freeing::add);
+    for (int i = 1; i <= 3; i++) {
+      log.append(entries(i, 1, 1, 1000), null);
+    }
+    int before = segments(directory).size();
+    log.compact(snapshot(3, 1), 4);
+    data.log().sync();
+
+    assertThat(segments(directory)).hasSize(1);
+    assertThat(deletedButOpen()).isGreaterThanOrEqualTo(before - 1).isPositive();
+    freeing.forEach(Runnable::run);
+    assertThat(deletedButOpen()).isZero();
+  }
+
+  private long deletedButOpen() throws IOException {
+    long count = 0;
+    for (Path descriptor : DurableFiles.list(Path.of("/proc/self/fd"))) {
+      try {
+        Path file = Files.readSymbolicLink(descriptor);
+        if (file.startsWith(directory.toRealPath()) && file.toString().endsWith(" (deleted)")) {
+          count++;
+        }
+      } catch (NoSuchFileException closed) {
+        // The listing includes its own descriptor.
+      }
+    }
+    return count;
   }
 
   @Test

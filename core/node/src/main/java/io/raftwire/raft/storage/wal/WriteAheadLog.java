@@ -14,6 +14,7 @@ import io.raftwire.raft.storage.identity.Owner;
 import io.raftwire.raftpb.Entry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
@@ -23,6 +24,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +62,7 @@ public final class WriteAheadLog {
   private @Nullable Throwable failure;
   private boolean closed;
   private boolean hadTornTail;
+  private Executor freeing = Runnable::run;
 
   private volatile long bytes;
   private volatile long indexBytes;
@@ -113,6 +116,11 @@ public final class WriteAheadLog {
   public synchronized void resizeSegments(int bytes) throws IOException {
     segmentBytes = Math.min(bytes, MAX_SEGMENT_BYTES);
     rollIfFull();
+  }
+
+  /** Has an executor free the space of the segments that are deleted, instead of the caller. */
+  public synchronized void freeSegmentsOn(Executor executor) {
+    freeing = executor;
   }
 
   /** Passes the buffered records to the operating system, without an fsync. */
@@ -396,8 +404,33 @@ public final class WriteAheadLog {
     identityFile.write(extent(out, first));
     while (!sealedSizes.isEmpty() && sealedSizes.firstKey() < first) {
       Map.Entry<Integer, Long> oldest = sealedSizes.pollFirstEntry();
-      Files.deleteIfExists(segment(oldest.getKey()).file());
+      delete(segment(oldest.getKey()).file());
       sealedBytes -= oldest.getValue();
+    }
+  }
+
+  // A file system frees a file's pages and blocks when it is last closed. For the segments before
+  // a snapshot, that would hold up the writes of all groups for hundreds of milliseconds.
+  private void delete(Path file) throws IOException {
+    FileChannel open;
+    try {
+      open = FileChannel.open(file);
+    } catch (IOException e) {
+      Files.deleteIfExists(file);
+      return;
+    }
+    try {
+      Files.deleteIfExists(file);
+    } finally {
+      freeing.execute(() -> closeDeleted(open));
+    }
+  }
+
+  private static void closeDeleted(FileChannel file) {
+    try {
+      file.close();
+    } catch (IOException e) {
+      // Nothing was written through this channel, and the descriptor is released all the same.
     }
   }
 

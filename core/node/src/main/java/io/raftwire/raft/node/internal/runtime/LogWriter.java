@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -31,6 +32,7 @@ public final class LogWriter {
   private static final Logger logger = LoggerFactory.getLogger(LogWriter.class);
 
   private static final int MAX_SEGMENT_BYTES = 32 << 20;
+  private static final int SEGMENTS_PER_LOG = 16;
 
   // As in etcd. An fsync is also slow if it exceeds a shorter election timeout.
   private static final long SLOW_SYNC_NANOS = 1_000_000_000;
@@ -74,6 +76,7 @@ public final class LogWriter {
   private volatile @Nullable DataDirectory directory;
 
   private final AtomicInteger pending = new AtomicInteger();
+  private final Semaphore unfreedSegments = new Semaphore(SEGMENTS_PER_LOG);
   private final LogLimiter slowSyncs;
   private volatile long lastProgress;
   private volatile long lastSyncedBatchNanos;
@@ -123,11 +126,30 @@ public final class LogWriter {
             ? DataDirectory.open(config.directory(), segmentBytes, cacheBytes)
             : DataDirectory.open(lock.directory(), lock.borrow(), segmentBytes, cacheBytes);
     volume.opened(directory().log());
+    directory().log().freeSegmentsOn(this::free);
     config.environment().probe("TORN_TAIL_ERASED", directory().log().hadTornTail());
   }
 
+  private void free(Runnable segment) {
+    // The volume counts the space as free already, so the next write to a full one could fail.
+    // Without a limit, a thread that lags would retain ever more space and file descriptors.
+    if (volume.isShort() || stopped || !unfreedSegments.tryAcquire()) {
+      segment.run();
+      return;
+    }
+    // The workers with lower numbers serve the groups and the backups, which must not wait.
+    config
+        .environment()
+        .scheduler(Environment.Pool.IO, config.threads() + 1)
+        .schedule(
+            () -> {
+              segment.run();
+              unfreedSegments.release();
+            });
+  }
+
   private int segmentBytes() {
-    return (int) Math.max(1024, Math.min(MAX_SEGMENT_BYTES, volume.logLimit() / 16));
+    return (int) Math.max(1024, Math.min(MAX_SEGMENT_BYTES, volume.logLimit() / SEGMENTS_PER_LOG));
   }
 
   public Volume volume() {
