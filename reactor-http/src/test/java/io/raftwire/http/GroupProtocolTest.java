@@ -50,6 +50,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -621,6 +622,20 @@ class GroupProtocolTest {
     assertThat(call(request(Kind.QUERY, "q")))
         .extracting(GroupResponse::status, GroupResponse::indeterminate)
         .containsExactly(Status.OVERLOADED, false);
+  }
+
+  // The authorizer does not see a ping, so any client could otherwise fill the heap with them.
+  @Test
+  void theHostsInAResponseCountTowardsTheBudget() {
+    bind(RaftHttpClientPort.builder(ANY_PORT).memoryBytes(100_000));
+    Map<MemberId, PeerUrl> hosts = new TreeMap<>();
+    for (int id = 1; id <= 1000; id++) {
+      hosts.put(MemberId.of(id), PeerUrl.parse("http://host-" + id + ":2379"));
+    }
+    GroupResponse.Cluster cluster = new GroupResponse.Cluster(1, hosts);
+    service = any -> Flux.just(new GroupResponse(Status.OK, false, null, 0, 0, cluster));
+
+    assertThat(call(request(Kind.PING, "")).status()).isEqualTo(Status.OVERLOADED);
   }
 
   // ---- the exchange

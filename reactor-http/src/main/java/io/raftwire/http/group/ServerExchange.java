@@ -54,6 +54,9 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
 
   // The heap of a pending request besides its frame. It also covers a small response.
   private static final int REQUEST_BYTES = 1024;
+  // The heap of each host that a response describes.
+  private static final long HOST_BYTES = 200;
+
   // With more unwritten responses, the connection is not read.
   private static final int MAX_QUEUED = 64;
   // Refusals are not charged, so a client that leaves more of them unread is disconnected.
@@ -311,6 +314,15 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
     return true;
   }
 
+  private static long chargeOf(GroupResponse response) {
+    ByteString body = response.body();
+    GroupResponse.Cluster cluster = response.cluster();
+    long bytes =
+        (body == null ? 0 : body.size())
+            + (cluster == null ? 0 : cluster.urls().size() * HOST_BYTES);
+    return bytes < REQUEST_BYTES ? 0 : bytes;
+  }
+
   private boolean isAdmitted(GroupRequest.Session session) {
     // A host forwards the sessions of all its clients.
     return forwarded
@@ -394,8 +406,7 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
 
     @Override
     protected void hookOnNext(GroupResponse next) {
-      ByteString body = next.body();
-      long bytes = body == null || body.size() < REQUEST_BYTES ? 0 : body.size();
+      long bytes = chargeOf(next);
       synchronized (ServerExchange.this) {
         if (forgotten) {
           return;
