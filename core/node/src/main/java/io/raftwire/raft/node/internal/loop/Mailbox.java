@@ -557,6 +557,10 @@ public final class Mailbox
     status = now;
     if (now.isLeader() != before.isLeader()) {
       groups.setLeading(node.group(), this, now.isLeader());
+      // A follower's measurement may be old, and the repair after a leader's death would use it.
+      if (now.isLeader()) {
+        measureStore();
+      }
     }
     if (now.role() != before.role()
         || now.term() != before.term()
