@@ -412,10 +412,13 @@ class TransportFactoryTest {
               .timeout(Duration.ofSeconds(50))
               .<ByteString>dematerialize()
               .single();
+      long start = System.nanoTime();
       assertThat(Flux.range(0, 3000).flatMap(i -> request, 3000).count().block()).isEqualTo(3000);
 
       assertThat(requests).hasValue(3000);
-      assertThat(proxy.accepted()).isBetween(1, 16);
+      // A connection is replaced after 30 s, which a busy machine may need for the burst.
+      int lifetimes = 1 + (int) (Duration.ofNanos(System.nanoTime() - start).toSeconds() / 30);
+      assertThat(proxy.accepted()).isBetween(1, 16 * lifetimes);
     }
   }
 
