@@ -13,7 +13,9 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftwire.MemberId;
 import io.raftwire.PeerRecorder;
 import io.raftwire.testkit.Ports;
+import io.raftwire.testkit.TcpProxy;
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
@@ -117,8 +119,9 @@ class EtcdMetersInteropTest {
     Etcd a = new Etcd("a", data);
     Etcd b = new Etcd("b", data);
     Map<String, PrometheusText.Family> families = new TreeMap<>();
-    try (SnapshotFilter toB = new SnapshotFilter(b.listen);
+    try (TcpProxy toB = new TcpProxy(URI.create(b.listen).getPort());
         Program leader = a.start(logs, "new", a)) {
+      toB.breakRequests("POST /raft/snapshot ");
       b.peer = toB.url();
       await("etcd a serves")
           .atMost(Duration.ofSeconds(20))
@@ -139,7 +142,7 @@ class EtcdMetersInteropTest {
                     assertThat(Http.get(a.client + "/metrics"))
                         .as("%s%n%s", leader.tail(), follower.tail())
                         .contains("etcd_network_snapshot_send_failures{"));
-        toB.open();
+        toB.flow();
         await("a snapshot arrives at etcd b")
             .atMost(Duration.ofSeconds(30))
             .untilAsserted(

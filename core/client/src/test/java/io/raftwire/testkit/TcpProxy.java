@@ -43,6 +43,7 @@ public final class TcpProxy implements Closeable {
   private final Queue<Connection> connections = new ConcurrentLinkedQueue<>();
   private final AtomicInteger broken = new AtomicInteger();
   private volatile BiPredicate<String, Long> breaks = (head, carried) -> false;
+  private volatile Predicate<String> brokenRequests = start -> false;
   private volatile boolean swallowing;
   private volatile boolean refusing;
   private volatile long delayNanos;
@@ -85,7 +86,10 @@ public final class TcpProxy implements Closeable {
     return connections.size();
   }
 
-  /** Returns the number of connections that {@link #breakAfter} has closed. */
+  /**
+   * Returns the number of connections that {@link #breakAfter} and {@link #breakRequests} have
+   * closed.
+   */
   public int broken() {
     return broken.get();
   }
@@ -121,6 +125,11 @@ public final class TcpProxy implements Closeable {
   /** Closes each of some connections when its client sends more after a number of bytes. */
   public void breakAfter(long bytes, Predicate<String> heads) {
     breaks = (head, carried) -> carried >= bytes && heads.test(head);
+  }
+
+  /** Closes a connection when any of its requests starts with a text, until {@link #flow}. */
+  public void breakRequests(String text) {
+    brokenRequests = start -> start.startsWith(text);
   }
 
   /** Holds each read back for a time. */
@@ -171,6 +180,7 @@ public final class TcpProxy implements Closeable {
   public synchronized void flow() {
     swallowing = false;
     refusing = false;
+    brokenRequests = start -> false;
     holds.clear();
     notifyAll();
   }
@@ -245,8 +255,10 @@ public final class TcpProxy implements Closeable {
         throws IOException, InterruptedException {
       boolean request = direction == Direction.TO_SERVER;
       if (request) {
-        noteHead(buffer, length);
-        if (breaks.test(head, toServer.get())) {
+        // A request starts with a read, because the clients do not pipeline requests.
+        String start = new String(buffer, 0, Math.min(length, MAX_HEAD_BYTES), ISO_8859_1);
+        noteHead(start);
+        if (breaks.test(head, toServer.get()) || brokenRequests.test(start)) {
           broken.incrementAndGet();
           throw new IOException("the test breaks the connection");
         }
@@ -264,9 +276,9 @@ public final class TcpProxy implements Closeable {
       }
     }
 
-    private void noteHead(byte[] buffer, int length) {
+    private void noteHead(String read) {
       if (head.length() < MAX_HEAD_BYTES && !head.endsWith("\r\n\r\n")) {
-        String text = head + new String(buffer, 0, Math.min(length, MAX_HEAD_BYTES), ISO_8859_1);
+        String text = head + read;
         int end = text.indexOf("\r\n\r\n");
         head = end < 0 ? text : text.substring(0, end + 4);
       }

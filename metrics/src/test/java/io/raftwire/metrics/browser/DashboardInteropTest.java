@@ -52,6 +52,7 @@ import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.testkit.Ports;
+import io.raftwire.testkit.TcpProxy;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -189,15 +190,15 @@ class DashboardInteropTest {
         Stream.<MeterRegistry>generate(SimpleMeterRegistry::new).limit(5).toList();
     List<RaftHttpTransport> members =
         IntStream.range(0, 5).mapToObj(i -> transport(i + 1, registries.get(i))).toList();
-    Map<String, Wire> wires = new HashMap<>();
+    Map<String, TcpProxy> links = new HashMap<>();
     for (RaftHttpTransport from : members) {
       from.inbound().subscribe();
       for (RaftHttpTransport to : members) {
         if (!to.equals(from)) {
-          Wire wire = new Wire(to.advertisedUrls().orElseThrow().urls().get(0).port());
-          resources.push(wire);
-          wires.put(from.id() + ">" + to.id(), wire);
-          from.addPeer(to.id(), PeerUrls.of(wire.url()));
+          TcpProxy link = new TcpProxy(to.advertisedUrls().orElseThrow().urls().get(0).port());
+          resources.push(link);
+          links.put(from.id() + ">" + to.id(), link);
+          from.addPeer(to.id(), PeerUrls.of(link.url()));
         }
       }
     }
@@ -206,12 +207,12 @@ class DashboardInteropTest {
     assertThat(page.locator("#matrix td[data-state=connected]")).hasCount(20);
     assertThat(cell(page, 2, 3)).hasText(Pattern.compile("[\\d.]+ k?B/s[\\d.]+ [µm]?s"));
 
-    wires.get("2>3").close();
-    wires.get("3>2").close();
-    wires.get("3>4").close();
+    links.get("2>3").close();
+    links.get("3>2").close();
+    links.get("3>4").close();
     members.get(4).stop().block(SOON);
     // The receiver dials the stream.
-    wires.get("4>2").limit(1 << 20);
+    links.get("4>2").trickle(16 << 10, Duration.ofMillis(16));
     Message large = Payloads.bulk(MemberId.of(4), ByteString.copyFrom(new byte[256 << 10]));
     resources.push(
         members.get(1).peer(MemberId.of(4)).send(Flux.just(large).repeat()).subscribe()::dispose);
@@ -682,7 +683,7 @@ class DashboardInteropTest {
   @Test
   void aOneWayLinkBetweenHostsIsBlocked() throws IOException {
     int port = Ports.free();
-    Wire toSecond = new Wire(port);
+    TcpProxy toSecond = new TcpProxy(port);
     resources.push(toSecond);
     List<String> urls = List.of(Ports.freeUrl(), toSecond.url());
     List<MeterRegistry> registries = List.of(new SimpleMeterRegistry(), new SimpleMeterRegistry());

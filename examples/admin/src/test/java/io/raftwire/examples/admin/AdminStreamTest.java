@@ -13,19 +13,13 @@ import io.raftwire.raft.admin.RaftAdmin;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.BackupInfo;
 import io.raftwire.raft.node.RaftNode;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
+import io.raftwire.testkit.TcpProxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,7 +29,6 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
-import reactor.core.scheduler.Schedulers;
 
 /** A task is one response over HTTP, and lasts as long as its connection. */
 @Tag("long")
@@ -123,28 +116,13 @@ class AdminStreamTest {
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Process.destroy runs no shutdown hooks")
   void aSignalDeletesThePartialFileAndEndsTheTask(@TempDir Path root) throws Exception {
     try (Lab lab = new Lab(root, false);
-        ServerSocket proxy = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+        TcpProxy proxy = new TcpProxy()) {
       lab.cluster(SNAPSHOT_BYTES, 1);
       Path backups = Files.createDirectory(root.resolve("backups"));
       Paused other = new Paused(lab.admin(1), root.resolve("other"));
-      int port = PeerUrls.of(lab.url(1)).urls().get(0).port();
-      inBackground(
-          () -> {
-            while (true) {
-              Socket client = proxy.accept();
-              Socket member = new Socket(InetAddress.getLoopbackAddress(), port);
-              // The tool gets only the first megabyte, so the signal always arrives in the middle.
-              inBackground(() -> copy(member.getInputStream(), client.getOutputStream(), 1 << 20));
-              inBackground(
-                  () -> {
-                    try (client;
-                        member) {
-                      return copy(
-                          client.getInputStream(), member.getOutputStream(), Long.MAX_VALUE);
-                    }
-                  });
-            }
-          });
+      proxy.target(PeerUrls.of(lab.url(1)).urls().get(0).port());
+      // The tool gets only the first megabyte, so the signal always arrives in the middle.
+      proxy.hold((head, way) -> way == TcpProxy.Direction.TO_CLIENT && proxy.toClient() > 1 << 20);
       Process tool =
           new ProcessBuilder(
                   Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -154,7 +132,7 @@ class AdminStreamTest {
                   AdminTool.class.getName(),
                   "backup",
                   "--timeout=100",
-                  "--url=http://127.0.0.1:" + proxy.getLocalPort(),
+                  "--url=" + proxy.url(),
                   backups.resolve("a").toString())
               .redirectErrorStream(true)
               .redirectOutput(root.resolve("output").toFile())
@@ -174,8 +152,8 @@ class AdminStreamTest {
       assertThat(backups).isEmptyDirectory();
       assertThat(root.resolve("output")).content().doesNotContain("\tat ");
       // The member may not have seen the end of the connection yet. The other download still has
-      // its
-      // permit at the end, so this one was not freed by the timeout for clients that do not read.
+      // its permit at the end, so this one was not freed by the timeout for clients that do not
+      // read.
       Lab.await(() -> lab.run("", "backup", "@1", root.resolve("b")).code() == 0);
       other.resume.complete(null);
       assertThat(other.result).succeedsWithin(Lab.PATIENCE);
@@ -186,18 +164,5 @@ class AdminStreamTest {
     return RaftAdmin.connect(RaftHttpTransport.factory(), PeerUrls.of(lab.url(1)), timeout)
         .blockOptional()
         .orElseThrow();
-  }
-
-  private static void inBackground(Callable<?> work) {
-    Mono.fromCallable(work).subscribeOn(Schedulers.boundedElastic()).onErrorComplete().subscribe();
-  }
-
-  private static long copy(InputStream in, OutputStream out, long limit) throws IOException {
-    byte[] buffer = new byte[8192];
-    long total = 0;
-    for (int count; total < limit && (count = in.read(buffer)) >= 0; total += count) {
-      out.write(buffer, 0, count);
-    }
-    return total;
   }
 }
