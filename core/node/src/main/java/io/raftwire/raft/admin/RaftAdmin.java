@@ -339,7 +339,7 @@ public interface RaftAdmin {
    *
    * <p>Nothing changes unless all survivors respond, they are no running majority of the catalog,
    * and none is in contact with a further host whose log works. After any other failure, repeat the
-   * call with the same arguments.
+   * call with the same arguments. A call that has taken effect is refused when it is repeated.
    *
    * @param ended the hosts' {@link #cluster} before the first attempt
    * @param survivors one current peer URL of each host that stays, including this one

@@ -445,6 +445,26 @@ class RaftHostForceTest extends HostFixture {
     assertThat(read(1, 0)).isEqualTo(100);
   }
 
+  // The second force would keep the id of the cluster, in which hosts 4 and 5 are a majority.
+  @Test
+  void aCompletedForceIsNotRepeatedWhenTheNewClusterLosesItsMajority() {
+    start(1, 2, 3);
+    ClusterId ended = admin(1).cluster();
+    IntStream.of(2, 3).forEach(id -> get(host(id).kill()));
+    get(admin(1).forceHosts(ended, at(1)));
+    ClusterId next = admin(1).cluster();
+    start(4, 5);
+    awaitReady(4, 5);
+    await(() -> learners().length == 0);
+    IntStream.of(4, 5).forEach(id -> get(host(id).kill()));
+
+    assertFails(admin(1).forceHosts(ended, at(1)))
+        .hasMessageContainingAll("expected: " + next, "already");
+
+    get(admin(1).forceHosts(next, at(1)));
+    assertThat(admin(1).cluster()).isNotIn(ended, next);
+  }
+
   @Test
   void theAdminOfAHostReadsTheClusterIdAtSubscription() {
     start(1, 2, 3);

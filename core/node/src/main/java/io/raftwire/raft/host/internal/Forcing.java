@@ -193,6 +193,12 @@ public record Forcing(
     }
     // Only now, since hosts that an interrupted force has left in two clusters are no majority.
     refuse("the catalog", found);
+    // A second force would keep the new id, and split that cluster into two with the same id.
+    Arguments.check(
+        found.replicas().stream().anyMatch(one -> one.report().getClusterId() == ended.value()),
+        "cluster id",
+        ended,
+        "%s, since a force has already replaced this one".formatted(ClusterId.of(next)));
     EndedClusters fence = Fence.of(ended, members, found.members());
     // The best one goes last. Until then the others have no majority, so a repeat is not refused.
     return Flux.fromIterable(found.replicas())

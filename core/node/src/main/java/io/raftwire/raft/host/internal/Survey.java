@@ -33,7 +33,9 @@ record Survey(List<Replica> replicas) {
                     .anyMatch(member -> member.getId() == one.report.getMember()))
         .max(
             Comparator.comparingLong((Replica one) -> one.report.getLastTerm())
-                .thenComparingLong(one -> one.report.getLastIndex()));
+                .thenComparingLong(one -> one.report.getLastIndex())
+                // Two concurrent forces would otherwise each make the other's choice a follower.
+                .thenComparing(one -> one.report.getMember(), Comparator.reverseOrder()));
   }
 
   List<MemberId> members() {

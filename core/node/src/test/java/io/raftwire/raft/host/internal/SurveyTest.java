@@ -30,6 +30,8 @@ class SurveyTest {
           the longer log of one term        | 1 2 9 123, 2 2 8 123    | 1
           a later term before a longer log  | 1 2 9 123, 2 3 5 123    | 2
           the same in the other order       | 2 3 5 123, 1 2 9 123    | 2
+          the lower id of equal logs        | 1 2 9 123, 2 2 9 123    | 1
+          that too in the other order       | 2 2 9 123, 1 2 9 123    | 1
           a learner that is ahead           | 1 2 8 123+4, 4 2 9 123+4 | 4
           not one that its log has removed  | 1 2 9 23, 2 2 8 123     | 2
           none without a member             | 1 2 9 23                | 0
