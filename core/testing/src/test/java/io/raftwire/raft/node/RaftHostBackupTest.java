@@ -13,6 +13,7 @@ import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.admin.GroupHealth;
 import io.raftwire.raft.admin.RaftAdmin;
+import io.raftwire.raft.admin.RaftFiles;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.AdminResponseEnvelope;
@@ -31,6 +32,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -362,8 +365,10 @@ class RaftHostBackupTest extends HostFixture {
     assertThat(host.catalog().placements()).hasSize(groups);
   }
 
-  @Test
-  void aGroupThatCannotStartDoesNotPreventTheRestoreOfTheOthers() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGroupThatCannotStartDoesNotPreventTheRestoreOfTheOthers(boolean forcedMeanwhile)
+      throws IOException {
     start(1);
     create(2, 1);
     add(1, 1, 5);
@@ -377,7 +382,17 @@ class RaftHostBackupTest extends HostFixture {
           return new Sum();
         };
 
-    restored(7, file, host -> assertThat(get(host.group(0).propose(1L))).isEqualTo(1));
+    AtomicReference<ClusterId> cluster = new AtomicReference<>();
+    restored(
+        7,
+        file,
+        host -> {
+          assertThat(get(host.group(0).propose(1L))).isEqualTo(1);
+          cluster.set(host.admin().cluster());
+        });
+    if (forcedMeanwhile) {
+      RaftFiles.forceNewCluster(directory(7), cluster.get());
+    }
 
     assertThat(directory(7).resolve("raft.backup")).exists();
     machines = group -> new Sum();

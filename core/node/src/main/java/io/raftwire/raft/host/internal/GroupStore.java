@@ -96,7 +96,8 @@ public final class GroupStore {
         && stored(Catalog.GROUP).getSurvivorsCount() == 0) {
       // No replica may contact its former cluster, so all change before the first one starts.
       for (long group : groups()) {
-        if (isRegistered(group)) {
+        // A replica that has yet to read its backup has no former peers, and would forget the file.
+        if (isRegistered(group) && !needsBackup(group)) {
           Recovery.markForced(logOf(group), ClusterId.of(newId()));
         }
       }
