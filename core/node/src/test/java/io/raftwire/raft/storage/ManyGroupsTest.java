@@ -174,6 +174,23 @@ class ManyGroupsTest {
   }
 
   @Test
+  void aNearlyFullVolumeOnlyNeedsSpaceForTheGroupsInTheOldestSegment() throws IOException {
+    create(1, 1, SEGMENT / 8);
+    for (int i = 0; i < 8; i++) {
+      writeGarbage(SEGMENT);
+    }
+    create(2, 1, SEGMENT);
+    log.sync();
+
+    assertThat(log.reclaim(THRESHOLD, SEGMENT / 8)).isFalse();
+    assertThat(log.reclaim(THRESHOLD, SEGMENT / 2)).isTrue();
+
+    log.sync();
+    assertThat(log.bytes()).isLessThan(5L * SEGMENT);
+    assertThat(all(log.group(1))).isEqualTo(entries(1, 1, 1, SEGMENT / 8));
+  }
+
+  @Test
   void groupsWithLargeIndexesAreAskedToCompactBesideTheOldAndLargeOnes() throws IOException {
     create(1, 1, 16 * SEGMENT);
     for (int i = 0; i < 16; i++) {

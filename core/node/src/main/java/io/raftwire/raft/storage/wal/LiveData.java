@@ -55,6 +55,14 @@ final class LiveData {
     return bytes;
   }
 
+  /** Returns the part of {@link #bytes()} of the groups that need a segment up to a number. */
+  long bytes(int segment) {
+    return byAge.stream()
+        .takeWhile(share -> share.oldestSegment <= segment)
+        .mapToLong(share -> share.bytes)
+        .sum();
+  }
+
   /** Returns the heap that the indexes of all groups take. */
   long indexBytes() {
     return indexBytes;

@@ -164,7 +164,7 @@ public final class WriteAheadLog {
       return false;
     }
     int oldest = sealedSizes.firstKey();
-    if (Math.min(live.bytes(), sealedSizes.firstEntry().getValue()) > freeBytes / 2) {
+    if (sealedSizes.firstEntry().getValue() > freeBytes / 2 && live.bytes(oldest) > freeBytes / 2) {
       return false;
     }
     while (budget > 0 && live.oldestSegment() <= oldest) {
