@@ -40,7 +40,10 @@ public interface Membership {
   /** Adds a member that receives the log but does not vote. */
   Mono<Void> addLearner(MemberId id, PeerUrls urls);
 
-  /** Promotes a learner to a voter, once it has caught up and the leader can dial it. */
+  /**
+   * Promotes a learner to a voter, once it has caught up and the leader can dial it. If the quorum
+   * would depend on it, it must also have restored its snapshot.
+   */
   Mono<Void> promote(MemberId id);
 
   /**

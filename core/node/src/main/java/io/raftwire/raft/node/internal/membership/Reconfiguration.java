@@ -137,7 +137,7 @@ public final class Reconfiguration {
       return;
     }
     for (Member member : peers.members().all().values()) {
-      if (member.promoting() && canVote(member)) {
+      if (member.promoting() && canVote(member) && !awaitsRestore(member.id())) {
         // A host that voted in the catalog without being chosen could give a zone half the votes.
         boolean votes = node.group() >= 0 || peers.members().voters().size() < MIN_CATALOG_VOTERS;
         propose(
@@ -175,6 +175,18 @@ public final class Reconfiguration {
     return peers.isActive(learner.id())
         && canDial(learner)
         && state.raft.match(learner.id().value()) >= Math.max(catchUpTarget, peers.configIndex());
+  }
+
+  // A member acknowledges a snapshot before it has restored it, which may take long or fail.
+  private boolean hasRestored(MemberId id) {
+    return appliedIndex.applyAsLong(id) >= peers.configIndex();
+  }
+
+  // If the quorum depended on the new voter, a restore that fails would stop the group for good.
+  private boolean awaitsRestore(MemberId learner) {
+    List<MemberId> voters = peers.members().voters();
+    long active = voters.stream().filter(peers::isActive).count();
+    return !hasRestored(learner) && active <= (voters.size() + 1) / 2;
   }
 
   // A learner that dials the leader catches up even if its own URLs are wrong. As a voter it could
@@ -582,13 +594,12 @@ public final class Reconfiguration {
       if (!late.isEmpty()) {
         return catchingUp(late);
       }
-      // A member acknowledges a snapshot before it has restored it, which may take long or fail.
       // Moves would otherwise replace all working replicas with ones that cannot serve.
       // A group that lacks a voter does not wait, or a restore that hangs would block its repair.
       boolean healthy = members.voters().stream().allMatch(peers::isActive);
       for (MemberId id : entering) {
-        if (healthy && !leaving.isEmpty() && appliedIndex.applyAsLong(id) < peers.configIndex()) {
-          return waiting("member " + id + " has yet to restore its state").setCatchUp(node.now());
+        if (healthy && !leaving.isEmpty() && !hasRestored(id)) {
+          return restoring(id);
         }
       }
       List<MemberId> staying =
@@ -596,6 +607,8 @@ public final class Reconfiguration {
       List<MemberId> voters = Stream.concat(staying.stream(), entering.stream()).toList();
       if (!hasQuorum(voters, List.of())) {
         return noQuorum(voters);
+      } else if (!canCommit(voters)) {
+        return lagging(voters);
       }
       // Without a successor among the voters that stay, one of the new voters takes over later.
       // If those that leave are a quorum, all others may lag or be short of space, and a transfer
@@ -646,6 +659,8 @@ public final class Reconfiguration {
       List<MemberId> rest = members.voters().stream().filter(other -> !other.equals(id)).toList();
       if (!hasQuorum(rest, List.of())) {
         return noQuorum(rest);
+      } else if (!canCommit(rest)) {
+        return lagging(rest);
       }
       return id.equals(node.id())
           ? transfer(remove)
@@ -667,7 +682,14 @@ public final class Reconfiguration {
               .setPromoting(member.voter() && Collections.disjoint(members.voters(), remove)));
     }
 
+    private ControlResponse.Builder restoring(MemberId id) {
+      return waiting("member " + id + " has yet to restore its state").setCatchUp(node.now());
+    }
+
     private ControlResponse.Builder promote(Member learner) {
+      if (learner.promoting() && canVote(learner) && awaitsRestore(learner.id())) {
+        return restoring(learner.id());
+      }
       return learner.promoting()
           ? catchingUp(List.of(learner))
           : update(
@@ -749,6 +771,21 @@ public final class Reconfiguration {
     private boolean hasQuorum(List<MemberId> voters, List<MemberId> assumedActive) {
       return voters.stream().filter(id -> follows(id) || assumedActive.contains(id)).count()
           > voters.size() / 2;
+    }
+
+    // A voter that needs a snapshot follows too, but a quorum that depends on it commits nothing.
+    private boolean canCommit(List<MemberId> voters) {
+      return caughtUp(voters).size() > voters.size() / 2;
+    }
+
+    private List<MemberId> caughtUp(List<MemberId> voters) {
+      return voters.stream().filter(id -> state.raft.match(id.value()) >= catchUpTarget).toList();
+    }
+
+    private ControlResponse.Builder lagging(List<MemberId> voters) {
+      return waiting(
+          "the change would stop the commits: of the voters %s, only %s have caught up"
+              .formatted(voters, caughtUp(voters)));
     }
 
     // Each member has an election timeout to respond to a heartbeat.

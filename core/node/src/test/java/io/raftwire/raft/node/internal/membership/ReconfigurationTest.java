@@ -237,6 +237,10 @@ class ReconfigurationTest {
           1 2P      | true      | false          | false
           1 2P!     | true      | true           | false
           1 2L      | true      | true           | false
+          # One that restores its snapshot (~) waits if the quorum would depend on it.
+          1 2P~     | true      | true           | false
+          1 3 4! 2P~ | true     | true           | false
+          1 3 2P~   | true      | true           | true
           """)
   void promotion(String members, boolean caughtUp, boolean reachable, boolean promoted) {
     lead(members);
@@ -250,6 +254,40 @@ class ReconfigurationTest {
     process();
 
     assertThat(steps).isEqualTo(promoted ? List.of("AddNode 2") : List.of());
+  }
+
+  @Test
+  void aPromotionNamesARestoreThatItWaitsFor() {
+    lead("1 2P~+");
+
+    check(repeat(replacement("+2"), 0), ControlResponse.Status.WAIT, "member 2 has yet to restore");
+  }
+
+  /** A voter with {@code <} responds, but has acknowledged no entry, as during a snapshot. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          1 2 3<     | REPLACE    | -2    | WAIT     | of the voters [1, 3], only [1] have caught up
+          1 2 3<     | REPLACE    | -1    | WAIT     | of the voters [2, 3], only [2] have caught up
+          1 2 3<     | SET_VOTERS | +1 +3 | WAIT     | of the voters [1, 3], only [1] have caught up
+          1 2 3<     | REPLACE    | -3    | PROPOSED | AddLearnerNode 3 leaving
+          1 2 3< 4   | REPLACE    | -2    | PROPOSED | AddLearnerNode 2 leaving
+          1 2 3< 4L+ | REPLACE    | +4 -2 | PROPOSED | joint 2 leaving 4
+          """)
+  void theQuorumNeverDependsOnAVoterThatLags(
+      String members,
+      Operation.Kind kind,
+      String changes,
+      ControlResponse.Status status,
+      String detail) {
+    lead(members);
+    for (int i = 0; i < 30; i++) {
+      reconfiguration.tick();
+    }
+
+    check(repeat(replacement(changes).setKind(kind), 1000), status, detail);
   }
 
   @ParameterizedTest
@@ -370,7 +408,9 @@ class ReconfigurationTest {
     process();
     List<MemberId> others = cluster.members.voters().stream().skip(1).toList();
     others.forEach(id -> receive(MessageType.MsgVoteResp, id.value(), 0));
-    others.forEach(id -> receive(MessageType.MsgAppResp, id.value(), replica.storage.lastIndex()));
+    others.stream()
+        .filter(id -> !members.contains(id + "<"))
+        .forEach(id -> receive(MessageType.MsgAppResp, id.value(), replica.storage.lastIndex()));
     for (String text : members.split(" ", -1)) {
       if (text.endsWith("+")) {
         receive(MessageType.MsgAppResp, describe(text).getId(), replica.storage.lastIndex());
