@@ -99,10 +99,15 @@ public final class ReceiveBudget {
 
     private Account() {}
 
-    /** Sets whose part of a {@link Quota} the account uses, unless it holds a charge already. */
+    /** Sets whose part of a {@link Quota} the account uses, also for what it holds already. */
     public void chargeTo(Object next) {
       synchronized (ReceiveBudget.this) {
-        owner = charged == 0 ? next : owner;
+        // With an unread response on each connection, a principal would count as many owners.
+        if (quota != null && charged > 0) {
+          quota.add(owner, -charged);
+          quota.add(next, charged);
+        }
+        owner = next;
       }
     }
 

@@ -496,6 +496,8 @@ public final class AcceptedConnection {
           message instanceof HttpResponse response
               && response.status().codeClass() == HttpStatusClass.INFORMATIONAL;
       boolean last = message instanceof LastHttpContent && !informational;
+      // A pipelined request may start before this write completes, and would escape all limits.
+      exempt &= !last;
       // The time that a response has waited for its next part does not count against the client.
       if (!isResponseUnread()) {
         lastActivityNanos = now();
@@ -511,7 +513,6 @@ public final class AcceptedConnection {
                 if (last) {
                   pendingResponses--;
                   pipelinedBytes -= pipelined.isEmpty() ? 0 : pipelined.remove();
-                  exempt = false;
                   // Further input is discarded, so the connection cannot be reused.
                   closeIf(abandoned);
                 }

@@ -43,4 +43,20 @@ class ReceiveBudgetTest {
     assertThat(second.hold(UNKNOWN, FREE_BYTES + 1)).isFalse();
     assertThat(first.hold(UNKNOWN, FREE_BYTES + 100)).isTrue();
   }
+
+  @Test
+  void anOwnerTakesOverWhatAnAccountHoldsAlready() {
+    Quota quota = new Quota(100);
+    ReceiveBudget.Account account = new ReceiveBudget(quota).open();
+    assertThat(account.hold(UNKNOWN, FREE_BYTES + 1)).isTrue();
+
+    account.chargeTo("eve");
+
+    assertThat(account.hold(UNKNOWN, FREE_BYTES + 80)).isTrue();
+    assertThat(quota.fits("eve", 1)).isFalse();
+    assertThat(quota.fits("alice", 20)).isTrue();
+    account.close();
+    assertThat(quota.used()).isZero();
+    assertThat(quota.fits("eve", 100)).isTrue();
+  }
 }

@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
@@ -153,6 +154,20 @@ class AcceptedConnectionTest {
       unread.forEach(ChannelPromise::trySuccess);
       channel.pipeline().write(new DefaultHttpContent(Unpooled.wrappedBuffer(new byte[1])));
     }
+
+    lastsFor(LIMIT.multipliedBy(12));
+  }
+
+  // Reactor Netty before 1.2.18 starts a pipelined request while that chunk is unwritten.
+  @Test
+  void anExemptionDoesNotLastUntilTheClientHasReadTheLastChunk() {
+    receive(COMPLETE_REQUEST);
+    AcceptedConnection.of(channel).exempt();
+    DefaultHttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+    head.headers().set(HttpHeaderNames.TRANSFER_ENCODING, "chunked");
+    channel.writeOutbound(head);
+
+    channel.pipeline().write(LastHttpContent.EMPTY_LAST_CONTENT);
 
     lastsFor(LIMIT.multipliedBy(12));
   }
