@@ -26,6 +26,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -33,6 +34,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -147,7 +149,23 @@ final class RequestFields {
       for (int i = 0; i < Array.getLength(value); i++) {
         checkValue(element, Array.get(value, i), elementOf(type));
       }
+    } else if (value instanceof Iterable<?> node
+        && node.getClass().getPackageName().endsWith(".jackson.databind.node")) {
+      checkTree(path, node);
     }
+  }
+
+  // Either version of JsonNode may be absent, so neither is named.
+  private static void checkTree(String path, Iterable<?> node) {
+    if (call(node, "isNumber").equals(true)) {
+      checkNumber(path, (Number) call(node, "numberValue"));
+    }
+    node.forEach(child -> checkTree(path + "[]", (Iterable<?>) child));
+  }
+
+  private static Object call(Object target, String method) {
+    return Objects.requireNonNull(
+        ReflectionUtils.invokeMethod(ClassUtils.getMethod(target.getClass(), method), target));
   }
 
   private static void checkElements(String path, Collection<?> all, @Nullable AnnotatedType type) {

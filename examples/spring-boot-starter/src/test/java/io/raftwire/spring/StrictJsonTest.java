@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.core.ResolvableType;
@@ -168,6 +169,17 @@ class StrictJsonTest {
   void refused(int jackson, Type type, String json, String message) {
     assertThatThrownBy(() -> strict(jackson, type).decode(bytes(json)))
         .hasMessageContaining(message);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, com.fasterxml.jackson.databind.JsonNode", "3, tools.jackson.databind.JsonNode"})
+  void theNumbersOfATreeAreCheckedToo(int jackson, Class<?> tree) throws IOException {
+    Codec<Object> codec = strict(jackson, box(tree));
+    ByteString finite = bytes("{'value':{'a':[1.5,null,'b']}}");
+
+    assertThat(codec.encode(codec.decode(finite))).isEqualTo(finite);
+    assertThatThrownBy(() -> codec.decode(bytes("{'value':{'a':[1e9999]}}")))
+        .hasMessageContaining("Box.value[][]: ");
   }
 
   static Stream<Arguments> accepted() {
