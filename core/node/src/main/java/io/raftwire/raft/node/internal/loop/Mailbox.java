@@ -312,7 +312,8 @@ public final class Mailbox
 
   public Mono<Long> propose(ConfChange change) {
     return this.<Object>request(
-            change.getSerializedSize(), (running, request) -> running.propose(request, change))
+            change.getSerializedSize(),
+            (running, request) -> running.proposals.add(request, change))
         .cast(Long.class);
   }
 

@@ -73,7 +73,6 @@ import io.raftwire.raft.node.internal.time.Timestamps;
 import io.raftwire.raft.node.internal.transport.ReplicaEndpoint;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raft.storage.wal.GroupLog;
-import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;
 import io.raftwire.raftpb.Message;
@@ -115,7 +114,7 @@ final class ReadyLoop {
   private final List<Periodic> periodic;
   private final RaftState state;
   final Peers peers;
-  private final Proposals proposals;
+  final Proposals proposals;
   private final ForwardedProposals forwarded;
   private final Divergence divergence;
   final Reads reads;
@@ -539,7 +538,9 @@ final class ReadyLoop {
     log.debug("{}: {}", node, event);
   }
 
-  /** Sends and processes what a burst of tasks has caused. The rest waits for a tick. */
+  /**
+   * Sends and processes what a burst of tasks has caused. Timeouts and clean-up wait for a tick.
+   */
   void afterBurst() {
     process();
     // A ready member decides at most on its ticks. Any other should become ready without a delay.
@@ -851,10 +852,6 @@ final class ReadyLoop {
     return own == null && leadership.leaderRefuses()
         ? "the leader or its quorum is short of disk space; free some space, or enlarge the volumes, unless their logs name another remedy"
         : own;
-  }
-
-  void propose(Request<Object> request, ConfChange change) {
-    proposals.add(request, change);
   }
 
   void read(List<Request<?>> batch, ReadConsistency consistency) {
