@@ -596,9 +596,8 @@ public final class Reconfiguration {
       }
       // Moves would otherwise replace all working replicas with ones that cannot serve.
       // A group that lacks a voter does not wait, or a restore that hangs would block its repair.
-      boolean healthy = members.voters().stream().allMatch(peers::isActive);
       for (MemberId id : entering) {
-        if (healthy && !leaving.isEmpty() && !hasRestored(id)) {
+        if (isHealthy() && !leaving.isEmpty() && !hasRestored(id)) {
           return restoring(id);
         }
       }
@@ -637,14 +636,15 @@ public final class Reconfiguration {
     }
 
     private ControlResponse.Builder remove(List<MemberId> remove) {
-      // Inactive voters go first, and the leader last.
+      // Inactive voters go first, then those that lag, and the leader last.
       Optional<Member> voter =
           remove.stream()
               .map(this::existing)
               .filter(Member::voter)
               .min(
                   Comparator.comparing((Member member) -> member.id().equals(node.id()))
-                      .thenComparing(member -> follows(member.id())));
+                      .thenComparing(member -> follows(member.id()))
+                      .thenComparing(member -> hasCaughtUp(member.id())));
       if (voter.isEmpty()) {
         // Learners are removed in the caller's order, which has the caller itself last.
         return remove.isEmpty()
@@ -683,7 +683,13 @@ public final class Reconfiguration {
     }
 
     private ControlResponse.Builder restoring(MemberId id) {
-      return waiting("member " + id + " has yet to restore its state").setCatchUp(node.now());
+      // If it always counted as progress, a restore that hangs would block the group's repair.
+      return waiting("member " + id + " has yet to restore its state")
+          .setCatchUp(isHealthy() ? node.now() : 0);
+    }
+
+    private boolean isHealthy() {
+      return members.voters().stream().allMatch(peers::isActive);
     }
 
     private ControlResponse.Builder promote(Member learner) {
@@ -779,7 +785,11 @@ public final class Reconfiguration {
     }
 
     private List<MemberId> caughtUp(List<MemberId> voters) {
-      return voters.stream().filter(id -> state.raft.match(id.value()) >= catchUpTarget).toList();
+      return voters.stream().filter(this::hasCaughtUp).toList();
+    }
+
+    private boolean hasCaughtUp(MemberId id) {
+      return state.raft.match(id.value()) >= catchUpTarget;
     }
 
     private ControlResponse.Builder lagging(List<MemberId> voters) {

@@ -256,11 +256,15 @@ class ReconfigurationTest {
     assertThat(steps).isEqualTo(promoted ? List.of("AddNode 2") : List.of());
   }
 
-  @Test
-  void aPromotionNamesARestoreThatItWaitsFor() {
-    lead("1 2P~+");
+  @ParameterizedTest
+  @CsvSource({"1 2P~+, true", "1 3 4! 2P~+, false"})
+  void aRestoreCountsAsProgressUnlessTheGroupNeedsARepair(String members, boolean progress) {
+    lead(members);
 
-    check(repeat(replacement("+2"), 0), ControlResponse.Status.WAIT, "member 2 has yet to restore");
+    ControlResponse response = repeat(replacement("+2"), 1);
+
+    check(response, ControlResponse.Status.WAIT, "member 2 has yet to restore");
+    assertThat(response.getCatchUp() != 0).isEqualTo(progress);
   }
 
   /** A voter with {@code <} responds, but has acknowledged no entry, as during a snapshot. */
@@ -274,6 +278,7 @@ class ReconfigurationTest {
           1 2 3<     | SET_VOTERS | +1 +3 | WAIT     | of the voters [1, 3], only [1] have caught up
           1 2 3<     | REPLACE    | -3    | PROPOSED | AddLearnerNode 3 leaving
           1 2 3< 4   | REPLACE    | -2    | PROPOSED | AddLearnerNode 2 leaving
+          1 2 3 4< 5< | REPLACE   | -2 -4 | PROPOSED | AddLearnerNode 4 leaving
           1 2 3< 4L+ | REPLACE    | +4 -2 | PROPOSED | joint 2 leaving 4
           """)
   void theQuorumNeverDependsOnAVoterThatLags(
