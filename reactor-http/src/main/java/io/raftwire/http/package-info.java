@@ -10,6 +10,7 @@
  * <pre>
  * this package                                the two transports, and their life cycle
  * link                                        the links between hosts of many groups
+ * group                                       the requests of clients; Gate has their limits
  * peer                                        the channels to one member
  * stream, pipeline, snapshot, probe, control  the channels
  * server                                      endpoints, accepted connections, checks of a request
@@ -17,7 +18,7 @@
  * exchange                                    headers, timeouts, failures, the receive budget
  * member, inbound                             the state of a remote member; the queues to Raft
  * config                                      the settings
- * codec, lane, tls                            the wire format; send queues; certificates
+ * codec, lane, tls, ssl                       the wire format; send queues; certificates
  * </pre>
  */
 @NullMarked
