@@ -40,6 +40,9 @@ public final class Disk {
   /** The space that the files of other programs take. */
   public long foreignBytes;
 
+  /** The space beyond the capacity that a write may take, for a store's temporary files. */
+  public long temporaryBytes;
+
   /** Whether the next fsync fails. */
   public boolean failNextSync;
 
@@ -94,6 +97,12 @@ public final class Disk {
     return used(root);
   }
 
+  /** Returns the size of the files at or below a path in bytes. */
+  public long used(List<String> names) {
+    Inode inode = find(names);
+    return inode == null ? 0 : used(inode);
+  }
+
   private static long used(Inode inode) {
     long bytes = inode.size();
     for (Inode child : inode.children.values()) {
@@ -131,7 +140,7 @@ public final class Disk {
 
   /** Fails unless a file can grow by a number of bytes. */
   void checkCapacity(long bytes) throws IOException {
-    if (bytes > 0 && capacity != UNLIMITED && bytes > free()) {
+    if (bytes > 0 && capacity != UNLIMITED && bytes > free() + temporaryBytes) {
       throw new IOException(
           "No space left on device: " + bytes + " more bytes, with " + free() + " free");
     }

@@ -9,6 +9,7 @@ import io.raftwire.raft.node.StateMachine;
 import io.raftwire.testing.simulation.disk.Disk;
 import io.raftwire.testing.simulation.disk.SimulatedPath;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link CheckedStateMachine} of a durable state machine. */
@@ -19,6 +20,7 @@ public final class CheckedDurableStateMachine<
 
   private final DurableStateMachine<?, ?> store;
   private final Disk disk;
+  private List<String> path = List.of();
   private boolean open;
 
   CheckedDurableStateMachine(
@@ -35,11 +37,20 @@ public final class CheckedDurableStateMachine<
   public long open(Path directory) throws Exception {
     enter("open");
     injectFault(true);
-    disk.store = SimulatedPath.of(directory).names();
+    path = SimulatedPath.of(directory).names();
+    disk.store = path;
     long stored = store.open(application.realFiles() ? cluster.realFiles.store(disk) : directory);
     open = true;
     recovered(stored, false);
     return disk.storeAhead ? stored + Positions.of(1_000_000) : stored;
+  }
+
+  // A store that copies its snapshot keeps its former files until the sync that follows. The hosts
+  // plan no space for that, so the guide asks the operator for it.
+  @Override
+  public void restore(Path snapshot) throws Exception {
+    disk.temporaryBytes = disk.used(path);
+    super.restore(snapshot);
   }
 
   @Override
@@ -48,6 +59,7 @@ public final class CheckedDurableStateMachine<
     injectFault(true);
     observe("sync");
     store.sync();
+    disk.temporaryBytes = 0;
   }
 
   @Override

@@ -279,7 +279,7 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
   }
 
   @Override
-  public final void restore(Path snapshot) throws Exception {
+  public void restore(Path snapshot) throws Exception {
     enter("restore");
     if (cluster.network.fault(cluster.settings.restoreFailure)) {
       throwAt(1);
