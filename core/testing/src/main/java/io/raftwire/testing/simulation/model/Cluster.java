@@ -5,6 +5,7 @@ package io.raftwire.testing.simulation.model;
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.multiplex.GroupMessage;
+import io.raftwire.raft.admin.RaftFiles;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.host.RaftHost;
@@ -21,6 +22,7 @@ import io.raftwire.testing.simulation.kernel.SimulatedProcess;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;
 import io.raftwire.testing.simulation.network.Network;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -374,5 +376,19 @@ public final class Cluster {
       }
     }
     return oversized;
+  }
+
+  /**
+   * Reads the catalog's members from a host's directory, since no method of a host returns them.
+   */
+  public Members catalogMembers(Machine host) {
+    Disk copy = new Disk(loop);
+    copy.copy(host.disk, Incarnation.DIRECTORY, Incarnation.DIRECTORY);
+    try {
+      Path directory = directory(copy).resolveSibling(Incarnation.DIRECTORY);
+      return RaftFiles.inspect(directory).membership().orElseThrow().members();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -5,9 +5,12 @@ package io.raftwire.testing.simulation.scenario;
 import io.raftwire.MemberId;
 import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.node.NodeStatus;
+import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.MessageType;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;
 import io.raftwire.testing.simulation.model.Cluster;
 import io.raftwire.testing.simulation.model.Group;
+import io.raftwire.testing.simulation.model.HostIncarnation;
 import io.raftwire.testing.simulation.model.NodeInstance;
 import io.raftwire.testing.simulation.network.Network;
 import java.util.ArrayList;
@@ -75,6 +78,7 @@ final class ServiceChecker {
   private final List<Write> writes = new ArrayList<>();
   // The highest commit index by time.
   private final NavigableMap<Long, Long> commits = new TreeMap<>();
+  private boolean transferredByReach;
 
   /**
    * Creates the checker at the start of a fault.
@@ -132,16 +136,30 @@ final class ServiceChecker {
       }
     }
     // A member that returns must neither be ready too early nor disturb the leader.
-    group.onSend = (sender, message) -> {};
+    group.onSend = this::noteTransfer;
     cluster.heal();
     loop.run(cluster.timeouts(2));
+    group.onSend = (sender, message) -> {};
     group.onStatus = (node, status) -> {};
-    if (leaderStays && isUndisturbed() && term() != firstTerm) {
+    if (leaderStays && isUndisturbed() && term() != firstTerm && !transferredByReach) {
       fail(
           "the leader of term "
               + firstTerm
               + " was replaced, although no member reached more others");
     }
+  }
+
+  // The links of hosts reconnect one by one, so another member may reach more others for a while.
+  private void noteTransfer(NodeInstance sender, Message message) {
+    if (message.getType() == MessageType.MsgTimeoutNow
+        && sender.incarnation instanceof HostIncarnation) {
+      transferredByReach |=
+          voters.stream().anyMatch(other -> isBroken(sender, other) || isBroken(other, sender));
+    }
+  }
+
+  private boolean isBroken(NodeInstance from, NodeInstance to) {
+    return cluster.network.link(from.host.id, to.host.id).broken;
   }
 
   /** Returns false if a change of the members from the phase of random faults has come late. */

@@ -32,6 +32,8 @@ final class SignalDrills {
   // The number of each group's voters, whether or not they run.
   private final Map<Group, Integer> voters = new LinkedHashMap<>();
   private int catalogVoters;
+  // A host that has failed repeatedly does not vote in the catalog for a while.
+  private List<Machine> catalogLearners = List.of();
 
   SignalDrills(Cluster cluster, HostOperator operator) {
     this.cluster = cluster;
@@ -85,6 +87,12 @@ final class SignalDrills {
   private void failGroupsAndHosts() {
     loop.count(HostStatistic.DRILL_GROUPS_FAILED);
     cluster.restarting = false;
+    List<Machine> voting =
+        cluster.catalogMembers(cluster.up().get(0).host).voters().stream()
+            .map(cluster::host)
+            .toList();
+    catalogLearners =
+        cluster.up().stream().map(one -> one.host).filter(host -> !voting.contains(host)).toList();
     for (Group group : cluster.live()) {
       double share = loop.pick(List.of(0.0, 0.4, 1.0));
       for (NodeInstance node : group.up()) {
@@ -102,7 +110,7 @@ final class SignalDrills {
     loop.run(cluster.timeouts(1));
     awaitTrueSignals();
     // A host that starts learns its places from the catalog.
-    if (hasQuorum(cluster.up().size(), catalogVoters)) {
+    if (catalogHasQuorum()) {
       hosts.get(0).crash(false);
       awaitReady(hosts.get(0));
       awaitTrueSignals();
@@ -169,7 +177,7 @@ final class SignalDrills {
     List<String> found = new ArrayList<>();
     for (Machine host : cluster.hosts.stream().filter(each -> each.current != null).toList()) {
       Map<Long, Placement> placements = raft(host).catalog().placements();
-      boolean serves = hasQuorum(cluster.up().size(), catalogVoters);
+      boolean serves = catalogHasQuorum();
       for (Map.Entry<Group, Integer> each : voters.entrySet()) {
         Group group = each.getKey();
         serves |= group.node(host) != null && hasQuorum(group.up().size(), each.getValue());
@@ -192,6 +200,11 @@ final class SignalDrills {
       return hasQuorum(running, size) ? GroupHealth.AT_RISK : GroupHealth.STOPPED;
     }
     return running < operator.replicas(group) ? GroupHealth.LACKS_REPLICA : GroupHealth.HEALTHY;
+  }
+
+  private boolean catalogHasQuorum() {
+    long running = cluster.up().stream().filter(one -> !catalogLearners.contains(one.host)).count();
+    return hasQuorum((int) running, catalogVoters - catalogLearners.size());
   }
 
   private static boolean hasQuorum(int running, int size) {

@@ -10,7 +10,6 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.RaftwireException;
 import io.raftwire.raft.admin.Placement;
-import io.raftwire.raft.admin.RaftFiles;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.BackupInfo;
 import io.raftwire.raft.node.Members;
@@ -23,7 +22,6 @@ import io.raftwire.testing.simulation.model.Incarnation;
 import io.raftwire.testing.simulation.model.Machine;
 import io.raftwire.testing.simulation.model.NodeInstance;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -545,16 +543,9 @@ final class ZoneRun {
     calm = true;
   }
 
-  /** Reads the catalog's voters from a directory, since no method of a host returns them. */
   private boolean isCatalogSpread() {
     List<Machine> live = placement.liveHosts();
-    Members members;
-    try {
-      Path directory = copy(loop.pick(live), Incarnation.DIRECTORY);
-      members = RaftFiles.inspect(directory).membership().orElseThrow().members();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Members members = cluster.catalogMembers(loop.pick(live));
     List<Machine> voters = members.voters().stream().map(cluster::host).toList();
     if (!catalogVoters.isEmpty() && !voters.equals(catalogVoters)) {
       loop.count(State.CATALOG_VOTERS_CHANGED);
