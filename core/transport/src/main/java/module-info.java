@@ -13,6 +13,7 @@ module io.raftwire.transport {
   requires transitive reactor.core;
   requires static transitive org.jspecify;
   requires io.netty.common;
+  requires static reactor.blockhound;
 
   exports io.raftwire;
   exports io.raftwire.group;

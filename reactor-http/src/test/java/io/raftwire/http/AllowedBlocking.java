@@ -17,20 +17,5 @@ public final class AllowedBlocking implements BlockHoundIntegration {
     // allocation contended for the lock.
     builder.allowBlockingCallsInside(
         "io.netty.buffer.AdaptivePoolingAllocator$MagazineGroup", "tryExpandMagazines");
-    // Reactor's timers use the JDK's delay queue, which briefly locks on insertion and removal.
-    // Reactor allows only insertion. Without this rule, disposing one timer while another was
-    // being scheduled failed the shutdown of a transport.
-    builder.allowBlockingCallsInside(
-        "java.util.concurrent.ScheduledThreadPoolExecutor$DelayedWorkQueue", "remove");
-    // The same lock, when a task is submitted to an executor that is shutting down.
-    builder.allowBlockingCallsInside(
-        "java.util.concurrent.ScheduledThreadPoolExecutor$DelayedWorkQueue", "size");
-    // A pool briefly takes its lock when it starts a thread.
-    builder.allowBlockingCallsInside("java.util.concurrent.ThreadPoolExecutor", "addWorker");
-    // Netty draws the ids of DNS queries from a SecureRandom, which reads /dev/urandom and never
-    // waits. Newer versions of Netty have these two rules themselves.
-    builder.allowBlockingCallsInside("io.netty.resolver.dns.DnsQueryIdSpace", "nextId");
-    builder.allowBlockingCallsInside(
-        "io.netty.resolver.dns.DnsQueryIdSpace$DnsQueryIdRange", "pushId");
   }
 }

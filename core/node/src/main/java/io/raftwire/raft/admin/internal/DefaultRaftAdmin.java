@@ -28,7 +28,6 @@ import io.raftwire.raft.node.internal.proto.MoveReport;
 import io.raftwire.raft.node.internal.proto.Places;
 import io.raftwire.raft.storage.DataDirectory;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,6 +39,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -51,7 +51,6 @@ import reactor.core.publisher.Mono;
 /** Builds each admin request, and sends it to a remote member or to a host in this process. */
 public final class DefaultRaftAdmin implements RaftAdmin {
 
-  private static final SecureRandom RANDOM = new SecureRandom();
   private static final Duration MAX_PROBE_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
@@ -275,7 +274,7 @@ public final class DefaultRaftAdmin implements RaftAdmin {
                         status
                             .memberAt(urls)
                             .map(GroupStatus.MemberDetail::id)
-                            .orElseGet(() -> MemberId.of(RANDOM.nextLong(1, Long.MAX_VALUE))));
+                            .orElseGet(() -> MemberId.of(newId())));
     return chosen.delayUntil(
         member ->
             change(
@@ -352,7 +351,7 @@ public final class DefaultRaftAdmin implements RaftAdmin {
     return BackupTask.write(
         events(request).publishOn(TransportThreads.WORKERS, 1),
         file,
-        () -> RANDOM.nextLong(1, Long.MAX_VALUE),
+        DefaultRaftAdmin::newId,
         progress,
         /* readBack= */ true);
   }
@@ -627,5 +626,10 @@ public final class DefaultRaftAdmin implements RaftAdmin {
         view.commitIndex(),
         members,
         report.hasPlaces() ? Optional.of(toPlacement(report.getPlaces())) : Optional.empty());
+  }
+
+  // The caller may be an event loop, on which a SecureRandom would read a file.
+  private static long newId() {
+    return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
   }
 }
