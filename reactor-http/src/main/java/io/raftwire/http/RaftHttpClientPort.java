@@ -22,10 +22,13 @@ import io.raftwire.http.tls.PeerTls;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.TransportThreads;
 import io.raftwire.internal.linkage.Linkage;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,6 +52,9 @@ import reactor.core.publisher.Mono;
 public final class RaftHttpClientPort implements ClientPort {
 
   private static final Logger log = LoggerFactory.getLogger(RaftHttpClientPort.class);
+
+  // A DNS name, a URI and an IP address. A directory name could equal another client's subject.
+  private static final Set<?> PRINCIPAL_NAME_TYPES = Set.of(2, 6, 7);
 
   /**
    * Names the principal of a request. Request ids, sessions and the shares of the limits belong to
@@ -211,6 +217,26 @@ public final class RaftHttpClientPort implements ClientPort {
     }
   }
 
+  private static @Nullable String principalOf(X509Certificate certificate) {
+    String subject = certificate.getSubjectX500Principal().getName();
+    if (!subject.isEmpty()) {
+      return subject;
+    }
+    // An empty name would make all such clients anonymous, so they would share their request ids.
+    try {
+      String names =
+          Stream.ofNullable(certificate.getSubjectAlternativeNames())
+              .flatMap(Collection::stream)
+              .filter(typeAndName -> PRINCIPAL_NAME_TYPES.contains(typeAndName.get(0)))
+              .map(typeAndName -> String.valueOf(typeAndName.get(1)))
+              .sorted()
+              .collect(Collectors.joining(" "));
+      return names.isEmpty() ? null : names;
+    } catch (CertificateParsingException unreadable) {
+      return null;
+    }
+  }
+
   /** The settings of a client port. Not thread-safe. */
   public static final class Builder {
     private final PeerUrl url;
@@ -218,8 +244,7 @@ public final class RaftHttpClientPort implements ClientPort {
     private @Nullable PeerTls tls;
     private @Nullable Authorizer authorizer;
     private Authenticator authenticator =
-        (certificate, authorization) ->
-            certificate == null ? "" : certificate.getSubjectX500Principal().getName();
+        (certificate, authorization) -> certificate == null ? "" : principalOf(certificate);
     private int maxConnections = Gate.defaultMaxConnections();
     private int maxWatches = Gate.defaultMaxWatches();
     private long memoryBytes;
@@ -252,7 +277,9 @@ public final class RaftHttpClientPort implements ClientPort {
 
     /**
      * Sets who sends a request. By default the principal is the subject of the client's
-     * certificate, such as {@code CN=alice}, and a client without one is anonymous.
+     * certificate, such as {@code CN=alice}, and a client without one is anonymous. A certificate
+     * with an empty subject (RFC 5280, section 4.1.2.6) is named by its DNS names, URIs and
+     * addresses, sorted and separated by spaces. A certificate without any of them is denied.
      */
     public Builder authenticator(Authenticator authenticator) {
       this.authenticator = Objects.requireNonNull(authenticator, "authenticator");

@@ -964,6 +964,25 @@ class GroupProtocolTest {
     assertThat(principals).containsExactly("CN=alice");
   }
 
+  @Test
+  @Tag("long")
+  void aCertificateWithoutASubjectIsNotAnonymous(@TempDir Path directory) throws Exception {
+    X509Bundle ca = authority();
+    PeerTls server = tls(directory, "server", "127.0.0.1", ca, ca);
+    bind(RaftHttpClientPort.builder("https://127.0.0.1:0").tls(server));
+    CertificateBuilder workload =
+        new CertificateBuilder()
+            .subject("")
+            .addSanUriName("spiffe://example.org/alice")
+            .addSanDirectoryName("CN=bob");
+    RaftHttpConnector alice =
+        RaftHttpConnector.builder().tls(tls(directory, workload, ca, ca)).build();
+    closing.add(alice.close());
+
+    assertThat(alice.exchange(url, request(Kind.QUERY, "q")).blockLast(WAIT)).isEqualTo(ok("q"));
+    assertThat(principals).containsExactly("spiffe://example.org/alice");
+  }
+
   private static X509Bundle authority() throws Exception {
     return new CertificateBuilder()
         .subject("CN=ca")
@@ -975,13 +994,16 @@ class GroupProtocolTest {
   private static PeerTls tls(
       Path directory, String name, String address, X509Bundle issuer, X509Bundle trusted)
       throws Exception {
-    X509Bundle own =
-        new CertificateBuilder()
-            .subject("CN=" + name)
-            .addSanIpAddress(address)
-            .ecp256()
-            .buildIssuedBy(issuer);
-    Path files = Files.createTempDirectory(directory, name);
+    CertificateBuilder names =
+        new CertificateBuilder().subject("CN=" + name).addSanIpAddress(address);
+    return tls(directory, names, issuer, trusted);
+  }
+
+  private static PeerTls tls(
+      Path directory, CertificateBuilder names, X509Bundle issuer, X509Bundle trusted)
+      throws Exception {
+    X509Bundle own = names.ecp256().buildIssuedBy(issuer);
+    Path files = Files.createTempDirectory(directory, "tls");
     return PeerTls.fromPem(
             Files.writeString(files.resolve("cert"), own.getCertificatePEM()),
             Files.writeString(files.resolve("key"), own.getPrivateKeyPEM()))
