@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -64,6 +65,7 @@ class PrincipalsTest extends HostFixture {
       (principal, group, kind, request) -> !principal.equals("eve") && (Long) request != INTERNAL;
   private int retainedRequestIds = 100_000;
   private long memoryBytes = 64 << 20;
+  private Duration electionTimeout = Duration.ofMillis(200);
 
   @AfterEach
   void closeClients() {
@@ -74,6 +76,7 @@ class PrincipalsTest extends HostFixture {
     settings =
         builder ->
             builder
+                .electionTimeout(electionTimeout)
                 .retainedRequestIds(retainedRequestIds)
                 .memoryBytes(memoryBytes)
                 .clock(() -> Instant.ofEpochMilli(millis.get()))
@@ -334,6 +337,34 @@ class PrincipalsTest extends HostFixture {
     assertThat(closed.index()).as("the log after eve's requests").isLessThan(result.index() + 20);
     assertThat(call("alice", command).body()).isEqualTo(result.body());
     assertThat(read(1, 0)).isEqualTo(10);
+  }
+
+  @Test
+  void theRequestsToCloseOfAClientWithoutRightsCannotFillAGroupsMemory() {
+    // The blocked replica must not count as lagging, for which it would refuse the requests too.
+    electionTimeout = Duration.ofMinutes(1);
+    startTwo();
+    CountDownLatch applying = new CountDownLatch(1);
+    sum(1, 0).beforeApply =
+        () -> {
+          applying.countDown();
+          gate.await();
+        };
+    node(1, 0).propose(1L).onErrorComplete().subscribe();
+    await(() -> applying.getCount() == 0);
+    GroupRequest close =
+        GroupRequest.of(Kind.CLOSE, 0, ByteString.EMPTY)
+            .withSession(new Session(1, 1, 1, 0))
+            .asAttempt(0);
+
+    GroupService eve = service("eve", 1);
+    int flood = 20_000;
+    GroupResponse first = get(Flux.range(0, flood).flatMap(i -> eve.exchange(close), flood).next());
+
+    // The group itself would refuse with OVERLOADED, and then refuse its own clients too.
+    assertThat(first.status()).isEqualTo(Status.HOST_OVERLOADED);
+    gate.countDown();
+    await(() -> call("alice", close).isOk());
   }
 
   @Test

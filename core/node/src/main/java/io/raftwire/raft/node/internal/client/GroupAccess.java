@@ -83,6 +83,7 @@ public final class GroupAccess {
   // Groups share a few queues, so that a slow codec delays only some of the others.
   private static final int CODEC_QUEUES = 16;
   private static final int MAX_REFRESHES = 1024;
+  private static final int MAX_CLOSES = 1024;
   private static final int MAX_WAITING = 4096;
 
   private final Host host;
@@ -94,6 +95,7 @@ public final class GroupAccess {
   private final List<CodecQueue> codecQueues;
   private final List<CodecQueue> authorizerQueues;
   private final Semaphore refreshes = new Semaphore(MAX_REFRESHES);
+  private final Semaphore closes = new Semaphore(MAX_CLOSES);
   private final Semaphore waiting = new Semaphore(MAX_WAITING);
 
   public GroupAccess(Host host, Directory directory) {
@@ -184,8 +186,19 @@ public final class GroupAccess {
               ? refuse(Status.NO_LEADER, config + " is stopping, or has no contact with a leader")
               : unlessSlow(Flux.just(describe(GroupResponse.ok(null))));
       case LOCATE -> route(request).map(one -> one.isOk() ? describe(one) : one);
-      case COMMAND, QUERY, WATCH, CLOSE -> session.exchangeOnce(request);
+      case CLOSE -> closeSession(request);
+      case COMMAND, QUERY, WATCH -> session.exchangeOnce(request);
     };
+  }
+
+  // No authorizer sees this request, so a client without rights could fill any group's memory.
+  private Flux<GroupResponse> closeSession(GroupRequest request) {
+    return Flux.defer(
+        () ->
+            closes.tryAcquire()
+                ? Flux.using(
+                    () -> closes, held -> session.exchangeOnce(request), Semaphore::release)
+                : refuse(Status.HOST_OVERLOADED, "too many requests to close a session"));
   }
 
   /** Serves a request that another host has forwarded. */

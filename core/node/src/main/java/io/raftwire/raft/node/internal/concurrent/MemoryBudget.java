@@ -63,13 +63,20 @@ public final class MemoryBudget {
       return held > limit();
     }
 
-    /** Adds an item within the limit. A group's only item may be larger. */
+    /** Adds an item within the limit. A group's only item may be larger if there is capacity. */
     public synchronized boolean tryAdd(long bytes) {
-      boolean fits = held == 0 ? limit() > 0 : held + bytes <= limit();
+      boolean fits = held + bytes <= limit() || (held == 0 && mayExceed(bytes));
       if (fits) {
         add(bytes);
       }
       return fits;
+    }
+
+    // One large command in each of a few groups would otherwise get all other groups refused.
+    // An item counts for at most half, so that one of any size fits into an unused budget.
+    private boolean mayExceed(long bytes) {
+      return groupBytes >= maxBytes
+          || used.get() + Math.min(bytes, maxBytes / 2) <= maxBytes - maxBytes / 4;
     }
 
     public synchronized void add(long bytes) {
