@@ -53,6 +53,7 @@ public final class Proposal implements LocalCommand {
   private @Nullable Request<Object> request;
   private boolean resolved;
   private boolean skipped;
+  // Neither changes once the proposal is resolved.
   private @Nullable Object result;
   private @Nullable Throwable failure;
 
@@ -70,16 +71,18 @@ public final class Proposal implements LocalCommand {
   }
 
   /** Makes a request receive the outcome; returns false if it has nothing to wait for. */
-  public synchronized boolean attach(Request<Object> attempt) {
-    if (resolved) {
-      attempt.finish(result, failure);
-    } else {
-      request = attempt;
-      if (sends > 0) {
-        attempt.markIndeterminate();
+  public boolean attach(Request<Object> attempt) {
+    synchronized (this) {
+      if (!resolved) {
+        request = attempt;
+        if (sends > 0) {
+          attempt.markIndeterminate();
+        }
+        return true;
       }
     }
-    return !resolved;
+    attempt.finish(result, failure);
+    return false;
   }
 
   /** Returns the request that waits for the outcome, if there is one. */
@@ -155,23 +158,33 @@ public final class Proposal implements LocalCommand {
   }
 
   @Override
-  public synchronized void resolve(@Nullable Object value, @Nullable Throwable cause) {
-    if (!resolved) {
-      resolved = true;
-      result = value;
-      failure = cause;
-      if (request != null) {
-        request.finish(value, cause);
-        request = null;
-      }
-    }
+  public void resolve(@Nullable Object value, @Nullable Throwable cause) {
+    settle(value, cause, false);
   }
 
   @Override
-  public synchronized void skip() {
-    skipped |= !resolved;
+  public void skip() {
     String message = "the command reached the log too late, and was not applied";
-    resolve(null, new RequestException(Reason.TIMEOUT, false, message, null));
+    settle(null, new RequestException(Reason.TIMEOUT, false, message, null), true);
+  }
+
+  private void settle(@Nullable Object value, @Nullable Throwable cause, boolean skips) {
+    Request<Object> waiting;
+    synchronized (this) {
+      if (resolved) {
+        return;
+      }
+      resolved = true;
+      skipped = skips;
+      result = value;
+      failure = cause;
+      waiting = request;
+      request = null;
+    }
+    // The receiver may run the application's codec, and the Raft thread needs the lock.
+    if (waiting != null) {
+      waiting.finish(value, cause);
+    }
   }
 
   /** Notes that it can no longer be determined whether the command was applied. */

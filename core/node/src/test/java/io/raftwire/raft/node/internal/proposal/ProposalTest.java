@@ -78,4 +78,17 @@ class ProposalTest {
 
     assertThat(proposal.isSkipped()).isFalse();
   }
+
+  // The Raft thread takes that lock, so a codec that hangs would stop all groups of its worker.
+  @Test
+  void aReceiverRunsWithoutTheLockOfTheProposal() {
+    List<Boolean> locked = new ArrayList<>();
+    Request.Receiver<Object> receiver = (result, failure) -> locked.add(Thread.holdsLock(proposal));
+
+    proposal.attach(new Request<>(receiver, Runnable::run, null, 0));
+    proposal.applied("result", null);
+    proposal.attach(new Request<>(receiver, Runnable::run, null, 0));
+
+    assertThat(locked).containsExactly(false, false);
+  }
 }
