@@ -8,19 +8,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
 import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Queue;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 class SnapshotDirectoryTest {
 
@@ -54,6 +61,34 @@ class SnapshotDirectoryTest {
     snapshots.verify(5);
     assertThat(snapshots.header(5)).isEqualTo(HEADER);
     assertThat(snapshots.data(5)).hasContent("first");
+  }
+
+  @Test
+  void aReadThatIsCancelledAsItBeginsDoesNotKeepItsSnapshot() throws Exception {
+    snapshots.save(5, HEADER, target -> Files.writeString(target, "content"));
+    Queue<Runnable> tasks = new ArrayDeque<>();
+    // As on a thread that has begun a task, disposing of it has no effect.
+    Scheduler begun =
+        new Scheduler() {
+          @Override
+          public Disposable schedule(Runnable task) {
+            tasks.add(task);
+            return Disposables.never();
+          }
+
+          @Override
+          public Worker createWorker() {
+            return Schedulers.fromExecutor(tasks::add, true).createWorker();
+          }
+        };
+
+    snapshots.readVerified(5, begun).subscribe(ByteBuf::release).dispose();
+    while (!tasks.isEmpty()) {
+      tasks.remove().run();
+    }
+    snapshots.deleteBefore(6);
+
+    assertThat(snapshots.hasData(5)).isFalse();
   }
 
   @Test

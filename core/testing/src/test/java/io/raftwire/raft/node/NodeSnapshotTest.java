@@ -9,6 +9,7 @@ import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -164,6 +165,32 @@ class NodeSnapshotTest extends ClusterFixture {
     assertThat(cluster.stateMachine(3).applyCalls).isZero();
 
     cluster.restart(3);
+    assertThat(read(3)).isEqualTo(35);
+  }
+
+  // A store that copies its snapshot would otherwise find the volume full at every start.
+  @Test
+  void aStartDeletesTheObsoleteSnapshotsBeforeItRestoresOne() {
+    kind = Sum.Kind.EAGER;
+    cluster.configure((id, builder) -> builder.snapshotCatchUpEntries(0));
+    startLedByOne(3);
+    increment(1, 5);
+    Path obsolete = get(node(3).readIndex().then(node(3).snapshot())).path();
+    cluster.stop(3);
+    increment(1, 30);
+    for (int id = 1; id <= 2; id++) {
+      get(node(id).readIndex().then(node(id).snapshot()));
+    }
+    RaftNode<Long, Long, Sum> failing = cluster.create(3, builder -> {});
+    cluster.stateMachine(3).beforeRestore = NodeSnapshotTest::failDisk;
+    assertFails(failing.start().then(failing.onTermination()))
+        .hasStackTraceContaining("disk failed");
+    assertThat(obsolete).exists();
+
+    RaftNode<Long, Long, Sum> restarted = cluster.create(3, builder -> {});
+    cluster.stateMachine(3).beforeRestore = () -> assertThat(obsolete).doesNotExist();
+    get(restarted.start());
+
     assertThat(read(3)).isEqualTo(35);
   }
 

@@ -395,10 +395,11 @@ public final class SnapshotDirectory {
                   return null;
                 })
             .subscribeOn(scheduler);
+    // Without the cache, a cancellation during the pin would drop it, and keep the snapshot.
     return Flux.usingWhen(
-        Mono.fromCallable(() -> pin(index)).subscribeOn(scheduler),
-        pinned -> archive.doOnNext(ByteBuf::release).then().thenMany(archive),
-        pinned -> unpin);
+        Mono.fromSupplier(() -> Mono.fromCallable(() -> pin(index)).subscribeOn(scheduler).cache()),
+        pinned -> pinned.thenMany(archive.doOnNext(ByteBuf::release)).thenMany(archive),
+        pinned -> pinned.onErrorComplete().flatMap(done -> unpin));
   }
 
   /**

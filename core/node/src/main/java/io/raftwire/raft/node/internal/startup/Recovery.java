@@ -99,13 +99,15 @@ public final class Recovery {
                   .formatted(stored, needed));
         }
         node.probe("STORE_BEHIND_SNAPSHOT", applier.isDurable() && !founding);
+        // A store that copies its snapshot could otherwise find the volume full at every start.
+        if (applier.isDurable()) {
+          snapshots.verify(snapshotIndex);
+          deleteAllBut(snapshots, snapshotIndex);
+        }
         applier.restore(snapshots, snapshotIndex);
       }
     }
-    snapshots.deleteBefore(snapshotIndex);
-    // A snapshot that was received but never installed may be from before a force. It would take
-    // the place of this replica's own snapshot at its index, which has another state.
-    snapshots.deleteAfter(snapshotIndex);
+    deleteAllBut(snapshots, snapshotIndex);
     applier.resumeAfter(snapshotIndex, stored, skips);
     return new Recovered(
         log,
@@ -113,6 +115,13 @@ public final class Recovery {
         members,
         Positions.entryIndex(stored),
         Positions.entryIndex(skips.lastPosition()));
+  }
+
+  private static void deleteAllBut(SnapshotDirectory snapshots, long index) throws IOException {
+    snapshots.deleteBefore(index);
+    // A snapshot that was received but never installed may be from before a force. It would take
+    // the place of this replica's own snapshot at its index, which has another state.
+    snapshots.deleteAfter(index);
   }
 
   /**
