@@ -50,9 +50,8 @@ import reactor.core.publisher.Mono;
  *
  * <p><b>Placement.</b> The hosts keep each group's number of replicas on live hosts, in different
  * {@linkplain RaftHostBuilder#zone zones}, and evenly spread. A group whose hosts a caller has
- * chosen is <i>pinned</i>: its replicas leave only a host that is dead or being removed. The
- * replacement of a dead replica unpins it. The hosts never force a group, and never lower its
- * number of replicas.
+ * chosen is <i>pinned</i>: its replicas leave only a host that is dead or being removed. A repair
+ * by the planner unpins it. The hosts never force a group, and never lower its number of replicas.
  *
  * <p><b>Ids.</b> A group id is 0 to {@link Long#MAX_VALUE}. A replica's member id has its host's id
  * in the low 48 bits, see {@link #hostOf}. The high 16 bits are 0 for the founders of a group, and

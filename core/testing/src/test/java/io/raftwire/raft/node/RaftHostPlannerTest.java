@@ -32,6 +32,21 @@ import reactor.core.publisher.Mono;
 /** How five or six hosts place, heal and balance their groups without an operator. */
 class RaftHostPlannerTest extends HostFixture {
 
+  // While it is pinned, a replica that hangs on the planner's host would count as the operator's.
+  @Test
+  @Tag("long")
+  void aRepairThatOnlyAddsAReplicaUnpinsItsGroup() {
+    start(1, 2, 3);
+    create(1, 1, 2, 3);
+    get(host(1).admin().removeHost(host(3).id(), true));
+    assertThat(host(1).catalog().placements().get(0L).pinned()).isTrue();
+
+    start(4);
+
+    awaitPlaced(0, 1, 2, 4);
+    assertThat(host(1).catalog().placements().get(0L).pinned()).isFalse();
+  }
+
   @Test
   @Tag("long")
   void replicasSpreadToNewHostsWithinTheirZonesUnlessTheyArePinned() {

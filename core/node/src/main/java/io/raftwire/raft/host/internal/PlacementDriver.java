@@ -347,7 +347,7 @@ public final class PlacementDriver implements Ticker.Target {
             .setFrom(move.from().map(MemberId::value).orElse(0L))
             .setTo(move.to().map(MemberId::value).orElse(0L))
             // The caller's choice is broken, and the group might stay in too few zones for good.
-            .setUnpins(move.cause() == Move.Cause.REPAIR && move.from().isPresent())
+            .setUnpins(move.cause() == Move.Cause.REPAIR)
             .setVersion(start.revision()));
   }
 

@@ -508,11 +508,14 @@ public final class Planner {
   private @Nullable Cause need(Group group, Host to) {
     GroupRecord stored = group.stored;
     List<HostFacts> all = GroupRecords.members(stored).map(id -> hostOf(id).facts).toList();
+    // A new replica that was given up is leaving too, but has never voted.
+    List<Host> former = hostsOf(GroupRecords.formerVoters(stored));
     long places =
-        stored.getVotersCount()
-            + hostsOf(stored.getLeavingList()).stream().filter(h -> !group.hasStalledOn(h)).count();
+        stored.getVotersCount() + former.stream().filter(h -> !group.hasStalledOn(h)).count();
+    // An operator's additional replica waits for its host. The successor of a lost voter does not.
+    boolean mayRedirect = !stored.getPinned() || stored.getLostVoters() > 0;
     if (all.stream().anyMatch(host -> host.state() == State.DEAD)
-        || (places < stored.getReplicas() && !stored.getPinned())) {
+        || (places < stored.getReplicas() && mayRedirect)) {
       return Cause.REPAIR;
     }
     long id = to.facts.id().value();

@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * A host with {@code &} waits to restore a group. The digits after {@code s} have stalled, and
  * those after {@code x} were joining and now leave. With {@code D}, a group also has a store. A
  * host with {@code ^} has reported a cut link to host 1, and one with {@code _} a stall of group 0.
+ * With {@code W}, a group has lost a voter with its host's directory.
  */
 class PlannerTest {
 
@@ -155,6 +156,11 @@ class PlannerTest {
           1 2 3! 4 5$         | 12+5-3x4s4     | 0:3>5* REPAIR (host 5 is), 0:4>* BALANCE, 0:5>4 REPAIR
           1 2 3 4             | 12+3s3         | 0:>3* REPAIR (no progress: it), 0:3>4 REPAIR
           1 2 3 4             | 12+3s3p        | 0:>3* REPAIR (no progress: it)
+          1 2 3 4             | 12+3s3pW       | 0:>3* REPAIR (no progress: it), 0:3>4 REPAIR
+          1 2 3$ 4            | 12+3pW         | 0:>3* REPAIR (host 3 is), 0:3>4 REPAIR
+          1 2 3 4             | 12+3pW         | 0:>3* REPAIR
+          1 2 3$ 4 5          | 12+4x3s4       | 0:3>4* BALANCE (no progress: it), 0:4>5 REPAIR
+          1 2 3$ 4# 5         | 12+4x3         | 0:3>4* BALANCE (the new replica), 0:4>5 REPAIR
           1 2 3< 4 5          | 12+4-3s4       | 0:3>4* REMOVAL (no progress: it), 0:4>5 REMOVAL
           1 2 3<4 4 5         | 12+4-3s4       | 0:3>4* REMOVAL (no progress: it)
           1 2 3$ 4 5          | 12+4-3s4       | 0:3>4* BALANCE (no progress: it), 0:4>5 BALANCE
@@ -537,7 +543,7 @@ class PlannerTest {
     GroupRecord.Builder group =
         GroupRecord.newBuilder().setGroup(id).setClusterId(1).setReplicas(3);
     char list = ' ';
-    for (char next : text.replaceAll("[pLuD]", "").toCharArray()) {
+    for (char next : text.replaceAll("[pLuDW]", "").toCharArray()) {
       if (!Character.isDigit(next)) {
         list = next;
         continue;
@@ -553,6 +559,7 @@ class PlannerTest {
     }
     group.setRevision(text.contains("L") ? 50 : text.contains("u") ? -1 : 10);
     group.setReplaces(text.contains("D") ? group.getRevision() : 0);
+    group.setLostVoters(text.contains("W") ? 1 : 0);
     return group.setPinned(text.contains("p"));
   }
 
