@@ -20,9 +20,10 @@ import reactor.core.publisher.Mono;
  * RequestException}: {@code REJECTED} for an operation that would lose the quorum or reuse an id or
  * URL, and {@code TIMEOUT} after a request timeout without progress. Waiting for the leader's
  * snapshot writer counts as progress. While all voters run, a member replaces one only after it has
- * restored its snapshot, and that wait counts as progress too. Entries that reach a new member
- * count only while its lag falls. After an indeterminate failure, some steps may have been taken;
- * repeat the operation, or remove the new member.
+ * restored its snapshot, and that wait counts as progress too. While a voter is down, the change
+ * waits only if the new quorum depends on that member, and for about 200 election timeouts. Entries
+ * that reach a new member count only while its lag falls. After an indeterminate failure, some
+ * steps may have been taken; repeat the operation, or remove the new member.
  */
 public interface Membership {
 
@@ -49,7 +50,8 @@ public interface Membership {
   /**
    * Removes a member. A leader first transfers its leadership. The removed node terminates with a
    * {@link MemberRemovedException}, also after each further start with its old or an empty
-   * directory, until a member with an unused id is {@linkplain #add added} for its URLs.
+   * directory, until a member with an unused id is {@linkplain #add added} for its URLs. The
+   * removal of a voter waits until a majority of the other voters has caught up.
    */
   default Mono<Void> remove(MemberId id) {
     Objects.requireNonNull(id, "id");

@@ -53,6 +53,9 @@ public final class Reconfiguration {
 
   private static final Logger log = LoggerFactory.getLogger(Reconfiguration.class);
 
+  // For how many election timeouts a restore counts as progress in a group that lacks a voter.
+  private static final int MAX_RESTORE_TIMEOUTS = 200;
+
   // In election timeouts.
   private static final int DIAL_VALIDITY = 8;
 
@@ -594,13 +597,6 @@ public final class Reconfiguration {
       if (!late.isEmpty()) {
         return catchingUp(late);
       }
-      // Moves would otherwise replace all working replicas with ones that cannot serve.
-      // A group that lacks a voter does not wait, or a restore that hangs would block its repair.
-      for (MemberId id : entering) {
-        if (isHealthy() && !leaving.isEmpty() && !hasRestored(id)) {
-          return restoring(id);
-        }
-      }
       List<MemberId> staying =
           members.voters().stream().filter(id -> !remove.contains(id)).toList();
       List<MemberId> voters = Stream.concat(staying.stream(), entering.stream()).toList();
@@ -608,6 +604,18 @@ public final class Reconfiguration {
         return noQuorum(voters);
       } else if (!canCommit(voters)) {
         return lagging(voters);
+      }
+      // Moves would otherwise replace all working replicas with ones that cannot serve.
+      // A group that lacks a voter waits only if a failed restore would cost it the quorum.
+      // Otherwise a restore that hangs would block its repair.
+      List<MemberId> unrestored = entering.stream().filter(id -> !hasRestored(id)).toList();
+      long others = voters.stream().filter(id -> follows(id) && !unrestored.contains(id)).count();
+      if (!unrestored.isEmpty()
+          && !leaving.isEmpty()
+          && (isHealthy() || others <= voters.size() / 2)) {
+        // The planner gives up a replica without progress, so no large one would ever arrive.
+        boolean patient = node.now() - since < MAX_RESTORE_TIMEOUTS * node.electionNanos();
+        return restoring(unrestored.get(0), isHealthy() || patient);
       }
       // Without a successor among the voters that stay, one of the new voters takes over later.
       // If those that leave are a quorum, all others may lag or be short of space, and a transfer
@@ -682,10 +690,10 @@ public final class Reconfiguration {
               .setPromoting(member.voter() && Collections.disjoint(members.voters(), remove)));
     }
 
-    private ControlResponse.Builder restoring(MemberId id) {
-      // If it always counted as progress, a restore that hangs would block the group's repair.
+    // If it always counted as progress, a restore that hangs would block the group's repair.
+    private ControlResponse.Builder restoring(MemberId id, boolean isProgress) {
       return waiting("member " + id + " has yet to restore its state")
-          .setCatchUp(isHealthy() ? node.now() : 0);
+          .setCatchUp(isProgress ? node.now() : 0);
     }
 
     private boolean isHealthy() {
@@ -694,7 +702,7 @@ public final class Reconfiguration {
 
     private ControlResponse.Builder promote(Member learner) {
       if (learner.promoting() && canVote(learner) && awaitsRestore(learner.id())) {
-        return restoring(learner.id());
+        return restoring(learner.id(), isHealthy());
       }
       return learner.promoting()
           ? catchingUp(List.of(learner))

@@ -182,10 +182,12 @@ class ReconfigurationTest {
           # Learners that have caught up take the places of voters in one step, all at once.
           1 2 3 4L+     | +1 +2 +4 -3    | PROPOSED | joint 3 leaving 4
           1 2 3! 4L+    | +1 +2 +4 -3    | PROPOSED | joint 3 leaving 4
-          # One that restores its snapshot (~) must wait, unless the group needs it.
+          # One that restores its snapshot (~) must wait, unless a repair has a quorum without it.
           1 2 3 4L~+    | +1 +2 +4 -3    | WAIT     | member 4 has yet to restore
           1 2 3! 4L~+   | +1 +2 +4 -3    | PROPOSED | joint 3 leaving 4
-          1 2! 3 4L~+   | +1 +2 +4 -3    | PROPOSED | joint 3 leaving 4
+          1 2! 3 4L~+   | +1 +2 +4 -3    | WAIT     | member 4 has yet to restore
+          1 2 3! 4L~+ 5L~+ | +1 +4 +5 -2 -3 | WAIT     | member 4 has yet to restore
+          1 2 3! 4L~+ 5L+  | +1 +4 +5 -2 -3 | PROPOSED | joint 2 leaving 3 leaving 4 5
           1 2 3 4L+ 5L  | +1 +4 +5 -2 -3 | WAIT     | member 5 has not caught up
           1 2 3 4L+ 5L+ | +1 +4 +5 -2 -3 | PROPOSED | joint 2 leaving 3 leaving 4 5
           1 2 3 4L+     | +2 +3 +4 -1    | WAIT     | transfer
@@ -264,6 +266,22 @@ class ReconfigurationTest {
     ControlResponse response = repeat(replacement("+2"), 1);
 
     check(response, ControlResponse.Status.WAIT, "member 2 has yet to restore");
+    assertThat(response.getCatchUp() != 0).isEqualTo(progress);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1 2 3 4L~+,  200000, true",
+    "1 2! 3 4L~+, 199999, true",
+    "1 2! 3 4L~+, 200000, false"
+  })
+  void aRestoreBeforeAnExchangeDelaysARepairOnlyForALimitedTime(
+      String members, long millis, boolean progress) {
+    lead(members);
+
+    ControlResponse response = repeat(replacement("+4 -3"), millis);
+
+    check(response, ControlResponse.Status.WAIT, "member 4 has yet to restore");
     assertThat(response.getCatchUp() != 0).isEqualTo(progress);
   }
 
