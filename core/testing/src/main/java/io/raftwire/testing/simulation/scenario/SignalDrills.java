@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.testing.simulation.scenario;
 
+import io.raftwire.MemberId;
 import io.raftwire.raft.admin.GroupHealth;
 import io.raftwire.raft.admin.Placement;
 import io.raftwire.raft.host.RaftHost;
@@ -87,12 +88,16 @@ final class SignalDrills {
   private void failGroupsAndHosts() {
     loop.count(HostStatistic.DRILL_GROUPS_FAILED);
     cluster.restarting = false;
-    List<Machine> voting =
+    // The hosts of a deployment may have generated their ids.
+    List<MemberId> voting =
         cluster.catalogMembers(cluster.up().get(0).host).voters().stream()
-            .map(cluster::host)
+            .map(RaftHost::hostOf)
             .toList();
     catalogLearners =
-        cluster.up().stream().map(one -> one.host).filter(host -> !voting.contains(host)).toList();
+        cluster.up().stream()
+            .map(one -> one.host)
+            .filter(host -> !voting.contains(raft(host).id()))
+            .toList();
     for (Group group : cluster.live()) {
       double share = loop.pick(List.of(0.0, 0.4, 1.0));
       for (NodeInstance node : group.up()) {
