@@ -74,14 +74,29 @@ final class PlacementChecker {
     if (!cluster.hosted) {
       return;
     }
-    cluster.await(() -> "the placement is wrong: " + problems(), () -> problems().isEmpty());
-    Map<Long, List<MemberId>> before = members();
-    loop.run(cluster.timeouts(2));
-    if (!members().equals(before) || !problems().isEmpty()) {
+    Map<Long, List<MemberId>> before = restFor(2);
+    // A full catalog delays the start of a move, which may then arrive when others have made it
+    // needless. A planner that keeps moving replicas also fails the second time.
+    if (!isAtRest(before)) {
+      before = restFor(10);
+    }
+    if (!isAtRest(before)) {
       loop.violation(
           "the placement %s was not at rest: %s, %s%s"
               .formatted(before, members(), problems(), cluster.describe()));
     }
+  }
+
+  /** Waits for a right placement, and returns it after some further election timeouts. */
+  private Map<Long, List<MemberId>> restFor(int timeouts) {
+    cluster.await(() -> "the placement is wrong: " + problems(), () -> problems().isEmpty());
+    Map<Long, List<MemberId>> reached = members();
+    loop.run(cluster.timeouts(timeouts));
+    return reached;
+  }
+
+  private boolean isAtRest(Map<Long, List<MemberId>> before) {
+    return members().equals(before) && problems().isEmpty();
   }
 
   private List<String> problems() {
