@@ -50,7 +50,12 @@ public final class CheckedDurableStateMachine<
   @Override
   public void restore(Path snapshot) throws Exception {
     disk.temporaryBytes = disk.used(path);
-    super.restore(snapshot);
+    try {
+      super.restore(snapshot);
+    } catch (Throwable noSyncFollows) {
+      disk.temporaryBytes = 0;
+      throw noSyncFollows;
+    }
   }
 
   @Override

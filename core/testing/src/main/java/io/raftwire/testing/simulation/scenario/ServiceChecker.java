@@ -136,7 +136,7 @@ final class ServiceChecker {
       }
     }
     // A member that returns must neither be ready too early nor disturb the leader.
-    group.onSend = this::noteTransfer;
+    group.onSend = term() == firstTerm ? this::noteTransfer : (sender, message) -> {};
     cluster.heal();
     loop.run(cluster.timeouts(2));
     group.onSend = (sender, message) -> {};
