@@ -194,9 +194,10 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
    * transport, and a sixteenth each for stored results and for the sessions of clients; each admits
    * one larger item. The commands that other members have forwarded count as pending requests while
    * they wait at the leader; on a single node they have another quarter. On a host, the budget is
-   * for all groups together, and one group can take only a part. A larger request is refused while
-   * it would leave the other groups less than a quarter of the bytes for requests. Default: an
-   * eighth of the maximum heap up to 192 MiB for a node, and a quarter up to 1 GiB for a host.
+   * for all groups together, and one group can take only a part. A larger request of more than 4
+   * KiB is refused while it would leave the other groups less than a quarter of the bytes for
+   * requests. Default: an eighth of the maximum heap up to 192 MiB for a node, and a quarter up to
+   * 1 GiB for a host.
    */
   public B memoryBytes(long bytes) {
     this.memoryBytes = atLeast(4096, "memoryBytes", bytes);

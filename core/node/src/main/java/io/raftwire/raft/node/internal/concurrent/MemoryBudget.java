@@ -13,6 +13,9 @@ import java.util.function.IntSupplier;
  */
 public final class MemoryBudget {
 
+  // In a tiny budget, even an ordinary request exceeds its group's part.
+  private static final int SMALL_ITEM_BYTES = 4096;
+
   private final long maxBytes;
   private final long groupBytes;
   private final IntSupplier groups;
@@ -72,11 +75,13 @@ public final class MemoryBudget {
       return fits;
     }
 
-    // One large command in each of a few groups would otherwise get all other groups refused.
-    // An item counts for at most half, so that one of any size fits into an unused budget.
     private boolean mayExceed(long bytes) {
-      return groupBytes >= maxBytes
-          || used.get() + Math.min(bytes, maxBytes / 2) <= maxBytes - maxBytes / 4;
+      if (bytes <= SMALL_ITEM_BYTES || groupBytes >= maxBytes) {
+        return limit() > 0;
+      }
+      // One large command in each of a few groups would otherwise get all other groups refused.
+      // An item counts for at most half, so that one of any size fits into an unused budget.
+      return used.get() + Math.min(bytes, maxBytes / 2) <= maxBytes - maxBytes / 4;
     }
 
     public synchronized void add(long bytes) {

@@ -11,13 +11,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MemoryBudgetTest {
 
   private static final int GROUPS = 100;
-  private static final int MAX = 64_000;
+  private static final int MAX = 64 << 20;
   private static final int PART = MAX / 2 / GROUPS;
 
   private final MemoryBudget budget = new MemoryBudget(MAX, MAX / 4, () -> GROUPS);
 
   @ParameterizedTest
-  @ValueSource(ints = {4_000, 16_000, 32_000})
+  @ValueSource(ints = {4 << 20, 16 << 20, 32 << 20})
   void largeItemsInSomeGroupsLeaveTheOtherGroupsTheirParts(int large) {
     // Ever smaller items fill the gaps that the large ones leave.
     for (int bytes = large; bytes > PART; bytes /= 2) {
@@ -51,5 +51,13 @@ class MemoryBudgetTest {
     single.share().add(MAX);
 
     assertThat(single.share().tryAdd(2 * MAX)).isTrue();
+  }
+
+  @Test
+  void aSmallRequestOfAStuckGroupDoesNotGetTheOthersRefusedInTheSmallestBudget() {
+    MemoryBudget smallest = new MemoryBudget(1024, 256, () -> 2);
+    assertThat(smallest.share().tryAdd(450)).isTrue();
+
+    assertThat(smallest.share().tryAdd(450)).isTrue();
   }
 }
