@@ -11,6 +11,8 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
@@ -31,8 +33,12 @@ import org.springframework.util.ReflectionUtils;
 /** The codec of a {@link JsonStateMachine}, which refuses what it would not decode as it is. */
 final class StateCodec<T> implements Codec<T> {
 
-  private static final List<Class<?>> ORDERED =
+  // A copy of another kind would have another order, or would accept duplicates.
+  private static final List<Class<?>> KINDS =
       List.of(
+          Set.class,
+          EnumMap.class,
+          EnumSet.class,
           SortedMap.class,
           SortedSet.class,
           PriorityQueue.class,
@@ -127,7 +133,7 @@ final class StateCodec<T> implements Codec<T> {
     Class<?> type = value.getClass();
     boolean container = isJdk(type) && (value instanceof Collection || value instanceof Map);
     if (container
-        ? ORDERED.stream().anyMatch(kind -> kind.isInstance(value) && !kind.isInstance(copy))
+        ? KINDS.stream().anyMatch(kind -> kind.isInstance(value) && !kind.isInstance(copy))
         : type != copy.getClass()) {
       throw invalid(path, "a " + type.getName() + " would become a " + copy.getClass().getName());
     }

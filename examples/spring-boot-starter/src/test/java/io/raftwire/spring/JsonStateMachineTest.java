@@ -9,11 +9,15 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.raftwire.RaftwireException;
 import io.raftwire.raft.node.StateMachine.SnapshotWriter;
 import java.nio.file.Path;
+import java.time.DayOfWeek;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -98,6 +102,13 @@ class JsonStateMachineTest {
   }
 
   @Test
+  void anInitialStateThatWouldBecomeAnotherKindOfCollectionIsRefused() {
+    assertRefused(() -> new Machine<Collection<Long>>(new HashSet<>()) {}, "state", "HashSet");
+    assertRefused(
+        () -> new Machine<Set<DayOfWeek>>(EnumSet.noneOf(DayOfWeek.class)) {}, "state", "EnumSet");
+  }
+
+  @Test
   @ExtendWith(OutputCaptureExtension.class)
   void aValueThatWouldChangeIsLoggedAtOnceAndFailsTheSnapshot(CapturedOutput output) {
     Machine<Deque<Job>> machine = new Machine<Deque<Job>>(new ArrayDeque<>()) {};
@@ -145,6 +156,8 @@ class JsonStateMachineTest {
     final Map<String, Point> unordered = new HashMap<>();
     final TreeMap<Long, Set<String>> sorted = new TreeMap<>();
     final Set<String> tags = new HashSet<>();
+    final EnumSet<DayOfWeek> days = EnumSet.of(DayOfWeek.FRIDAY);
+    final EnumMap<DayOfWeek, Long> hours = new EnumMap<>(Map.of(DayOfWeek.MONDAY, 8L));
     final PriorityQueue<Integer> heap = new PriorityQueue<>();
     final List<JobQueue.Command> commands = new ArrayList<>(List.of(new JobQueue.Add("a")));
     final byte[] bytes = {1, 2};
