@@ -37,6 +37,7 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -629,7 +630,7 @@ class RaftHostForceTest extends HostFixture {
   // "group delete" would destroy the only copy.
   @Test
   @Tag("long")
-  void aForceNamesAReplacedReplicaThatCouldNotBeSetAside() throws IOException {
+  void aForceNamesAReplacedReplicaUntilItCanBeSetAside() throws IOException {
     settings = builder -> builder.deadHostTimeout(Duration.ofHours(1));
     start(1, 2, 3, 4);
     place(0, 4);
@@ -642,11 +643,19 @@ class RaftHostForceTest extends HostFixture {
     get(ClusterFixture.change(host(1).admin().removeReplica(0, id(2))));
     awaitPlaced(0, 3);
     wipe(3);
-    Files.createFile(directory(4).resolve("ended"));
+    Path obstacle = Files.createFile(directory(4).resolve("ended"));
 
     start(4);
 
     assertThat(get(admin(1).forceGroups()).get(0L)).contains("have survived on the hosts [4]");
+    // The first attempt fails meanwhile.
+    Awaitility.await()
+        .during(Duration.ofSeconds(2))
+        .atMost(ClusterFixture.WAIT)
+        .until(() -> !host(4).catalog().storedGroups().isEmpty());
+    Files.delete(obstacle);
+    await(() -> host(4).catalog().storedGroups().isEmpty());
+    assertThat(obstacle).isNotEmptyDirectory();
   }
 
   private Path aside(int host, ClusterId cluster) {

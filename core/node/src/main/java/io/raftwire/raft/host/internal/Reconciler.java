@@ -23,6 +23,7 @@ import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.internal.DefaultRaftNode;
 import io.raftwire.raft.node.internal.Host;
 import io.raftwire.raft.node.internal.Lifecycle;
+import io.raftwire.raft.node.internal.concurrent.Termination;
 import io.raftwire.raft.node.internal.config.Arguments;
 import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.internal.proto.CatalogCommand;
@@ -33,6 +34,7 @@ import io.raftwire.raft.node.internal.runtime.Ticker;
 import io.raftwire.raft.node.internal.startup.LocalIdentity;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.storage.identity.Identity;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
@@ -71,6 +73,20 @@ final class Reconciler implements Ticker.Target {
 
   // A change that times out this often in a row, without progress, is reported to the planner.
   private static final int MAX_TIMEOUTS = 3;
+
+  // In election timeouts.
+  private static final int MAX_COPY_DELAY = 30;
+
+  /** A copy of a replica has failed, usually for lack of space. The replica itself is intact. */
+  private static final class SetAsideException extends RaftwireException {
+    private static final long serialVersionUID = 1;
+
+    SetAsideException(long group, IOException cause) {
+      super(
+          "cannot set the replica of group " + group + " aside: " + Termination.describe(cause),
+          cause);
+    }
+  }
 
   /** A leader's work on one version of a group. */
   private record Change(long version, Disposable work) {}
@@ -289,8 +305,20 @@ final class Reconciler implements Ticker.Target {
       groups
           .serially(group, () -> follow(group))
           .retryWhen(untilStopped())
+          .retryWhen(untilSetAside())
           .subscribe(null, cause -> groups.notStarted(group, cause));
     }
+  }
+
+  // The delay grows, because each attempt may write until the volume has only its reserve left.
+  private Retry untilSetAside() {
+    return Retry.backoff(Long.MAX_VALUE, config.electionTimeout())
+        .maxBackoff(config.electionTimeout().multipliedBy(MAX_COPY_DELAY))
+        .jitter(0)
+        .scheduler(worker)
+        .filter(SetAsideException.class::isInstance)
+        .doBeforeRetry(
+            retry -> warnings.warn(log, "{}: {}; retrying", config, retry.failure().getMessage()));
   }
 
   Retry untilStopped() {
@@ -366,6 +394,7 @@ final class Reconciler implements Ticker.Target {
     return groups
         .stop(group)
         .then(Mono.defer(() -> store.setAside(group)))
+        .onErrorMap(IOException.class, cause -> new SetAsideException(group, cause))
         .doOnNext(
             aside ->
                 log.warn(
