@@ -24,6 +24,8 @@ final class Leader implements Role {
   // next.
   private static final int MIN_INTERVALS_TO_SKIP = 4;
 
+  private static final int MIN_COMMITS_TO_DEFER = 2;
+
   private final RaftCore core;
   private final RaftLog log;
   private final ProgressMap progress;
@@ -36,6 +38,9 @@ final class Leader implements Role {
   private long intervals;
   private long indexAtHeartbeat;
   private long commitAtHeartbeat;
+  // With thrifty. A period ends whenever the deferred appends are sent.
+  private int commitsInPeriod;
+  private boolean previousPeriodWasBusy;
 
   // The target of the leadership transfer in progress, or 0 (thesis, section 3.10).
   private long transferee;
@@ -89,6 +94,7 @@ final class Leader implements Role {
 
   @Override
   public void tick() {
+    sendDeferredAppends();
     heartbeatElapsed++;
     core.timer().tick();
     if (core.timer().leaseTicksLeft() <= 0) {
@@ -146,6 +152,12 @@ final class Leader implements Role {
 
   void sendCommitNotices() {
     progress.forEachPeer(replicator::sendCommitNotice);
+  }
+
+  void sendDeferredAppends() {
+    previousPeriodWasBusy = commitsInPeriod >= MIN_COMMITS_TO_DEFER;
+    commitsInPeriod = 0;
+    progress.forEachPeer(replicator::sendDeferred);
   }
 
   // Thesis, section 6.2.
@@ -241,6 +253,7 @@ final class Leader implements Role {
   private void sendAwaitedCommit(long to) {
     Progress peer = progress.get(to);
     if (core.config().piggyback() && peer != null && to != core.id()) {
+      replicator.sendDeferred(to, peer);
       peer.awaitCommit(log.lastIndex());
       if (peer.canBumpCommit(log.committed())) {
         replicator.send(to, peer);
@@ -253,6 +266,9 @@ final class Leader implements Role {
     boolean other = from != core.id();
     if (commit()) {
       reads.requestPostponed();
+      if (core.config().thrifty()) {
+        deferLateMembers();
+      }
       progress.forEachPeer(replicator::sendCommit);
     } else if (other && peer.canBumpCommit(log.committed())) {
       replicator.sendCommit(from, peer);
@@ -263,6 +279,16 @@ final class Leader implements Role {
     if (from == transferee && peer.match() == log.lastIndex()) {
       core.emit(new LeaderTransfer(TransferStep.TIMEOUT_SENT_LATER, from, core.term()));
       sendTimeoutNow(from);
+    }
+  }
+
+  // If commits are rare, a member would save nothing by waiting. It would also lose each later
+  // round because of its delay, even if it is the faster one.
+  private void deferLateMembers() {
+    if (++commitsInPeriod >= MIN_COMMITS_TO_DEFER || previousPeriodWasBusy) {
+      progress.forEachPeer(
+          (id, peer) ->
+              peer.setDeferred(id != transferee && Unsigned.less(peer.match(), log.committed())));
     }
   }
 
@@ -316,6 +342,7 @@ final class Leader implements Role {
       sendTimeoutNow(to);
       emitTransfer(TransferStep.TIMEOUT_SENT, to);
     } else {
+      peer.setDeferred(false);
       replicator.send(to, peer);
     }
   }

@@ -29,6 +29,8 @@ final class Progress {
 
   // Set while replication waits for a response from the member.
   private boolean paused;
+  // With thrifty: whether the latest commit did not need the member, so that new entries may wait.
+  private boolean deferred;
 
   // As of the latest append with entries: the leader's last index, and the append's payload.
   private long backlogIndex;
@@ -81,6 +83,17 @@ final class Progress {
   /** Pauses replication until the member responds. */
   void pause() {
     paused = true;
+  }
+
+  /** Returns whether appends wait; see {@link RaftConfig#thrifty()}. */
+  boolean isDeferred() {
+    // With a full window, only an empty append can show that the others were lost.
+    boolean keepsUp = state == State.REPLICATE && !inflights.isFull() && !hasBacklog();
+    return deferred && keepsUp && !isAwaitingCommit();
+  }
+
+  void setDeferred(boolean deferred) {
+    this.deferred = deferred;
   }
 
   /** Returns whether the next append may carry entries; otherwise it must be empty. */

@@ -45,6 +45,13 @@ import java.util.function.IntUnaryOperator;
  *     index at once, as do all after an election or a configuration change. Any other gets it by
  *     the next heartbeat interval after it has acknowledged the entry. It uses a message field that
  *     etcd leaves empty
+ * @param thrifty whether a busy leader holds new entries back from the members that its latest
+ *     commit did not need. They get them with {@link RawNode#sendDeferredAppends} or the next tick,
+ *     and so write them with one fsync. A leader is busy if it has committed at least twice between
+ *     two such calls. If a member of the quorum fails, a commit waits for the next call. Nothing is
+ *     held back from a member that catches up, has forwarded a request, or is to become the leader.
+ *     It requires {@code piggyback}. The term is from Moraru et al., "There Is More Consensus in
+ *     Egalitarian Parliaments"
  * @param emptyProbes whether a leader sends entries only once it knows where a member's log ends.
  *     Its probes are then empty, and after {@link RawNode#reportUnreachable} it probes after the
  *     entries in flight. So a slow link never carries a second copy of an entry, at the cost of one
@@ -74,6 +81,7 @@ public record RaftConfig(
     boolean stepDownOnRemoval,
     boolean catchUpByPreVote,
     boolean piggyback,
+    boolean thrifty,
     boolean emptyProbes,
     boolean mayLead,
     Consumer<RaftEvent> listener) {
@@ -108,6 +116,7 @@ public record RaftConfig(
         "readOnlyOption",
         readOnlyOption,
         "SAFE, unless checkQuorum is on");
+    check(piggyback || !thrifty, "thrifty", thrifty, "false, unless piggyback is on");
   }
 
   private static void check(boolean holds, String setting, Object value, String expected) {
@@ -143,6 +152,7 @@ public record RaftConfig(
     private boolean stepDownOnRemoval;
     private boolean catchUpByPreVote;
     private boolean piggyback;
+    private boolean thrifty;
     private boolean emptyProbes;
     private boolean mayLead = true;
     private Consumer<RaftEvent> listener = event -> {};
@@ -249,6 +259,12 @@ public record RaftConfig(
       return this;
     }
 
+    /** See {@link RaftConfig#thrifty()}. */
+    public Builder thrifty(boolean value) {
+      thrifty = value;
+      return this;
+    }
+
     /** See {@link RaftConfig#emptyProbes()}. */
     public Builder emptyProbes(boolean value) {
       emptyProbes = value;
@@ -293,6 +309,7 @@ public record RaftConfig(
           stepDownOnRemoval,
           catchUpByPreVote,
           piggyback,
+          thrifty,
           emptyProbes,
           mayLead,
           listener);

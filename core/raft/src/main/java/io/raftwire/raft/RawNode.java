@@ -359,6 +359,16 @@ public final class RawNode {
     }
   }
 
+  /**
+   * Sends the entries that are waiting for the members outside of the latest quorum; see {@link
+   * RaftConfig#thrifty()}. Does nothing unless this node is the leader.
+   */
+  public void sendDeferredAppends() {
+    if (core.role() instanceof Leader leader) {
+      leader.sendDeferredAppends();
+    }
+  }
+
   /** Reports that messages to a member have probably been lost. */
   public void reportUnreachable(long member) {
     stepFrom(member, Message.newBuilder().setType(MessageType.MsgUnreachable));

@@ -48,14 +48,23 @@ final class Replicator {
     while (send(to, peer, false)) {}
   }
 
+  /** Sends the entries that a thrifty leader has held back, and new ones until the next commit. */
+  void sendDeferred(long to, Progress peer) {
+    boolean waited = peer.isDeferred();
+    peer.setDeferred(false);
+    if (waited) {
+      sendAll(to, peer);
+    }
+  }
+
   /**
-   * Sends one message, unless replication to the member is paused.
+   * Sends one message, unless replication to the member is paused or deferred.
    *
    * @param evenIfEmpty whether to send the commit index even without entries
    * @return whether a message was sent
    */
   boolean send(long to, Progress peer, boolean evenIfEmpty) {
-    if (peer.isPaused()) {
+    if (peer.isPaused() || peer.isDeferred()) {
       return false;
     }
     long previous = peer.next() - 1;

@@ -37,6 +37,7 @@ final class ClusterSimulation {
   private final boolean async;
   private final boolean extensions;
   private final boolean piggyback;
+  private final boolean thrifty;
   private final boolean preVote;
   private final boolean checkQuorum;
   private final boolean stepDownOnRemoval;
@@ -65,6 +66,7 @@ final class ClusterSimulation {
     async = random.nextBoolean();
     extensions = seed % 2 == 0;
     piggyback = seed % 4 == 0;
+    thrifty = seed % 8 == 0;
     preVote = extensions || random.nextBoolean();
     checkQuorum = random.nextBoolean();
     stepDownOnRemoval = random.nextBoolean();
@@ -97,6 +99,7 @@ final class ClusterSimulation {
         .catchUpByPreVote(extensions)
         .emptyProbes(extensions)
         .piggyback(piggyback)
+        .thrifty(thrifty)
         .checkQuorum(checkQuorum)
         .stepDownOnRemoval(stepDownOnRemoval)
         .maxMessageBytes(limit)

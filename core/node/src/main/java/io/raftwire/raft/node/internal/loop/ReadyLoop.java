@@ -36,7 +36,7 @@ import io.raftwire.raft.node.internal.leadership.LeaderContact;
 import io.raftwire.raft.node.internal.leadership.Leadership;
 import io.raftwire.raft.node.internal.leadership.Quiescence;
 import io.raftwire.raft.node.internal.log.CatchUp;
-import io.raftwire.raft.node.internal.log.CommitNotices;
+import io.raftwire.raft.node.internal.log.DeferredMessages;
 import io.raftwire.raft.node.internal.log.Divergence;
 import io.raftwire.raft.node.internal.log.LogAppender;
 import io.raftwire.raft.node.internal.log.LogReads;
@@ -141,7 +141,7 @@ final class ReadyLoop {
   final GroupLog storage;
   private final Consumer<Throwable> onFailure;
   private final Executor raftThread;
-  private final CommitNotices notices;
+  private final DeferredMessages deferred;
   // Called before a request can complete that implies a new leader or new members.
   private final Consumer<NodeStatus> onStatus;
   private final LogAppender appender;
@@ -192,9 +192,7 @@ final class ReadyLoop {
     catchUp = new CatchUp(node, shared.reader(), state, peers, storage, raftThread, onFailure);
     state.raft.paceBacklogs(catchUp);
     long earlierPromise = parts.restarted() ? writer.directory().promiseNanos() : 0;
-    notices =
-        new CommitNotices(
-            node, state, raftThread, clusterMode.isNative() && !node.settings().piggyback());
+    deferred = new DeferredMessages(node, state, raftThread, isThrifty());
     lease = new Lease(node, clusterMode.promiseNanos(node.settings()), state, earlierPromise);
     elections = new ElectionPacer(node, state);
     timekeeper =
@@ -295,9 +293,15 @@ final class ReadyLoop {
                 Math.max(node.settings().batchBytes(), node.settings().groupBytes() / 2))
             .stepDownOnRemoval(true)
             .piggyback(clusterMode.isNative())
+            .thrifty(isThrifty())
             .mayLead(node.priority() > 0)
             .listener(this::onEvent);
     return clusterMode.configure(config).build();
+  }
+
+  // The groups of a host share their messages and fsyncs already, and cannot afford a timer each.
+  private boolean isThrifty() {
+    return clusterMode.isNative() && !node.settings().piggyback();
   }
 
   /** Starts to take part, as an initial member of a new cluster if the log is empty. */
@@ -442,7 +446,7 @@ final class ReadyLoop {
     if (type == MessageType.MsgVoteResp) {
       elections.voteReceived(message);
     } else if (type == MessageType.MsgAppResp) {
-      notices.progressed();
+      deferred.progressed();
     }
     boolean accepted =
         lease.admit(message, extension, now)
@@ -626,7 +630,7 @@ final class ReadyLoop {
     }
     if (!ready.committedEntries().isEmpty()) {
       dispatch(ready.committedEntries());
-      notices.progressed();
+      deferred.progressed();
     }
     requestVotes(ready.messages());
   }

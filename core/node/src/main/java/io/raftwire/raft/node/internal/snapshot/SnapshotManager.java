@@ -522,6 +522,8 @@ public final class SnapshotManager {
     }
     applier.feed().forgetBefore(keepFrom);
     compacting = true;
+    // A follower whose entries are held back would otherwise need the snapshot.
+    state.raft.sendDeferredAppends();
     appender.compact(
         snapshot,
         Math.max(keepFrom, skippedIndex <= index ? skippedIndex + 1 : 1),

@@ -9,22 +9,24 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends a single node's commit index to its followers if no append has carried it within a few
- * milliseconds. So a busy leader needs half of the messages, and a watch on a follower still sees
- * each write promptly. Accessed on the Raft thread.
+ * Sends what a single node's leader has held back, after a few milliseconds: the entries for the
+ * members outside of the latest quorum, and the commit index if no append has carried it. So a busy
+ * leader needs far fewer messages and fsyncs, and a watch on a follower still sees each write
+ * promptly. Accessed on the Raft thread.
  */
-public final class CommitNotices {
+public final class DeferredMessages {
 
-  private static final long DELAY_MILLIS = 3;
+  private static final long DELAY_MILLIS = 5;
 
   private final NodeContext node;
   private final RaftState state;
   private final Executor raftThread;
   private final boolean enabled;
   private boolean scheduled;
+  private boolean waited;
 
   /** Creates the timer. If disabled, as on a host, the index waits for the next heartbeat. */
-  public CommitNotices(NodeContext node, RaftState state, Executor raftThread, boolean enabled) {
+  public DeferredMessages(NodeContext node, RaftState state, Executor raftThread, boolean enabled) {
     this.node = node;
     this.state = state;
     this.raftThread = raftThread;
@@ -44,7 +46,13 @@ public final class CommitNotices {
 
   private void send(long earlierLastIndex) {
     scheduled = false;
-    if (state.raft.lastIndex() == earlierLastIndex) {
+    boolean idle = state.raft.lastIndex() == earlierLastIndex;
+    // While further entries arrive, the appends wait for two delays.
+    waited = !idle && !waited;
+    if (!waited) {
+      state.raft.sendDeferredAppends();
+    }
+    if (idle) {
       state.raft.sendCommitNotices();
     } else {
       progressed();
