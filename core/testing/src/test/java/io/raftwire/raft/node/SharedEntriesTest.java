@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.LongStream;
@@ -144,6 +145,27 @@ class SharedEntriesTest extends ClusterFixture {
     restart();
 
     assertThat(read(1)).isEqualTo(101);
+  }
+
+  // After 16 cheap commands, the node reads the clock only at every 16th one, or after a tick.
+  @Test
+  void aResultDoesNotWaitForSlowCommandsThatFollowCheapOnes() {
+    startWithoutLeader();
+    Sum sum = cluster.stateMachine(1);
+    CompletableFuture<Long> published = new CompletableFuture<>();
+    sum.beforeApply =
+        () -> {
+          if (sum.value == 31) {
+            gate.await();
+          } else if (sum.value > 16) {
+            published.copy().completeOnTimeout(0L, 500, TimeUnit.MILLISECONDS).get();
+          }
+        };
+
+    long[] ones = LongStream.generate(() -> 1).limit(32).toArray();
+    proposeTogether(ones).get(16).thenAccept(published::complete);
+
+    assertThat(published).succeedsWithin(WAIT).isEqualTo(17L);
   }
 
   @Test

@@ -66,6 +66,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
 
   // After this long, results are published and reads run, even within a batch.
   private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final int CLOCK_STRIDE = 16;
 
   // How long a node that stops waits for an interrupted snapshot writer.
   private static final Duration WRITER_GRACE = Duration.ofSeconds(1);
@@ -154,6 +155,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
   private volatile boolean reading;
   private volatile boolean working;
   private volatile boolean halted;
+  private volatile boolean ticked;
 
   // Accessed on the apply thread.
   private final List<Runnable> afterFlush = new ArrayList<>();
@@ -435,6 +437,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
    * Keeps a hanging state machine from accumulating reads, and from holding back earlier results.
    */
   public void tick() {
+    ticked = true;
     reads.purge();
     wakeups.release();
   }
@@ -604,10 +607,11 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
     int applied = 0;
     // No time passes in a simulation, so this limit ends its slices within an entry.
     int left = node.limit("slice", Integer.MAX_VALUE);
+    ticked = false;
     while (left-- > 0
         && items.hasNext()
         && !halted
-        && (position == 0 || node.now() - deadline < 0)) {
+        && (position == 0 || !isSliceOver(applied, deadline))) {
       Item item = items.next();
       position = item.position();
       currentPosition = position;
@@ -641,6 +645,13 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
     completeTogether(() -> afterFlush.forEach(Runnable::run));
     afterFlush.clear();
     return true;
+  }
+
+  // Reading the clock takes as long as a cheap command. Without the tick, slow commands that follow
+  // cheap ones would hold back the results, and the state machine would seem to hang.
+  private boolean isSliceOver(int applied, long deadline) {
+    boolean readsClock = applied < CLOCK_STRIDE || applied % CLOCK_STRIDE == 0 || ticked;
+    return readsClock && node.now() - deadline >= 0;
   }
 
   // The deadline is published first, so that the leader never sees one that has fired already.

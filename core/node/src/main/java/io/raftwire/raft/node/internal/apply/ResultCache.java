@@ -15,11 +15,14 @@ final class ResultCache {
   /** A stored outcome. While it has data, it is linked into the cache's queue. */
   static final class Stored {
     Outcome outcome;
+    // The size of the outcome's data, which is no longer in the CPU's cache when it is released.
+    private int bytes;
     private Stored previous = this;
     private Stored next = this;
 
     private Stored(Outcome outcome) {
       this.outcome = outcome;
+      this.bytes = outcome.data().size();
     }
   }
 
@@ -35,8 +38,8 @@ final class ResultCache {
 
   Stored retain(Outcome outcome) {
     Stored stored = new Stored(outcome);
-    if (!outcome.data().isEmpty()) {
-      bytes += outcome.data().size();
+    if (stored.bytes > 0) {
+      bytes += stored.bytes;
       stored.previous = withData.previous;
       stored.next = withData;
       withData.previous.next = stored;
@@ -46,7 +49,8 @@ final class ResultCache {
   }
 
   void release(Stored stored) {
-    bytes -= stored.outcome.data().size();
+    bytes -= stored.bytes;
+    stored.bytes = 0;
     stored.previous.next = stored.next;
     stored.next.previous = stored.previous;
     stored.previous = stored;

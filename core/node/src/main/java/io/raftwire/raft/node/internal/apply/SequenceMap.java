@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -118,18 +119,36 @@ public final class SequenceMap<V> {
       return null;
     }
     values[slot] = null;
-    if (--size == 0) {
-      start = 0;
-      end = 0;
-    }
+    size--;
     while (start < end && values[start] == null) {
       start++;
+    }
+    shrink();
+    return value;
+  }
+
+  /** Removes the keys that are less than the given one, and passes their values on in order. */
+  public void removeBelow(long key, Consumer<V> removed) {
+    for (; start < end && (keys[start] < key || values[start] == null); start++) {
+      V value = valueAt(start);
+      if (value != null) {
+        values[start] = null;
+        size--;
+        removed.accept(value);
+      }
+    }
+    shrink();
+  }
+
+  private void shrink() {
+    if (size == 0) {
+      start = 0;
+      end = 0;
     }
     // An idle group must not keep the memory of its last burst.
     if (keys.length > 16 * Math.max(MIN_CAPACITY, size)) {
       compact();
     }
-    return value;
   }
 
   /** Moves the entries to arrays with as much room again, a quarter of it before them. */

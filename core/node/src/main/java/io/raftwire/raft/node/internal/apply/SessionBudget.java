@@ -35,6 +35,7 @@ public final class SessionBudget {
   private final MemoryBudget.Share requestIds;
   private final LogLimiter warnings;
   private volatile int requestIdCount;
+  private long latestResultBytes;
 
   /** Creates the budget of one replica, given that of its results. */
   public SessionBudget(
@@ -45,17 +46,20 @@ public final class SessionBudget {
       LogLimiter warnings) {
     this.node = node;
     this.resultBytes = resultBytes;
+    this.latestResultBytes = resultBytes.getAsLong();
     this.sessions = sessions.share();
     this.requestIds = requestIds.share();
     this.warnings = warnings;
   }
 
+  /** Returns the budget of the results as of the latest charge. Called on the apply thread. */
   long resultBytes() {
-    return resultBytes.getAsLong();
+    return latestResultBytes;
   }
 
   /** Sets the charges. Called on the apply thread. */
   void charge(Sessions stored) {
+    latestResultBytes = resultBytes.getAsLong();
     CallerSessions callers = stored.callers();
     long bytes =
         (long) SESSION_BYTES * callers.sessionCount()

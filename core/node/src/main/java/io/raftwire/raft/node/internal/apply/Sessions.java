@@ -14,7 +14,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,8 +39,13 @@ public final class Sessions {
 
   private static final class Session {
     final SequenceMap<Stored> outcomes = new SequenceMap<>();
+    final long id;
     long floor;
     long lastUsed;
+
+    Session(long id) {
+      this.id = id;
+    }
   }
 
   private final ResultCache results;
@@ -49,6 +53,8 @@ public final class Sessions {
   // In the order of their last use.
   private final LinkedHashMap<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
   private final LinkedHashMap<ByteString, Stored> requests = new LinkedHashMap<>();
+  // The last one of the sessions, which is never evicted. Most commands are of that one.
+  private @Nullable Session latest;
   private long evictedThrough;
   private long requestIdBytes;
   private int storedOutcomes;
@@ -58,13 +64,12 @@ public final class Sessions {
     callers = new CallerSessions(results, header);
     evictedThrough = header.getEvictedThrough();
     for (SessionRecord stored : header.getSessionsList()) {
-      Session session = new Session();
+      Session session = add(stored.getId());
       session.floor = stored.getFloor();
       session.lastUsed = stored.getLastUsed();
       stored
           .getOutcomesList()
           .forEach(one -> session.outcomes.put(one.getSequence(), results.retain(Outcome.of(one))));
-      sessions.put(stored.getId(), session);
       storedOutcomes += session.outcomes.size();
     }
     header.getRequestsList().forEach(one -> addRequest(one.getRequestId(), Outcome.of(one)));
@@ -89,7 +94,7 @@ public final class Sessions {
   @Nullable Outcome findDuplicate(
       SessionCommand command, long position, long millis, NodeRecorder recorder) {
     long index = Positions.entryIndex(position);
-    Session session = sessions.get(command.session());
+    Session session = touch(command.session());
     Outcome earlier = use(session, command.sequence(), index);
     if (earlier == null && command.issuedAt() < evictedThrough) {
       // An evicted session was used after this command was issued, possibly for this command.
@@ -132,6 +137,20 @@ public final class Sessions {
     return earlier;
   }
 
+  /** Returns a session and moves it to the end of the order of eviction, or returns null. */
+  private @Nullable Session touch(long id) {
+    if (latest == null || latest.id != id) {
+      latest = sessions.get(id);
+    }
+    return latest;
+  }
+
+  private Session add(long id) {
+    latest = new Session(id);
+    sessions.put(id, latest);
+    return latest;
+  }
+
   /** Returns the outcome of a session's command, or null if that is new. */
   private static @Nullable Outcome use(@Nullable Session session, long sequence, long index) {
     if (session == null) {
@@ -172,13 +191,14 @@ public final class Sessions {
 
   /** Advances the floor of the proposer's session, and adds an outcome unless that is null. */
   private void store(SessionCommand command, long index, @Nullable Outcome outcome) {
-    Session session = sessions.computeIfAbsent(command.session(), id -> new Session());
+    Session session = touch(command.session());
+    if (session == null) {
+      session = add(command.session());
+    }
     session.lastUsed = index;
     session.floor = Math.max(session.floor, command.floor());
     int before = session.outcomes.size();
-    while (!session.outcomes.isEmpty() && session.outcomes.firstKey() < session.floor) {
-      results.release(Objects.requireNonNull(session.outcomes.remove(session.outcomes.firstKey())));
-    }
+    session.outcomes.removeBelow(session.floor, results::release);
     if (outcome != null) {
       session.outcomes.put(command.sequence(), results.retain(outcome));
     }

@@ -48,12 +48,12 @@ public final class Proposal implements LocalCommand {
   // The size of its entry while a connection or the leader has it; otherwise 0.
   int bytesInFlight;
 
-  // Guarded by this.
+  // These change under the lock, and the number of sends only on the Raft thread.
   private int sends;
-  private @Nullable Request<Object> request;
-  private boolean resolved;
+  private volatile @Nullable Request<Object> request;
+  private volatile boolean resolved;
+  // These do not change once the proposal is resolved.
   private boolean skipped;
-  // Neither changes once the proposal is resolved.
   private @Nullable Object result;
   private @Nullable Throwable failure;
 
@@ -86,7 +86,12 @@ public final class Proposal implements LocalCommand {
   }
 
   /** Returns the request that waits for the outcome, if there is one. */
-  synchronized @Nullable Request<Object> request() {
+  @Nullable Request<Object> request() {
+    Request<Object> waiting = request;
+    return waiting == null || !waiting.isDone() ? waiting : forgetIfDone();
+  }
+
+  private synchronized @Nullable Request<Object> forgetIfDone() {
     if (request != null && request.isDone()) {
       request = null;
     }
@@ -97,7 +102,8 @@ public final class Proposal implements LocalCommand {
     return request() != null;
   }
 
-  synchronized int sends() {
+  /** Returns how often Raft has accepted the command. Only on the Raft thread. */
+  int sends() {
     return sends;
   }
 
@@ -126,13 +132,13 @@ public final class Proposal implements LocalCommand {
         : error;
   }
 
-  public synchronized boolean isResolved() {
+  public boolean isResolved() {
     return resolved;
   }
 
   /** Returns whether it is known that the command will never be applied as this proposal. */
-  synchronized boolean isSkipped() {
-    return skipped;
+  boolean isSkipped() {
+    return resolved && skipped;
   }
 
   @Override
@@ -174,10 +180,10 @@ public final class Proposal implements LocalCommand {
       if (resolved) {
         return;
       }
-      resolved = true;
       skipped = skips;
       result = value;
       failure = cause;
+      resolved = true;
       waiting = request;
       request = null;
     }

@@ -8,6 +8,7 @@ import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raft.node.internal.concurrent.SubscriptionSpan;
 import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.spi.Environment;
+import io.raftwire.raft.node.spi.NodeRecorder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,9 +78,13 @@ public final class ProposalMono extends Mono<Object> implements Request.Receiver
       if (proposal.isSkipped()) {
         proposal = proposals.get();
       }
-      startedAt = node.now();
+      startedAt = lookup != null || isMeasured() ? node.now() : 0;
       raft.propose(proposal, command, this);
     }
+  }
+
+  private boolean isMeasured() {
+    return !NodeRecorder.NONE.equals(node.recorder());
   }
 
   /** Adds a subscriber, and returns whether it has to start an attempt. */
@@ -134,7 +139,7 @@ public final class ProposalMono extends Mono<Object> implements Request.Receiver
         // The Raft thread is about to discard the proposal, which would fail the next attempt.
         proposal = proposals.get();
       }
-    } else if (failure == null && !recorded) {
+    } else if (failure == null && !recorded && isMeasured()) {
       recorded = true;
       node.recorder().succeeded(Duration.ofNanos(node.now() - startedAt));
     }

@@ -4,6 +4,8 @@ package io.raftwire.raft.node.internal.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -28,6 +30,11 @@ class SequenceMapTest {
         long key = inOrder ? ++last : any;
         map.put(key, step);
         model.put(key, step);
+      } else if (random.nextInt(200) == 0) {
+        List<Integer> removed = new ArrayList<>();
+        map.removeBelow(any, removed::add);
+        assertThat(removed).containsExactlyElementsOf(model.headMap(any).values());
+        model.headMap(any).clear();
       } else {
         long key = inOrder ? first : any;
         assertThat(map.remove(key)).isEqualTo(model.remove(key));
