@@ -7,8 +7,8 @@ import reactor.blockhound.integration.BlockHoundIntegration;
 
 /**
  * Lets a non-blocking thread take the locks of the JDK's executors, which run the library's timers
- * and hold a lock only briefly. BlockHound finds this class on the class path; nothing else loads
- * it.
+ * and hold a lock only briefly. It also lets Netty draw the ids of DNS queries. BlockHound finds
+ * this class on the class path; nothing else loads it.
  *
  * <p>Without these rules, BlockHound throws an error when two threads contend for such a lock. On
  * JDK 17 that error leaves the lock unusable, so the executor's Raft thread never runs again.
