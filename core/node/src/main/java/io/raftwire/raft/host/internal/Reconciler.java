@@ -75,7 +75,7 @@ final class Reconciler implements Ticker.Target {
   private static final int MAX_TIMEOUTS = 3;
 
   // In election timeouts.
-  private static final int MAX_COPY_DELAY = 30;
+  private static final int COPY_PAUSE = 10;
 
   /** A copy of a replica has failed, usually for lack of space. The replica itself is intact. */
   private static final class SetAsideException extends RaftwireException {
@@ -110,6 +110,8 @@ final class Reconciler implements Ticker.Target {
   // The groups whose places this host has yet to take after its start. Only a tick removes any.
   private final Set<Long> awaited = new ConcurrentSkipListSet<>();
   private volatile boolean knowsPlaces;
+  private final Set<Long> notSetAside = new ConcurrentSkipListSet<>();
+  private volatile long copyFailedAt;
   private volatile Mono<Void> restore = Mono.empty();
 
   // Accessed on the worker.
@@ -305,20 +307,30 @@ final class Reconciler implements Ticker.Target {
       groups
           .serially(group, () -> follow(group))
           .retryWhen(untilStopped())
-          .retryWhen(untilSetAside())
-          .subscribe(null, cause -> groups.notStarted(group, cause));
+          .subscribe(null, cause -> notFollowed(group, cause));
     }
   }
 
-  // The delay grows, because each attempt may write until the volume has only its reserve left.
-  private Retry untilSetAside() {
-    return Retry.backoff(Long.MAX_VALUE, config.electionTimeout())
-        .maxBackoff(config.electionTimeout().multipliedBy(MAX_COPY_DELAY))
-        .jitter(0)
-        .scheduler(worker)
-        .filter(SetAsideException.class::isInstance)
-        .doBeforeRetry(
-            retry -> warnings.warn(log, "{}: {}; retrying", config, retry.failure().getMessage()));
+  private void notFollowed(long group, Throwable cause) {
+    if (cause instanceof SetAsideException) {
+      warnings.warn(log, "{}: {}; this will be retried", config, cause.getMessage());
+      copyFailedAt = config.environment().nanoTime();
+      notSetAside.add(group);
+    } else {
+      groups.notStarted(group, cause);
+    }
+  }
+
+  // Each attempt may write until only the volume's reserve is left, which the other groups need.
+  private void retrySetAside() {
+    long pause = COPY_PAUSE * config.electionTimeout().toNanos();
+    if (!notSetAside.isEmpty()
+        && !host.log.volume().isShort()
+        && config.environment().nanoTime() - copyFailedAt >= pause) {
+      List<Long> due = List.copyOf(notSetAside);
+      due.forEach(notSetAside::remove);
+      due.forEach(this::changed);
+    }
   }
 
   Retry untilStopped() {
@@ -493,6 +505,7 @@ final class Reconciler implements Ticker.Target {
   @Override
   public void tick() {
     updateAwaited();
+    retrySetAside();
     changes.entrySet().removeIf(change -> isOver(change.getKey(), change.getValue()));
     // Groups take turns, so that those that cannot change do not hold up the others.
     NavigableSet<Long> unsettled = catalog.unsettled();
