@@ -49,9 +49,9 @@ import java.util.function.IntUnaryOperator;
  *     commit did not need. They get them with {@link RawNode#sendDeferredAppends} or the next tick,
  *     and so write them with one fsync. A leader is busy if it has committed at least twice between
  *     two such calls. If a member of the quorum fails, a commit waits for the next call. Nothing is
- *     held back from a member that catches up, has forwarded a request, or is to become the leader.
- *     It requires {@code piggyback}. The term is from Moraru et al., "There Is More Consensus in
- *     Egalitarian Parliaments"
+ *     held back from a member that catches up, waits for a forwarded request, or is to become the
+ *     leader. It requires {@code piggyback}. The term is from Moraru et al., "There Is More
+ *     Consensus in Egalitarian Parliaments"
  * @param emptyProbes whether a leader sends entries only once it knows where a member's log ends.
  *     Its probes are then empty, and after {@link RawNode#reportUnreachable} it probes after the
  *     entries in flight. So a slow link never carries a second copy of an entry, at the cost of one

@@ -45,21 +45,23 @@ class NodeLinksTest extends ClusterFixture {
     awaitLeader(1);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {2, 3})
-  void neitherAFollowerNorACommitWaitsForATick(int lost) {
+  // If each round waited for a tick, they would take twice as long as the test may wait.
+  @Test
+  void theFollowersOfABusyLeaderDoNotWaitForItsTick() {
     cluster.configure(
         (id, builder) ->
-            builder.heartbeatInterval(Duration.ofMinutes(10)).electionTimeout(Duration.ofHours(1)));
+            builder.heartbeatInterval(WAIT.dividedBy(20)).electionTimeout(Duration.ofHours(1)));
     cluster.start(3);
-    addOneByOne(1, 20);
-    await(() -> cluster.stateMachine(2).value() == 20 && cluster.stateMachine(3).value() == 20);
 
-    // One of the followers is the only other member of the latest quorum at this moment.
-    Mono<Long> cut =
-        node(1).propose(1L).doOnNext(sum -> cluster.transport(1).partitionTo(id(lost)));
+    Mono<Void> round =
+        Flux.range(0, 5)
+            .concatMap(each -> node(1).propose(1L))
+            .last()
+            .flatMapMany(
+                sum -> Flux.just(2, 3).flatMap(id -> node(id).watch(Sum::value).any(sum::equals)))
+            .then();
 
-    assertThat(get(cut.then(node(1).propose(1L)))).isEqualTo(22);
+    get(round.repeat(39).then());
   }
 
   @Test

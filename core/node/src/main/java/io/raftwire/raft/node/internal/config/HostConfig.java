@@ -28,7 +28,8 @@ import reactor.core.scheduler.Scheduler;
  * @param routineLines limits those lines, where their level is not DEBUG
  * @param groupBytes the maximum of one group for each use of the memory
  * @param minSnapshotInterval for how long after a snapshot the count triggers no further one
- * @param piggyback whether the commit index may wait for the next heartbeat, and not only briefly
+ * @param piggyback whether the commit index may wait for the next heartbeat. If not, it waits only
+ *     briefly, and the leader is thrifty
  * @param clock the source of the replicated time, or null for the environment's clocks
  */
 public record HostConfig(
