@@ -4,6 +4,7 @@ package io.raftwire.raft.node;
 
 import static io.raftwire.testkit.Retries.TRANSFER_AFTER_PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.raftwire.faults.Faults;
 import io.raftwire.raft.client.RequestException.Reason;
@@ -53,15 +54,18 @@ class NodeLinksTest extends ClusterFixture {
             builder.heartbeatInterval(WAIT.dividedBy(20)).electionTimeout(Duration.ofHours(1)));
     cluster.start(3);
 
-    Mono<Void> round =
-        Flux.range(0, 5)
-            .concatMap(each -> node(1).propose(1L))
-            .last()
-            .flatMapMany(
-                sum -> Flux.just(2, 3).flatMap(id -> node(id).watch(Sum::value).any(sum::equals)))
-            .then();
-
-    get(round.repeat(39).then());
+    // A read on a follower would make the leader send its entries at once.
+    assertTimeout(
+        WAIT,
+        () -> {
+          for (int round = 0; round < 40; round++) {
+            addOneByOne(1, 5);
+            long sum = cluster.stateMachine(1).value;
+            await(
+                () ->
+                    Math.min(cluster.stateMachine(2).value, cluster.stateMachine(3).value) == sum);
+          }
+        });
   }
 
   @Test
