@@ -24,6 +24,7 @@ final class Leader implements Role {
   // next.
   private static final int MIN_INTERVALS_TO_SKIP = 4;
 
+  // A thrifty leader is busy if it commits this often between two calls of sendDeferredAppends.
   private static final int MIN_COMMITS_TO_DEFER = 2;
 
   private final RaftCore core;

@@ -64,8 +64,10 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
 
   private static final Logger log = LoggerFactory.getLogger(Applier.class);
 
-  // After this long, results are published and reads run, even within a batch.
+  // Once a batch has run for this long, its results so far are published and reads run.
   private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  // In a long batch, the clock is read once per this many commands, and at each tick.
   private static final int CLOCK_STRIDE = 16;
 
   // How long a node that stops waits for an interrupted snapshot writer.
