@@ -152,7 +152,7 @@ public final class RaftHttpClientPort implements ClientPort {
             new Quota(maxConnections),
             new Quota(maxWatches),
             new Quota(memoryBytes > 0 ? memoryBytes : Gate.defaultBytes(context.maxBodyBytes())),
-            new FloodLimiter(),
+            new FloodLimiter(System::nanoTime),
             context.maxBodyBytes(),
             config.recorder(),
             timeout);

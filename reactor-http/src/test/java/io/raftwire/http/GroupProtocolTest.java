@@ -57,6 +57,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -609,6 +610,31 @@ class GroupProtocolTest {
 
       assertThat(client.write(new byte[13]).response().body()).endsWith("r");
     }
+  }
+
+  @Test
+  @Tag("long")
+  void withoutDuplexKeepalivesDoNotHoldARequestForEver() {
+    bind(RaftHttpClientPort.builder(ANY_PORT).timeout(Duration.ofSeconds(1)));
+    String head =
+        "POST /exchange HTTP/1.1\r\nHost: a\r\nRaftwire-Duplex: false\r\n"
+            + FRAMES
+            + "Transfer-Encoding: chunked\r\n\r\n";
+    byte[] request = HexFormat.of().parseHex("0000001d13" + "0000000000000001" + "00".repeat(29));
+    long deadline = System.nanoTime() + WAIT.toNanos();
+
+    assertThatThrownBy(
+            () -> {
+              try (RawClient client = RawClient.connect(url.port())) {
+                client.write(head.getBytes(UTF_8)).chunk(request);
+                await().atMost(WAIT).until(() -> !seen.isEmpty());
+                while (System.nanoTime() - deadline < 0) {
+                  client.chunk(new byte[13]);
+                  LockSupport.parkNanos(100_000_000);
+                }
+              }
+            })
+        .isInstanceOf(IOException.class);
   }
 
   @Test

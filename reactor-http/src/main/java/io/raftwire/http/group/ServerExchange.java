@@ -175,7 +175,12 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
       reader.skip();
       arriving = null;
     }
-    if (reader.heldBytes() <= ReceiveBudget.FREE_BYTES || progressBytes >= MIN_PROGRESS_BYTES) {
+    // Without duplex, keepalives in a body that never ends would keep its requests charged for
+    // ever.
+    boolean withholds = !responding && calls.size() > (arriving == null ? 0 : 1);
+    if (!withholds
+        && (reader.heldBytes() <= ReceiveBudget.FREE_BYTES
+            || progressBytes >= MIN_PROGRESS_BYTES)) {
       silentTicks = 0;
       progressBytes = 0;
     }

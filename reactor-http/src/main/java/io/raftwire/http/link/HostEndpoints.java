@@ -77,7 +77,7 @@ public final class HostEndpoints {
                 new Quota(Math.max(config.maxConnections(), Gate.defaultMaxConnections())),
                 new Quota(Gate.defaultMaxWatches()),
                 new Quota(Gate.defaultBytes(config.maxMessageBytes())),
-                new FloodLimiter(),
+                new FloodLimiter(System::nanoTime),
                 config.maxMessageBytes(),
                 TransportRecorder.noop(),
                 config.linkTimeout()),

@@ -11,11 +11,20 @@ class FloodLimiterTest {
 
   @Test
   void theRestsOfAPrincipalAddUpAndSpareTheOthers() {
-    FloodLimiter floods = new FloodLimiter();
-    long hour = Duration.ofHours(1).toNanos();
+    FloodLimiter floods = new FloodLimiter(() -> 0);
+    long tenth = Duration.ofMillis(100).toNanos();
 
-    assertThat(floods.restAfter("eve", hour)).isEqualTo(9 * hour);
-    assertThat(floods.restAfter("eve", hour)).isBetween(17 * hour, 18 * hour);
+    assertThat(floods.restAfter("eve", tenth)).isEqualTo(9 * tenth);
+    assertThat(floods.restAfter("eve", tenth)).isEqualTo(18 * tenth);
     assertThat(floods.restAfter("alice", 1)).isEqualTo(9);
+  }
+
+  @Test
+  void aFloodDelaysOthersOfItsNameOnlyForALimitedTime() {
+    FloodLimiter floods = new FloodLimiter(() -> 0);
+
+    floods.restAfter("anonymous", Duration.ofHours(1).toNanos());
+
+    assertThat(floods.restAfter("anonymous", 1)).isLessThanOrEqualTo(10_000_000_000L);
   }
 }
