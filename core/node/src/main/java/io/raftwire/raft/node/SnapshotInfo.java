@@ -9,6 +9,7 @@ import java.nio.file.Path;
  *
  * @param index the index of the last entry that it covers
  * @param term the term of that entry
- * @param path what the state machine wrote; read-only, and deleted after a later snapshot
+ * @param path what the state machine wrote; read-only, and deleted after a later snapshot. A host
+ *     also deletes that of a {@link DurableStateMachine} when the replica starts again.
  */
 public record SnapshotInfo(long index, long term, Path path) {}

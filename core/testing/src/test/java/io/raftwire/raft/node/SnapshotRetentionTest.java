@@ -12,6 +12,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.raft.node.internal.snapshot.SnapshotReplicator;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -84,6 +85,39 @@ class SnapshotRetentionTest extends HostFixture {
 
     assertThat(transfers).hasSize(2).doesNotHaveDuplicates();
     assertThat(warnings).singleElement().asString().contains("another snapshot", "memoryBytes");
+  }
+
+  @Test
+  void theSnapshotOfABrokenTransferIsDeletedWhenItsRecipientIsRemoved() {
+    snapshots =
+        receiver ->
+            (host, snapshot, body) -> {
+              if (snapshot.group() != 0) {
+                return receiver.receive(host, snapshot, body);
+              }
+              transfers.add(snapshot.message().getSnapshot().getMetadata().getIndex());
+              return body.doOnNext(ByteBuf::release)
+                  .then(Mono.error(new IllegalStateException("the connection broke")));
+            };
+    settings = builder -> builder.snapshotCatchUpEntries(0);
+    start(1, 2, 3);
+    create(1, 1);
+    add(1, 0, 1);
+    get(node(1, 0).snapshot());
+    host(1).admin().addReplica(0, id(2)).onErrorComplete().subscribe();
+    ClusterFixture.await(() -> !transfers.isEmpty());
+    SnapshotInfo unfinished = get(node(1, 0).snapshot());
+    add(1, 0, 1);
+    get(node(1, 0).snapshot());
+    int attempts = transfers.size();
+    ClusterFixture.await(() -> transfers.size() > attempts);
+    assertThat(transfers).containsOnly(unfinished.index());
+    // No transfer is running at the removal, since its end would delete the snapshot too.
+    host(2).kill().block();
+
+    get(host(1).admin().removeReplica(0, id(2)));
+
+    ClusterFixture.await(() -> Files.notExists(unfinished.path()));
   }
 
   private void addReplicaUnderLoad(boolean breaks, long memoryBytes) {

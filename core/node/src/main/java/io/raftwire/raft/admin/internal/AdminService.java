@@ -496,7 +496,11 @@ public final class AdminService {
       case UPDATE_URLS -> members.updateUrls(member, PeerUrls.parse(request.getUrls()));
       case TRANSFER_LEADERSHIP -> members.transferLeadership(member);
       case SNAPSHOT ->
-          replica.raft().snapshotCovering(Long.MAX_VALUE).map(taken -> replica.taken(taken, 0));
+          replica
+              .raft()
+              .snapshotCovering(Long.MAX_VALUE)
+              .doOnNext(taken -> replica.raft().releaseSnapshot(taken.index()))
+              .map(taken -> replica.taken(taken, 0));
       default -> throw unknown(request);
     };
   }

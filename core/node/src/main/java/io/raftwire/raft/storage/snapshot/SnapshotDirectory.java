@@ -211,6 +211,11 @@ public final class SnapshotDirectory {
     return withData.contains(index);
   }
 
+  /** Returns whether there is a snapshot with data before an index. Does not block. */
+  public boolean hasDataBefore(long index) {
+    return withData.stream().anyMatch(one -> compareUnsigned(one, index) < 0);
+  }
+
   /** Returns whether a read has found damage since the last snapshot was saved. Does not block. */
   public boolean hasDamage() {
     return !damaged.isEmpty();

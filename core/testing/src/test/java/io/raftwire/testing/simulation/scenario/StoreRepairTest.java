@@ -10,7 +10,10 @@ import io.raftwire.testing.simulation.model.Application;
 import io.raftwire.testing.simulation.model.Cluster;
 import io.raftwire.testing.simulation.model.HostIncarnation;
 import io.raftwire.testing.simulation.model.Machine;
+import io.raftwire.testing.simulation.model.NodeInstance;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,6 +87,26 @@ class StoreRepairTest {
 
           assertThat(hosts.cluster.hosts)
               .allMatch(host -> host.disk.used() < (GROUPS + 1L) * STORE_BYTES);
+        });
+  }
+
+  @Test
+  void aCopyThatACheckpointReplacesIsNotKeptOnAHalfFullVolume() {
+    run(
+        5,
+        hosts -> {
+          write(hosts, 19, 100);
+          // Its snapshots are directories, whose files a later transfer could reuse.
+          NodeInstance node = Objects.requireNonNull(hosts.cluster.groups.get(0L)).up().get(0);
+          AtomicBoolean taken = new AtomicBoolean();
+          node.incarnation.call(
+              "snapshot()", node.raft().snapshot(), error -> false, () -> taken.set(true));
+          hosts.cluster.await(() -> "the snapshot is not taken", taken::get);
+          for (int writes = 0; writes < 30; writes++) {
+            hosts.awaitService();
+          }
+
+          assertThat(node.host.disk.used()).isLessThan((GROUPS + 1L) * STORE_BYTES);
         });
   }
 

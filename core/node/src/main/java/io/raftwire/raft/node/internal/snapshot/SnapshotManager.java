@@ -65,12 +65,18 @@ public final class SnapshotManager {
 
   private record Wanted(Request<SnapshotInfo> request, long index, long since) {}
 
-  /** The attempts since the last snapshot that succeeded. */
-  private static final class Retries {
+  /** The delay after consecutive failures. */
+  private final class Backoff {
     int failures;
-    long notBefore;
-    // Whether the last attempt has to be repeated, however little was applied since.
-    boolean due;
+    long notBefore = node.now();
+
+    void failed() {
+      notBefore = node.now() + (node.electionNanos() << Math.min(failures++, MAX_BACKOFF_SHIFT));
+    }
+
+    boolean isOver() {
+      return node.now() - notBefore >= 0;
+    }
   }
 
   private final SnapshotReplicator sender;
@@ -108,11 +114,12 @@ public final class SnapshotManager {
   private final AtomicBoolean listing = new AtomicBoolean();
   private final AtomicBoolean deleting = new AtomicBoolean();
 
-  // The snapshot of a store that is deleted once it is unused, or -1.
-  private long copyIndex = -1;
-  // The callers that have got it. A backup releases it, and the application never does.
-  private int copyUsers;
+  // The callers that have got the latest snapshot. A backup releases it, and the application never
+  // does. The copy of a store is deleted once it has none.
+  private int users;
   private boolean deletingCopy;
+  // The snapshots that the last deletion has spared for transfers.
+  private Set<Long> spared = Set.of();
 
   private final AtomicInteger measuring = new AtomicInteger();
   private long measuredIndex;
@@ -123,7 +130,13 @@ public final class SnapshotManager {
 
   // Whether the host needs log space.
   private boolean shrinks;
-  private final Retries retries = new Retries();
+  // Whether the last attempt has to be repeated, however little was applied since.
+  private boolean repeats;
+  // A durable state machine's snapshots with data back off separately. If they keep failing, its
+  // checkpoints must still compact the log, which all groups of a host share.
+  private final Backoff retries;
+  private final Backoff dataRetries;
+  private final Backoff deletionRetries;
   private @Nullable Runnable onFinalCheckpoint;
 
   public SnapshotManager(
@@ -159,7 +172,9 @@ public final class SnapshotManager {
     this.storedIndex = recovered.storedIndex();
     this.skippedIndex = recovered.skippedIndex();
     this.latest = recovered.log().snapshot().orElseThrow();
-    retries.notBefore = node.now();
+    this.retries = new Backoff();
+    this.dataRetries = new Backoff();
+    this.deletionRetries = new Backoff();
     countsFrom = node.now();
     measure();
   }
@@ -212,7 +227,7 @@ public final class SnapshotManager {
   public boolean isIdle() {
     return !inProgress
         && !deletingCopy
-        && retries.failures == 0
+        && retries.failures + dataRetries.failures + deletionRetries.failures == 0
         && wanted.isEmpty()
         && sender.isIdle()
         && installing.isEmpty();
@@ -230,8 +245,8 @@ public final class SnapshotManager {
 
   /** Notes that a caller of {@link #request} no longer needs the snapshot at an index. */
   public void unused(long index) {
-    if (index == copyIndex && copyUsers > 0) {
-      copyUsers--;
+    if (index == latestIndex() && users > 0) {
+      users--;
       serve();
     }
   }
@@ -297,9 +312,15 @@ public final class SnapshotManager {
         (!compacting && sender.serve(latest, this::turn))
             || !wanted.isEmpty()
             || (directory.hasDamage() && !directory.hasData(latestIndex()));
+    if (!needsData && !inProgress) {
+      dataRetries.failures = 0;
+    }
+    needsData &= dataRetries.isOver();
+    if (!spared.isEmpty() && !neededByTransfers().containsAll(spared)) {
+      deleteUnused();
+    }
     // While a durable state machine is ahead of the replay, its state matches no dispatched index.
-    boolean possible =
-        state.dispatchedIndex >= Math.max(1, storedIndex) && node.now() - retries.notBefore >= 0;
+    boolean possible = state.dispatchedIndex >= Math.max(1, storedIndex) && retries.isOver();
     long entriesSince = state.dispatchedIndex - latestIndex();
     if (inProgress) {
       if (node.now() - warnAt >= 0) {
@@ -325,7 +346,7 @@ public final class SnapshotManager {
             && node.now() - countsFrom >= 0;
     boolean due =
         counted
-            || (entriesSince > 0 && (shrinks || retries.due || bytesSince >= volume.logLimit() / 8))
+            || (entriesSince > 0 && (shrinks || repeats || bytesSince >= volume.logLimit() / 8))
             || (latestIndex() < skippedIndex && skippedIndex <= state.dispatchedIndex)
             || onFinalCheckpoint != null;
     if (possible && (due || needsData)) {
@@ -363,26 +384,41 @@ public final class SnapshotManager {
 
   private Turn turn() {
     // A writer that keeps failing must not hold a permit against the transfers of other groups.
-    if (!copiesStore() || retries.failures > 0) {
+    if (!copiesStore() || retries.failures + dataRetries.failures > 0) {
       return Turn.AFTER_SNAPSHOT;
     }
     return isVolumeTight() ? Turn.EXCLUSIVE : Turn.BEFORE_SNAPSHOT;
   }
 
+  // A broken transfer can resume with its snapshot, which is worth the space unless that is scarce.
+  private Set<Long> neededByTransfers() {
+    return sender.inTransfer(/* orBroken= */ hasSpaceFor(2));
+  }
+
+  private boolean keepsReusableFiles() {
+    return !copiesStore() || (!isVolumeTight() && !volume.isHalfFull());
+  }
+
+  private boolean hasUnusedCopy() {
+    return copiesStore()
+        && directory.hasData(latestIndex())
+        && users == 0
+        && !isInstalling()
+        && !sender.hasPermit()
+        && neededByTransfers().isEmpty();
+  }
+
   // An idle group would otherwise take twice its size for good, on both hosts of each transfer.
   private void deleteCopy() {
-    if (copyIndex != latestIndex() || copyUsers > 0 || isInstalling() || sender.hasPermit()) {
-      return;
-    }
-    boolean keepsFiles = !isVolumeTight() && !volume.isHalfFull();
-    // The copy lets a broken transfer resume, which is worth its space unless that is scarce.
-    if (!hasSpaceFor(2) || sender.inTransfer().isEmpty()) {
+    if (!hasUnusedCopy()) {
+      deletionRetries.failures = 0;
+    } else if (deletionRetries.isOver()) {
       node.probe("STORE_COPY_DELETED", true);
-      long index = copyIndex;
-      copyIndex = -1;
+      long index = latestIndex();
+      boolean keepsFiles = keepsReusableFiles();
       deletingCopy = true;
       onIoThread(
-          () -> raftThread.execute(this::copyDeleted),
+          () -> raftThread.execute(() -> copyDeleted(index)),
           () -> {
             directory.deleteData(index);
             directory.deleteReusable(0, !keepsFiles);
@@ -390,8 +426,12 @@ public final class SnapshotManager {
     }
   }
 
-  private void copyDeleted() {
+  private void copyDeleted(long index) {
     deletingCopy = false;
+    // The copy was being read, or the volume had no space for the checkpoint that replaces it.
+    if (directory.hasData(index)) {
+      deletionRetries.failed();
+    }
     serve();
   }
 
@@ -405,7 +445,7 @@ public final class SnapshotManager {
     wanted.removeIf(
         one -> {
           if (hasData && one.index() <= latestIndex()) {
-            copyUsers += copyIndex == latestIndex() ? 1 : 0;
+            users++;
             one.request()
                 .complete(
                     new SnapshotInfo(
@@ -429,13 +469,11 @@ public final class SnapshotManager {
     node.probe("JOINT_SNAPSHOT_TAKEN", peers.members().isJoint());
     node.probe("DAMAGED_SNAPSHOT_REPLACED", directory.hasDamage());
     inProgress = true;
-    copyIndex = withData && copiesStore() ? state.dispatchedIndex : -1;
-    copyUsers = 0;
     warnLater();
     countsFrom = node.now() + node.settings().minSnapshotInterval().toNanos();
     commandsSince = 0;
     bytesSince = 0;
-    retries.due = false;
+    repeats = false;
     Snapshot snapshot =
         Snapshot.newBuilder()
             .setData(clusterMode.memberFormat().write(peers.members()))
@@ -445,14 +483,27 @@ public final class SnapshotManager {
                     .setTerm(state.dispatchedTerm)
                     .setConfState(peers.members().toConfState()))
             .build();
-    applier.capture(
-        withData,
-        capture -> () -> write(snapshot, capture, permit),
-        cause -> raftThread.execute(() -> failed(snapshot, cause)));
+    Backoff backoff = withData && applier.isDurable() ? dataRetries : retries;
+    Consumer<Throwable> onError =
+        cause -> raftThread.execute(() -> failed(snapshot, backoff, cause));
+    long expectedBytes = groups.sizeOf(node.group()).snapshotBytes();
+    // Each further copy would fill the volume, and a write to the log would then stop the host. The
+    // first attempt is made, because a snapshot of hard links needs no space.
+    if (withData && dataRetries.failures > 0 && expectedBytes > volume.freeBytes()) {
+      String problem = "the volume has %d bytes free (expected: %d, for a copy of the store)";
+      onError.accept(new IOException(problem.formatted(volume.freeBytes(), expectedBytes)));
+    } else {
+      applier.capture(
+          withData, capture -> () -> write(snapshot, capture, permit, onError), onError::accept);
+    }
   }
 
   // On the snapshot thread.
-  private void write(Snapshot snapshot, Applier.Capture capture, Permits.Permit permit) {
+  private void write(
+      Snapshot snapshot,
+      Applier.Capture capture,
+      Permits.Permit permit,
+      Consumer<Throwable> onError) {
     StateMachine.SnapshotWriter writer = capture.writer();
     AutoCloseable closing = writer == null ? () -> {} : writer::close;
     try (closing) {
@@ -470,7 +521,7 @@ public final class SnapshotManager {
                 }
               });
     } catch (Throwable e) {
-      raftThread.execute(() -> failed(snapshot, e));
+      onError.accept(e);
       return;
     } finally {
       permit.release();
@@ -487,16 +538,15 @@ public final class SnapshotManager {
     }
   }
 
-  private void failed(Snapshot snapshot, Throwable cause) {
+  private void failed(Snapshot snapshot, Backoff backoff, Throwable cause) {
     long index = snapshot.getMetadata().getIndex();
     log.warn(
         "{}: the snapshot at index {} failed, keeping the log: {}", node, index, cause.toString());
     node.recorder().event(NodeRecorder.Event.SNAPSHOT_FAILED);
     inProgress = false;
     releaseTakePermit();
-    retries.due = true;
-    retries.notBefore =
-        node.now() + (node.electionNanos() << Math.min(retries.failures++, MAX_BACKOFF_SHIFT));
+    repeats = true;
+    backoff.failed();
     RaftwireException failure =
         new RaftwireException("the snapshot at index " + index + " failed: " + cause, cause);
     wanted.forEach(one -> one.request().fail(failure));
@@ -535,6 +585,7 @@ public final class SnapshotManager {
           inProgress = false;
           compacting = false;
           retries.failures = 0;
+          users = index > latestIndex() ? 0 : users;
           latest = index >= latestIndex() ? snapshot : latest;
           deleteUnused();
           measure();
@@ -544,7 +595,9 @@ public final class SnapshotManager {
 
   private void deleteUnused() {
     long needed = installing.isEmpty() ? latestIndex() : installing.element();
-    Set<Long> inTransfer = sender.inTransfer();
+    Set<Long> inTransfer = neededByTransfers();
+    spared = inTransfer;
+    boolean keepsFiles = keepsReusableFiles();
     if (volume.isLogWithinLimit()) {
       needed = Math.min(needed, clusterMode.retainLogFrom());
     }
@@ -554,7 +607,12 @@ public final class SnapshotManager {
         .schedule(
             () -> {
               try {
+                boolean hadData = directory.hasDataBefore(before);
                 directory.deleteBefore(before, inTransfer);
+                // The files of a replaced copy would otherwise stay for reuse.
+                if (hadData && !keepsFiles) {
+                  directory.deleteReusable(0, true);
+                }
               } catch (IOException | RuntimeException e) {
                 raftThread.execute(
                     () -> log.warn("{}: old snapshots were not deleted: {}", node, e.toString()));
@@ -663,12 +721,11 @@ public final class SnapshotManager {
     latest = snapshot;
     commandsSince = 0;
     bytesSince = 0;
-    retries.due = false;
+    repeats = false;
     // No retry follows that would clear this count, and the replica could never sleep.
     retries.failures = 0;
     installing.add(index);
-    copyIndex = copiesStore() ? index : -1;
-    copyUsers = 0;
+    users = 0;
     applier.install(
         directory,
         index,

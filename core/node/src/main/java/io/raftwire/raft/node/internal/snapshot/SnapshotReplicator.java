@@ -423,13 +423,13 @@ public final class SnapshotReplicator {
     return first;
   }
 
-  /** Returns the indexes of the snapshots whose transfer is running or will be resumed. */
-  Set<Long> inTransfer() {
+  /** Returns the indexes of the snapshots whose transfer is running, or optionally is broken. */
+  Set<Long> inTransfer(boolean orBroken) {
     Set<Long> indexes = new HashSet<>();
     for (Recipient recipient : recipients.values()) {
       if (recipient.transfer != null) {
         indexes.add(recipient.transfer.index());
-      } else if (unfinished(recipient) != null) {
+      } else if (orBroken && unfinished(recipient) != null) {
         indexes.add(requireNonNull(recipient.hold).index);
       }
     }
