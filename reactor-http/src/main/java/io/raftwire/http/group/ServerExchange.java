@@ -155,7 +155,7 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
 
   private void tick() {
     long ticksPerTimeout = gate.timeout().toNanos() / Frames.KEEPALIVE_INTERVAL.toNanos();
-    silentTicks = reading && !bodyComplete ? silentTicks + 1 : 0;
+    silentTicks = (reading || withholdsResponses()) && !bodyComplete ? silentTicks + 1 : 0;
     if (silentTicks > Math.max(MIN_TICKS, 2 * ticksPerTimeout)) {
       abort("the client is silent");
     } else if (responding && writer.tick() > Math.max(MIN_TICKS, 12 * ticksPerTimeout)) {
@@ -163,6 +163,11 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
     }
     recentSessions.clear();
     frames = 0;
+  }
+
+  // Without duplex, keepalives in a body that never ends would keep its requests charged for ever.
+  private boolean withholdsResponses() {
+    return !responding && calls.size() > (arriving == null ? 0 : 1);
   }
 
   // ---- reading
@@ -175,12 +180,9 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
       reader.skip();
       arriving = null;
     }
-    // Without duplex, keepalives in a body that never ends would keep its requests charged for
-    // ever.
-    boolean withholds = !responding && calls.size() > (arriving == null ? 0 : 1);
-    if (!withholds
-        && (reader.heldBytes() <= ReceiveBudget.FREE_BYTES
-            || progressBytes >= MIN_PROGRESS_BYTES)) {
+    boolean progresses =
+        reader.heldBytes() <= ReceiveBudget.FREE_BYTES || progressBytes >= MIN_PROGRESS_BYTES;
+    if (progresses && !withholdsResponses()) {
       silentTicks = 0;
       progressBytes = 0;
     }
