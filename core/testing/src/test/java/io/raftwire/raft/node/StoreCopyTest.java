@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftwire.raft.admin.RaftAdmin;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -44,6 +43,7 @@ class StoreCopyTest extends HostFixture {
     start(1);
 
     await(() -> Files.notExists(copy));
+    assertThat(((Sum.Durable) sum(1, 0)).synced).as("the store is durable by then").isTrue();
     get(host(1).kill());
     start(1);
     assertThat(get(get(host(1).startGroup(0)).read(Sum::value))).isEqualTo(5);
@@ -69,7 +69,7 @@ class StoreCopyTest extends HostFixture {
     create(1, 1);
     add(1, 0, 1);
     get(node(1, 0).snapshot());
-    failCopies(1);
+    failCopies();
     host(1).admin().addReplica(0, id(2)).onErrorComplete().subscribe();
     await(() -> attempts.get() > 0);
     int taken = count(Event.SNAPSHOT_TAKEN);
@@ -83,42 +83,8 @@ class StoreCopyTest extends HostFixture {
     awaitPlaced(0, 1, 2);
   }
 
-  @Test
-  void aFailedCopyIsNotRepeatedWhileTheStoreExceedsTheFreeSpace() throws IOException {
-    start(1, 2, 3);
-    create(1, 1, 2, 3);
-    moveLeaders(1);
-    get(host(3).kill());
-    for (int host = 1; host <= 2; host++) {
-      failCopies(host);
-      try (RandomAccessFile sparse = new RandomAccessFile(ballast(host).toFile(), "rw")) {
-        sparse.setLength(2 * Files.getFileStore(directory(host)).getTotalSpace());
-      }
-    }
-    int taken = count(Event.SNAPSHOT_TAKEN);
-    while (count(Event.SNAPSHOT_TAKEN) < taken + 6) {
-      add(1, 0, 1);
-    }
-
-    launch(3);
-
-    await(() -> count(Event.SNAPSHOT_FAILED) >= 3);
-    // The leadership may have moved, and each leader tries once.
-    assertThat(attempts).hasValueBetween(1, 2);
-    for (int host = 1; host <= 2; host++) {
-      sum(host, 0).beforeWrite = () -> {};
-      Files.delete(ballast(host));
-    }
-    long written = add(1, 0, 1);
-    await(() -> sum(3, 0).value() == written);
-  }
-
-  private Path ballast(int host) {
-    return ((Sum.Durable) sum(host, 0)).file.resolveSibling("ballast");
-  }
-
-  private void failCopies(int host) {
-    sum(host, 0).beforeWrite =
+  private void failCopies() {
+    sum(1, 0).beforeWrite =
         () -> {
           attempts.incrementAndGet();
           throw new IOException("No space left on device");

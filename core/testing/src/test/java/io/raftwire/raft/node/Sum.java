@@ -96,6 +96,7 @@ class Sum implements StateMachine<Long, Long>, Queryable<Long, Long> {
 
     volatile Runnable afterOpen = () -> {};
     volatile Path file;
+    volatile boolean synced;
     volatile boolean closed;
 
     Durable(boolean eager) {
@@ -123,6 +124,7 @@ class Sum implements StateMachine<Long, Long>, Queryable<Long, Long> {
     public void sync() throws IOException {
       Path next = Files.writeString(file.resolveSibling("next"), text());
       Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+      synced = true;
     }
 
     @Override

@@ -244,11 +244,16 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
     Path data = snapshots.data(index);
     try {
       machine.restore(data);
-      if (durable != null) {
-        durable.sync();
-      }
+      sync();
     } catch (Throwable e) {
       throw new RestoreException(index, data, e);
+    }
+  }
+
+  /** Makes the store of a durable state machine durable. */
+  public void sync() throws Exception {
+    if (durable != null) {
+      durable.sync();
     }
     Isolation.clearInterrupt();
   }

@@ -227,7 +227,8 @@ public final class SnapshotManager {
   public boolean isIdle() {
     return !inProgress
         && !deletingCopy
-        && retries.failures + dataRetries.failures + deletionRetries.failures == 0
+        && retries.failures + dataRetries.failures == 0
+        && !hasUnusedCopy()
         && wanted.isEmpty()
         && sender.isIdle()
         && installing.isEmpty();
@@ -248,6 +249,9 @@ public final class SnapshotManager {
     if (index == latestIndex() && users > 0) {
       users--;
       serve();
+    } else if (index < latestIndex() && !keepsReusableFiles()) {
+      // A copy that was replaced during its backup would otherwise stay for reuse.
+      deleteReusable(true);
     }
   }
 
@@ -486,16 +490,8 @@ public final class SnapshotManager {
     Backoff backoff = withData && applier.isDurable() ? dataRetries : retries;
     Consumer<Throwable> onError =
         cause -> raftThread.execute(() -> failed(snapshot, backoff, cause));
-    long expectedBytes = groups.sizeOf(node.group()).snapshotBytes();
-    // Each further copy would fill the volume, and a write to the log would then stop the host. The
-    // first attempt is made, because a snapshot of hard links needs no space.
-    if (withData && dataRetries.failures > 0 && expectedBytes > volume.freeBytes()) {
-      String problem = "the volume has %d bytes free (expected: %d, for a copy of the store)";
-      onError.accept(new IOException(problem.formatted(volume.freeBytes(), expectedBytes)));
-    } else {
-      applier.capture(
-          withData, capture -> () -> write(snapshot, capture, permit, onError), onError::accept);
-    }
+    applier.capture(
+        withData, capture -> () -> write(snapshot, capture, permit, onError), onError::accept);
   }
 
   // On the snapshot thread.

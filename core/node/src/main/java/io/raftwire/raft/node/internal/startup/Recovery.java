@@ -105,6 +105,10 @@ public final class Recovery {
           deleteAllBut(snapshots, snapshotIndex);
         }
         applier.restore(snapshots, snapshotIndex);
+      } else if (snapshots.hasData(snapshotIndex)) {
+        // A host deletes this snapshot next. If it was killed just after the restore, a power loss
+        // could then revert the store, and nothing would be left to restore it from.
+        applier.sync();
       }
     }
     deleteAllBut(snapshots, snapshotIndex);
