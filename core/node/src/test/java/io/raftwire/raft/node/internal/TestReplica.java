@@ -59,7 +59,11 @@ public final class TestReplica implements Environment, NodeRecorder {
 
   /** Creates such a follower with another election timeout, or one that may fall asleep. */
   public TestReplica(int electionTicks, boolean quiescence, Long... voters) {
-    node = context(electionTicks, quiescence);
+    this(electionTicks, quiescence, 1000, voters);
+  }
+
+  private TestReplica(int electionTicks, boolean quiescence, int requestIds, Long[] voters) {
+    node = context(electionTicks, quiescence, requestIds);
     SnapshotMetadata.Builder snapshot = SnapshotMetadata.newBuilder();
     if (voters.length > 0) {
       snapshot.setIndex(1).setTerm(1).getConfStateBuilder().addAllVoters(List.of(voters));
@@ -72,6 +76,11 @@ public final class TestReplica implements Environment, NodeRecorder {
             .applied(snapshot.getIndex())
             .build();
     state = new RaftState(new RawNode(raft), storage.hardState(), snapshot.build());
+  }
+
+  /** Returns a member without a log that has a setting of retainedRequestIds. */
+  public static TestReplica retaining(int requestIds) {
+    return new TestReplica(10, false, requestIds, new Long[0]);
   }
 
   /** Follows another leader, 2 or 3, in the next term. */
@@ -108,7 +117,7 @@ public final class TestReplica implements Environment, NodeRecorder {
     }
   }
 
-  private NodeContext context(int electionTicks, boolean quiescence) {
+  private NodeContext context(int electionTicks, boolean quiescence, int requestIds) {
     OwnId id = OwnId.of(MemberId.of(1));
     HostConfig config =
         new HostConfig(
@@ -128,7 +137,7 @@ public final class TestReplica implements Environment, NodeRecorder {
             1 << 20,
             64 << 20,
             4 << 20,
-            1000,
+            requestIds,
             1000,
             Duration.ZERO,
             100,

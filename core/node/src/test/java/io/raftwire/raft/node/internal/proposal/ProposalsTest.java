@@ -18,12 +18,14 @@ import io.raftwire.raft.node.internal.interop.ProposalDelivery;
 import io.raftwire.raft.node.internal.membership.MemberChanges;
 import io.raftwire.raft.node.internal.proto.ProposalCheck;
 import io.raftwire.raft.node.internal.raft.RaftState;
+import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,6 +102,11 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
           a version is awaited         | leader, propose A, wait, propose b, version 1, 1, 1, commit A, commit b, idle | b#1/1 A#2/1 A=ok b=ok true
           but not for long             | leader, propose A, 2499, propose b, 1          | b#1/1 A=REJECTED
           unless it is unknown         | version -1, leader, propose A, propose b, commit b, 3000, version 1, 1 | b#1/1 b=ok A#2/2
+          few bytes await a version    | leader, propose A 64, propose B 62, propose C 2, propose D | D=OVERLOADED
+          small ones count too         | leader, propose A 127, propose B, propose C, propose D | D=OVERLOADED
+          but not without a version    | version -1, leader, propose A 200, propose B   | ''
+          a retry is recorded          | leader, propose a, retries, leader, retries    | a#1/1 0 a#1/1 1
+          the pending ones are counted | leader, propose a, propose b, commit a, size   | a#1/1 b#2/1 a=ok 1
           a change travels alone       | leader, propose a + change b + propose c, commit b | a#1/1 b c#3/1 b=ok
           a dropped change is sent again | leader, change a, propose b, drop a, 1       | a b#2/1 a
           a change is never dormant    | leader, change a, timeout a, wait, propose b   | a a=TIMEOUT? b#2/2
@@ -254,6 +261,11 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
       case "version" -> version = Integer.parseInt(name);
       case "window", "dormant" -> replica.limits.put(action, Integer.valueOf(name));
       case "collects" -> events.add(String.valueOf(proposals.canWaitForCommit()));
+      case "retries" ->
+          events.add(
+              String.valueOf(
+                  Collections.frequency(replica.events, NodeRecorder.Event.PROPOSAL_RETRIED)));
+      case "size" -> events.add(String.valueOf(proposals.size()));
       case "idle" -> events.add(String.valueOf(proposals.isIdle()));
       case "send" -> events.add(String.valueOf(proposals.send()));
       case "uncommitted" -> state.commitIndex = 0;
