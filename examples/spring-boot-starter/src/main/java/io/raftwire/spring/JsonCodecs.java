@@ -31,6 +31,9 @@ public final class JsonCodecs {
   private static final Pattern ESCAPE =
       Pattern.compile("\\\\(?:u([dD][89a-fA-F]\\p{XDigit}{2})|\\\\)");
 
+  private static final int MAX_AVERAGE_DEPTH = 8;
+  private static final int FREE_DEPTH_SUM = 1 << 20;
+
   /** What a codec is for. */
   enum Use {
     /** A command or a query, which an untrusted client may have written. */
@@ -63,7 +66,7 @@ public final class JsonCodecs {
    * <p>It also refuses what a snapshot might not restore: more than 64 levels of nesting, a number
    * that is not finite or has more than 1,000 digits before or after its decimal point, and a value
    * that changes when it is written and read back. An integer must have neither a decimal point nor
-   * an exponent.
+   * an exponent. A large request must not be inside more than eight objects on average.
    */
   public static <T> Codec<T> of(Class<T> type) {
     return ofType(type, Use.REQUEST);
@@ -113,6 +116,7 @@ public final class JsonCodecs {
           if (!bytes.isValidUtf8()) {
             throw new IOException("invalid bytes (expected: UTF-8)");
           }
+          checkAverageDepth(bytes);
           try {
             T value = json.decode(bytes);
             RequestFields.checkValue("request", value, null);
@@ -122,6 +126,31 @@ public final class JsonCodecs {
             throw new IOException(e.getMessage(), e);
           }
         });
+  }
+
+  // The decoder of each object copies the tokens in it. A request of 4 MB inside 60 objects would
+  // take more than 1 GB of heap.
+  private static void checkAverageDepth(ByteString json) throws IOException {
+    long depth = 0;
+    long sum = 0;
+    boolean inString = false;
+    for (ByteString.ByteIterator bytes = json.iterator(); bytes.hasNext(); ) {
+      byte next = bytes.nextByte();
+      if (next == '"') {
+        inString = !inString;
+      } else if (inString && next == '\\' && bytes.hasNext()) {
+        bytes.nextByte();
+      } else if (!inString) {
+        depth += next == '{' ? 1 : 0;
+        sum += depth;
+        depth -= next == '}' && depth > 0 ? 1 : 0;
+      }
+    }
+    if (sum > FREE_DEPTH_SUM + (long) MAX_AVERAGE_DEPTH * json.size()) {
+      throw new IOException(
+          "the average depth of objects: %d (expected: at most %d in a request of %d bytes)"
+              .formatted(sum / json.size(), MAX_AVERAGE_DEPTH, json.size()));
+    }
   }
 
   private static <T> void checkRoundTrip(Codec<T> json, ByteString written, ByteString received)

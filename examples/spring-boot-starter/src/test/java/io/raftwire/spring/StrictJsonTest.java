@@ -161,7 +161,8 @@ class StrictJsonTest {
         row(box(BigInteger.class), "{'value':1e9999}", "1e9999"),
         row(Money.class, "1e999999999", "Money.amount: too many digits"),
         row(Escaped.class, "{'text':'&'}", "read back"),
-        row(Chain.class, chain(65), "nesting depth"));
+        row(Chain.class, chain(65), "nesting depth"),
+        row(box(Object.class), nested(20, "0,".repeat(50_000) + "0"), "average depth"));
   }
 
   @ParameterizedTest
@@ -200,6 +201,8 @@ class StrictJsonTest {
             "{'name':'a','amount':1}",
             "{'amount':1,'comment':null,'name':'a','note':null,'retries':3}"),
         row(Chain.class, chain(64)),
+        row(box(Object.class), nested(7, "0,".repeat(100_000) + "0")),
+        row(box(Object.class), nested(20, "'\\'" + "{".repeat(100_000) + "'")),
         row(Add.class, "{'job':'\\uD800 \\uDC00 \\u0000 \\\\uD800 \\\\\\uD800'}"),
         row(box(Map.class, String.class, Long.class), "{'value':{'\\uD800':1}}"),
         row(box(Double.class), "{'value':-0.0}"),
@@ -282,6 +285,11 @@ class StrictJsonTest {
 
   private static String chain(int depth) {
     return "{'next':".repeat(depth) + "null" + "}".repeat(depth);
+  }
+
+  /** Returns a box that has an array inside a number of further objects. */
+  private static String nested(int depth, String elements) {
+    return "{'value':" + "{'a':".repeat(depth) + "[" + elements + "]" + "}".repeat(depth + 1);
   }
 
   private static ByteString bytes(String json) {
