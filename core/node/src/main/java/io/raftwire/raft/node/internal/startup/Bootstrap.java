@@ -412,7 +412,7 @@ public final class Bootstrap {
   private static ClusterId clusterId(List<Member> founders) {
     StringBuilder text = new StringBuilder();
     founders.forEach(
-        one -> text.append(" %s %s %d".formatted(one.id(), one.urls(), one.directoryId())));
+        one -> text.append(" %s %s %s".formatted(one.id(), one.urls(), one.directoryId())));
     return ClusterId.of(hash(text.toString()));
   }
 
