@@ -134,13 +134,14 @@ public final class JsonCodecs {
     long depth = 0;
     long sum = 0;
     boolean inString = false;
+    boolean escaped = false;
     for (ByteString.ByteIterator bytes = json.iterator(); bytes.hasNext(); ) {
       byte next = bytes.nextByte();
-      if (next == '"') {
-        inString = !inString;
-      } else if (inString && next == '\\' && bytes.hasNext()) {
-        bytes.nextByte();
-      } else if (!inString) {
+      if (inString) {
+        inString = escaped || next != '"';
+        escaped = !escaped && next == '\\';
+      } else {
+        inString = next == '"';
         depth += next == '{' ? 1 : 0;
         sum += depth;
         depth -= next == '}' && depth > 0 ? 1 : 0;
