@@ -3,6 +3,7 @@
 package io.raftwire.testing.simulation.scenario;
 
 import io.raftwire.MemberId;
+import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raftpb.Message;
@@ -20,6 +21,9 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
 
 /**
  * Writes through every voter while a fault is held constant, and checks that:
@@ -27,7 +31,8 @@ import java.util.TreeMap;
  * <ul>
  *   <li>if only one member exchanges commands with all others, every write succeeds in time;
  *   <li>if a majority exchanges commands, every write through some majority succeeds in time;
- *   <li>if only one member exchanges commands with a majority, the group still serves;
+ *   <li>if only one member exchanges commands with a majority, the group still serves, unless the
+ *       others have compacted entries that this member lacks;
  *   <li>the leadership comes to rest, and does not move at all if no member is better connected;
  *   <li>once it has, no request waits for a timer;
  *   <li>a member is ready if and only if it serves, and is not ready while it lags;
@@ -273,11 +278,25 @@ final class ServiceChecker {
         && voters.size() - failing.size() <= voterIds.size() / 2) {
       fail(problem + ", although a majority exchanges commands");
     } else if (able.size() == voters.size()
-        && voters.stream().anyMatch(node -> reach(node) > voterIds.size() / 2)
-        && voters.stream().noneMatch(node -> serves(node, settledAt))) {
+        && voters.stream().noneMatch(node -> serves(node, settledAt))
+        && voters.stream()
+            .anyMatch(node -> reach(node) > voterIds.size() / 2 && !needsSnapshot(node))) {
       // No time is guaranteed, because that member may first have to fetch entries.
       fail("no member serves, although one exchanges commands with a majority");
     }
+  }
+
+  /** Returns whether a voter has compacted the entry after a member's commit index. */
+  private boolean needsSnapshot(NodeInstance node) {
+    long next = node.raft().status().commitIndex() + 1;
+    AtomicBoolean compacted = new AtomicBoolean();
+    Disposable reads =
+        Flux.fromIterable(voters)
+            .flatMap(voter -> voter.raft().log().read(next, 0))
+            .subscribe(null, error -> compacted.set(error instanceof CompactedException));
+    loop.run(cluster.timeouts(1));
+    reads.dispose();
+    return compacted.get();
   }
 
   /** Returns whether a write and a read have succeeded since the group should have settled. */
