@@ -13,7 +13,7 @@ import java.util.List;
 public final class Wakeups {
 
   // Beyond this, a search would cost more than a postponement saves.
-  private static final int MAX_POSTPONED = 8;
+  private static final int MAX_POSTPONED = 16;
 
   // Null outside of a batch, so that a thread does not keep this class's loader.
   private static final ThreadLocal<Wakeups> CURRENT = new ThreadLocal<>();

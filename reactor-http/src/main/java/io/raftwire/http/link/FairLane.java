@@ -9,6 +9,7 @@ import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.http.codec.GroupFrames;
 import io.raftwire.http.lane.AbstractLane;
+import io.raftwire.internal.Wakeups;
 import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
@@ -48,6 +49,7 @@ final class FairLane extends AbstractLane<GroupMessage> {
   private final PeerChannel channel;
   private final QueueBudget budget;
   private final PeerRecorder recorder;
+  private final Runnable resume = this::resume;
 
   // Guarded by this, like the state of the queues. Each queue is in the map and in one round.
   private final LongObjectHashMap<Queue> queues = new LongObjectHashMap<>();
@@ -94,7 +96,7 @@ final class FairLane extends AbstractLane<GroupMessage> {
   boolean offer(GroupMessage record) {
     long size = GroupFrames.size(record);
     long key = key(record.group());
-    Subscription idle;
+    boolean hasFullFrame;
     synchronized (this) {
       if (!hasSubscriber()) {
         return false;
@@ -120,10 +122,25 @@ final class FairLane extends AbstractLane<GroupMessage> {
 
       queue.count(node, 1);
       budget.add(charge);
+      hasFullFrame = bytes >= GroupFrames.BATCH_BYTES;
+    }
+    // A long burst would overflow the lane if its stream did not start until the end.
+    if (hasFullFrame) {
+      resume();
+    } else {
+      Wakeups.wake(resume);
+    }
+    return true;
+  }
+
+  // The subscriber stays idle until now. Otherwise a Raft thread that stalls with a postponed
+  // wake-up would hold back the messages of all other threads.
+  private void resume() {
+    Subscription idle;
+    synchronized (this) {
       idle = takeIdle();
     }
     signal(idle);
-    return true;
   }
 
   /** Returns whether a message that is not urgent would be accepted. */

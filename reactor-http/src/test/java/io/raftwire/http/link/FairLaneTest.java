@@ -8,12 +8,14 @@ import com.google.protobuf.ByteString;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.http.codec.GroupFrames;
+import io.raftwire.internal.Wakeups;
 import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -105,6 +107,42 @@ class FairLaneTest {
     poll();
     poll();
     assertThat(lane.hasCapacity(1, 100_000)).isTrue();
+  }
+
+  @Test
+  void theStreamIsWokenAtTheEndOfASendersBatch() {
+    poll();
+
+    Wakeups.batch(
+        () -> {
+          lane.offer(heartbeat(1, 1));
+          assertThat(signals).isEmpty();
+        });
+
+    assertThat(signals).hasSize(1);
+  }
+
+  @Test
+  void aFullFrameDoesNotWaitForTheEndOfTheBatch() {
+    poll();
+
+    Wakeups.batch(
+        () -> {
+          lane.offer(record(1, MessageType.MsgApp, 0, GroupFrames.BATCH_BYTES));
+          assertThat(signals).hasSize(1);
+        });
+  }
+
+  @Test
+  void aSenderThatStallsInItsBatchDoesNotHoldBackAnother() {
+    poll();
+
+    Wakeups.batch(
+        () -> {
+          lane.offer(heartbeat(1, 1));
+          CompletableFuture.runAsync(() -> lane.offer(heartbeat(2, 1))).join();
+          assertThat(signals).hasSize(1);
+        });
   }
 
   @Test

@@ -55,7 +55,13 @@ public final class SerialExecutor implements Executor {
 
   /** Makes sure that the queued tasks run, even if their threads have postponed the wake-up. */
   public void schedule() {
-    if (!scheduled.get()) {
+    if (scheduled.get()) {
+      return;
+    }
+    // A pool postpones its own wake-up. Its executors would exceed the number that a batch holds.
+    if (worker instanceof ElasticPool) {
+      start();
+    } else {
       Wakeups.wake(start);
     }
   }

@@ -7,7 +7,6 @@ import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
 import io.raftwire.internal.LogLimiter;
-import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.ConfChanges;
 import io.raftwire.raft.PeerProgress;
 import io.raftwire.raft.RaftConfig;
@@ -616,10 +615,8 @@ final class ReadyLoop {
       reads.retry();
       leadership.leaderPublished();
     }
-    if (!ready.readStates().isEmpty()) {
-      Wakeups.batch(() -> ready.readStates().forEach(reads::confirmed));
-    }
-    // The write takes longest, so it starts while the messages are encoded.
+    ready.readStates().forEach(reads::confirmed);
+    // The write takes longest, so its thread is woken before those of the connections.
     if (ready.append() != null) {
       append(ready.append());
     }

@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.runtime;
 
 import io.raftwire.RaftwireException;
 import io.raftwire.internal.LogLimiter;
+import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.node.internal.concurrent.SerialExecutor;
 import io.raftwire.raft.node.internal.concurrent.Termination;
 import io.raftwire.raft.node.internal.config.HostConfig;
@@ -279,7 +280,7 @@ public final class LogWriter {
       }
       lastProgress = now();
       pending.addAndGet(-completions.size());
-      completions.forEach(Runnable::run);
+      Wakeups.batch(() -> completions.forEach(Runnable::run));
       calls.clear();
     }
     completions.clear();

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.runtime;
 
+import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.node.internal.concurrent.SerialExecutor;
 import io.raftwire.raft.node.internal.config.HostConfig;
@@ -16,8 +17,9 @@ import reactor.core.scheduler.Scheduler;
 /**
  * One Raft thread and the loop that it runs for all of its groups. The messages, requests, ticks
  * and completions of all groups wait in one queue. An iteration runs a burst of them, and then lets
- * each group that was touched distribute its work once. So the log, the connections and the apply
- * threads receive the work of many groups together.
+ * each group that was touched distribute its work once. The log, the connections and the apply
+ * threads are {@linkplain Wakeups woken at the end}, so they receive the work of many groups
+ * together.
  */
 public final class RaftWorker implements Executor {
 
@@ -44,7 +46,7 @@ public final class RaftWorker implements Executor {
         new SerialExecutor(
             burst -> {
               scheduledAt = environment.nanoTime();
-              thread.schedule(burst);
+              thread.schedule(() -> Wakeups.batch(burst));
             },
             environment.limit("burst", MAX_BURST),
             this::afterBurst,

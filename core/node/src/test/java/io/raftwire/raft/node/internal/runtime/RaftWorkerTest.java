@@ -1,0 +1,85 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node.internal.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftwire.raft.node.internal.TestReplica;
+import io.raftwire.raft.node.internal.concurrent.ElasticPool;
+import io.raftwire.raft.node.internal.concurrent.SerialExecutor;
+import io.raftwire.raft.node.internal.config.HostConfig;
+import io.raftwire.raft.node.spi.Environment.Pool;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+
+/** When a burst wakes other threads, which only the rate of a busy host would show otherwise. */
+class RaftWorkerTest implements ElasticPool.Threads {
+
+  private static final int GROUPS = 100;
+
+  private final TestReplica replica = new TestReplica();
+  private final HostConfig config = replica.node.settings();
+  private final RaftWorker worker = new RaftWorker(config, new RunningClock(config), 0);
+  private final Queue<Runnable> logThread = new ArrayDeque<>();
+  private final Queue<Runnable> applyThread = new ArrayDeque<>();
+  private final List<Throwable> errors = new ArrayList<>();
+
+  @Test
+  void theLogAndTheApplyThreadAreWokenOnceAllGroupsHaveDistributedTheirWork() {
+    Duration second = Duration.ofSeconds(1);
+    ElasticPool pool =
+        new ElasticPool(this, Pool.APPLY, n -> n, new ElasticPool.Limits(1, 1, second, second));
+    SerialExecutor log = new SerialExecutor(logThread::add, () -> {}, errors::add);
+    List<Integer> written = new ArrayList<>();
+    List<Integer> applied = new ArrayList<>();
+    List<RaftWorker.GroupExecutor> groups = new ArrayList<>();
+    for (int i = 0; i < GROUPS; i++) {
+      int group = i;
+      SerialExecutor applier = new SerialExecutor(pool, () -> {}, errors::add);
+      Runnable afterBurst =
+          () -> {
+            applier.execute(() -> applied.add(group));
+            log.execute(() -> written.add(group));
+            assertThat(logThread).isEmpty();
+            assertThat(applyThread).isEmpty();
+          };
+      groups.add(worker.new GroupExecutor(afterBurst, errors::add));
+    }
+
+    worker.execute(() -> groups.forEach(group -> group.runNow(() -> {})));
+    logThread.remove().run();
+    while (!applyThread.isEmpty()) {
+      applyThread.remove().run();
+    }
+
+    assertThat(errors).isEmpty();
+    assertThat(written).hasSize(GROUPS).isSorted();
+    assertThat(applied).isEqualTo(written);
+  }
+
+  @Override
+  public Scheduler thread(Pool pool, int number) {
+    return pool == Pool.APPLY ? Schedulers.fromExecutor(applyThread::add) : replica.timers;
+  }
+
+  @Override
+  public long nanoTime() {
+    return replica.nanoTime();
+  }
+
+  @Override
+  public String owner() {
+    return "host";
+  }
+
+  @Override
+  public void subscriberFailed(Throwable cause) {
+    errors.add(cause);
+  }
+}
