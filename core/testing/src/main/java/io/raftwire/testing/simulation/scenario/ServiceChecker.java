@@ -286,12 +286,16 @@ final class ServiceChecker {
     }
   }
 
-  /** Returns whether a voter has compacted the entry after a member's commit index. */
+  /**
+   * Returns whether a voter that a member reaches has compacted the entry after that member's
+   * commit index. The member may have the entry all the same, but its status does not show that.
+   */
   private boolean needsSnapshot(NodeInstance node) {
     long next = node.raft().status().commitIndex() + 1;
     AtomicBoolean compacted = new AtomicBoolean();
     Disposable reads =
         Flux.fromIterable(voters)
+            .filter(voter -> !voter.equals(node) && exchangesWithAll(node, List.of(voter)))
             .flatMap(voter -> voter.raft().log().read(next, 0))
             .subscribe(null, error -> compacted.set(error instanceof CompactedException));
     loop.run(cluster.timeouts(1));
