@@ -102,7 +102,12 @@ public final class ElasticPool implements Executor {
   @Override
   public void execute(Runnable task) {
     tasks.add(task);
-    if (!full) {
+    wake();
+  }
+
+  /** Makes sure that the queued tasks run, even if their threads have postponed the wake-up. */
+  void wake() {
+    if (!full && !tasks.isEmpty()) {
       Wakeups.wake(dispatch);
     }
   }

@@ -55,21 +55,23 @@ public final class SerialExecutor implements Executor {
 
   /** Makes sure that the queued tasks run, even if their threads have postponed the wake-up. */
   public void schedule() {
-    if (scheduled.get()) {
-      return;
-    }
     // A pool postpones its own wake-up. Its executors would exceed the number that a batch holds.
-    if (worker instanceof ElasticPool) {
-      start();
-    } else {
+    if (worker instanceof ElasticPool pool) {
+      if (!start()) {
+        pool.wake();
+      }
+    } else if (!scheduled.get()) {
       Wakeups.wake(start);
     }
   }
 
-  private void start() {
-    if (scheduled.compareAndSet(false, true)) {
+  /** Queues a burst, and returns false if one is queued or running already. */
+  private boolean start() {
+    boolean starts = scheduled.compareAndSet(false, true);
+    if (starts) {
       worker.execute(drain);
     }
+    return starts;
   }
 
   private void drain() {

@@ -616,7 +616,6 @@ final class ReadyLoop {
       leadership.leaderPublished();
     }
     ready.readStates().forEach(reads::confirmed);
-    // The write takes longest, so its thread is woken before those of the connections.
     if (ready.append() != null) {
       append(ready.append());
     }

@@ -17,7 +17,7 @@ import reactor.core.scheduler.Scheduler;
 /**
  * One Raft thread and the loop that it runs for all of its groups. The messages, requests, ticks
  * and completions of all groups wait in one queue. An iteration runs a burst of them, and then lets
- * each group that was touched distribute its work once. The log, the connections and the apply
+ * each group that was touched distribute its work once. The log, a host's streams and the apply
  * threads are {@linkplain Wakeups woken at the end}, so they receive the work of many groups
  * together.
  */

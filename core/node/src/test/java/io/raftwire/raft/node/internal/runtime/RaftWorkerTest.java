@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.concurrent.SerialExecutor;
@@ -14,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
@@ -22,19 +24,19 @@ import reactor.core.scheduler.Schedulers;
 class RaftWorkerTest implements ElasticPool.Threads {
 
   private static final int GROUPS = 100;
+  private static final Duration SECOND = Duration.ofSeconds(1);
 
   private final TestReplica replica = new TestReplica();
   private final HostConfig config = replica.node.settings();
   private final RaftWorker worker = new RaftWorker(config, new RunningClock(config), 0);
   private final Queue<Runnable> logThread = new ArrayDeque<>();
   private final Queue<Runnable> applyThread = new ArrayDeque<>();
+  private final ElasticPool pool =
+      new ElasticPool(this, Pool.APPLY, n -> n, new ElasticPool.Limits(1, 1, SECOND, SECOND));
   private final List<Throwable> errors = new ArrayList<>();
 
   @Test
   void theLogAndTheApplyThreadAreWokenOnceAllGroupsHaveDistributedTheirWork() {
-    Duration second = Duration.ofSeconds(1);
-    ElasticPool pool =
-        new ElasticPool(this, Pool.APPLY, n -> n, new ElasticPool.Limits(1, 1, second, second));
     SerialExecutor log = new SerialExecutor(logThread::add, () -> {}, errors::add);
     List<Integer> written = new ArrayList<>();
     List<Integer> applied = new ArrayList<>();
@@ -61,6 +63,19 @@ class RaftWorkerTest implements ElasticPool.Threads {
     assertThat(errors).isEmpty();
     assertThat(written).hasSize(GROUPS).isSorted();
     assertThat(applied).isEqualTo(written);
+  }
+
+  @Test
+  void aThreadThatStallsInItsBatchDoesNotHoldBackTheApplierForOthers() {
+    SerialExecutor applier = new SerialExecutor(pool, () -> {}, errors::add);
+
+    Wakeups.batch(
+        () -> {
+          applier.wake();
+          assertThat(applyThread).isEmpty();
+          CompletableFuture.runAsync(applier::wake).join();
+          assertThat(applyThread).hasSize(1);
+        });
   }
 
   @Override
