@@ -66,7 +66,8 @@ public final class JsonCodecs {
    * <p>It also refuses what a snapshot might not restore: more than 64 levels of nesting, a number
    * that is not finite or has more than 1,000 digits before or after its decimal point, and a value
    * that changes when it is written and read back. An integer must have neither a decimal point nor
-   * an exponent. A large request must not be inside more than eight objects on average.
+   * an exponent. Deep nesting takes much memory to decode, so a request of more than 16 KiB may be
+   * refused if its values are, on average, more than eight objects deep.
    */
   public static <T> Codec<T> of(Class<T> type) {
     return ofType(type, Use.REQUEST);
