@@ -7,6 +7,7 @@ import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
 import io.raftwire.internal.LogLimiter;
+import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.ConfChanges;
 import io.raftwire.raft.PeerProgress;
 import io.raftwire.raft.RaftConfig;
@@ -615,7 +616,10 @@ final class ReadyLoop {
       reads.retry();
       leadership.leaderPublished();
     }
-    ready.readStates().forEach(reads::confirmed);
+    if (!ready.readStates().isEmpty()) {
+      Wakeups.batch(() -> ready.readStates().forEach(reads::confirmed));
+    }
+    // The write takes longest, so it starts while the messages are encoded.
     if (ready.append() != null) {
       append(ready.append());
     }

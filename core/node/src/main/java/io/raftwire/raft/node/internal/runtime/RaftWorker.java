@@ -5,6 +5,7 @@ package io.raftwire.raft.node.internal.runtime;
 import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.node.internal.concurrent.SerialExecutor;
+import io.raftwire.raft.node.internal.config.Addressing;
 import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.spi.Environment;
 import java.util.ArrayDeque;
@@ -17,8 +18,8 @@ import reactor.core.scheduler.Scheduler;
 /**
  * One Raft thread and the loop that it runs for all of its groups. The messages, requests, ticks
  * and completions of all groups wait in one queue. An iteration runs a burst of them, and then lets
- * each group that was touched distribute its work once. The log, a host's streams and the apply
- * threads are {@linkplain Wakeups woken at the end}, so they receive the work of many groups
+ * each group that was touched distribute its work once. On a host, the log, the streams and the
+ * apply threads are {@linkplain Wakeups woken at the end}, so they receive the work of many groups
  * together.
  */
 public final class RaftWorker implements Executor {
@@ -42,11 +43,13 @@ public final class RaftWorker implements Executor {
   public RaftWorker(HostConfig config, RunningClock clock, int number) {
     environment = config.environment();
     Scheduler thread = environment.scheduler(Environment.Pool.RAFT, number);
+    // A single node has no other groups to wait for, so a later wake-up would only add latency.
+    boolean isShared = config.addressing() == Addressing.BY_HOST;
     executor =
         new SerialExecutor(
             burst -> {
               scheduledAt = environment.nanoTime();
-              thread.schedule(() -> Wakeups.batch(burst));
+              thread.schedule(isShared ? () -> Wakeups.batch(burst) : burst);
             },
             environment.limit("burst", MAX_BURST),
             this::afterBurst,
