@@ -39,6 +39,7 @@ final class SegmentWriter implements Closeable {
   private int synced;
   private long size;
   private int checksum;
+  private int lastBatchBytes;
 
   private SegmentWriter(Segment segment, FileChannel channel, int segmentBytes) {
     this.segment = segment;
@@ -55,7 +56,7 @@ final class SegmentWriter implements Closeable {
       SegmentWriter writer = new SegmentWriter(segment, channel, segmentBytes);
       writer.checksum = segment.putHeader(writer.buffer, previous);
       writer.size = writer.offset();
-      writer.extend();
+      writer.extend((long) writer.offset() + Segment.HEADER_BYTES);
       writer.flush();
       channel.force(true);
       writer.synced = writer.written;
@@ -150,17 +151,22 @@ final class SegmentWriter implements Closeable {
     if (buffer.position() == 0) {
       return;
     }
-    if (offset() + Segment.HEADER_BYTES > size) {
-      // The zeros are durable first, so a file that ends without them has been truncated.
-      extend();
-      channel.force(true);
-    }
+    lastBatchBytes = buffer.position();
+    reserve((long) offset() + Segment.HEADER_BYTES);
     DurableFiles.write(channel, buffer.flip(), written);
     written += buffer.limit();
     buffer =
         buffer.capacity() > MAX_BUFFER_BYTES
             ? ByteBuffer.allocate(MIN_BUFFER_BYTES)
             : buffer.clear();
+  }
+
+  /** Extends the file if the last batch was small, and two more like it would not fit. */
+  void preallocate() throws IOException {
+    // One large command would otherwise leave a hole of twice its size, which counts as used space.
+    if (lastBatchBytes < LARGE_BATCH_BYTES) {
+      reserve(Math.min(offset() + 2L * lastBatchBytes + Segment.HEADER_BYTES, segmentBytes));
+    }
   }
 
   /** Returns whether all records are durable. */
@@ -185,12 +191,19 @@ final class SegmentWriter implements Closeable {
     synced = written;
   }
 
+  // The zeros are durable before the records, so a file that ends without them has been truncated.
+  private void reserve(long needed) throws IOException {
+    if (needed > size) {
+      extend(needed);
+      channel.force(true);
+    }
+  }
+
   // The step grows with the log, so that a small one stays small. Written zeros spare each small
   // batch an allocation in its fsync. For large batches they would only double the bytes on the
   // disk, so those get a hole, which reads as zeros too.
-  private void extend() throws IOException {
-    boolean sparse = buffer.position() >= LARGE_BATCH_BYTES;
-    long needed = (long) offset() + Segment.HEADER_BYTES;
+  private void extend(long needed) throws IOException {
+    boolean sparse = lastBatchBytes >= LARGE_BATCH_BYTES;
     long history = (segment.number() - 1L) * segmentBytes + written;
     long wanted = sparse ? HOLE_BYTES : USUAL_EXTENSION_BYTES;
     long step = Math.max(MIN_EXTENSION_BYTES, Math.min(history, wanted));

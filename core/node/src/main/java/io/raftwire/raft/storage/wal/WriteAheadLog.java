@@ -149,6 +149,20 @@ public final class WriteAheadLog {
   }
 
   /**
+   * Extends the last segment if the next writes are likely to need that. Otherwise one of them
+   * waits for the extension and its fsync.
+   *
+   * @return whether the segment was extended
+   */
+  public synchronized boolean preallocate() throws IOException {
+    long before = bytes;
+    if (writer != null) {
+      write(SegmentWriter::preallocate);
+    }
+    return bytes > before;
+  }
+
+  /**
    * Rewrites a part of what remains in the oldest segment, if the log exceeds a size and more than
    * half of it is obsolete. So the log stays near that size or twice its live data, and on average
    * about one byte is rewritten per appended one at most. The work of one call is bounded: half a

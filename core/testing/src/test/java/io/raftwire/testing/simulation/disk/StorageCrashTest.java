@@ -86,6 +86,27 @@ class StorageCrashTest {
   }
 
   @Test
+  @Tag("long")
+  void aCrashDuringAPreallocationLosesNoEntries() throws Exception {
+    for (int call = 1; call <= 60; call++) {
+      int crashAt = call;
+      Machine machine = new Machine(call, 1, 4 << 20);
+      machine.live(
+          0,
+          () -> {
+            machine.create(0);
+            machine.sync();
+            machine.files.crashAt(crashAt, machine.process::kill);
+            for (int index = 1; index <= 20; index++) {
+              machine.append(0, index, 1, 20_000);
+              machine.sync();
+            }
+          });
+      machine.live(0, () -> {});
+    }
+  }
+
+  @Test
   void theRecoveryErasesWholeSectorsOfALongTail() throws Exception {
     Machine machine = new Machine(1, 1, 4 << 20);
     machine.live(
@@ -215,7 +236,7 @@ class StorageCrashTest {
     long term = 1;
 
     Machine(long seed, int groups) {
-      this(seed, groups, 1024 << Math.floorMod(seed, 7));
+      this(seed, groups, 1024 << Math.floorMod(seed, 10));
     }
 
     Machine(long seed, int groups, int segmentBytes) {
@@ -414,6 +435,7 @@ class StorageCrashTest {
     void sync() throws IOException {
       data.log().sync();
       durable();
+      data.log().preallocate();
     }
 
     private void durable() {

@@ -282,6 +282,8 @@ public final class LogWriter {
       pending.addAndGet(-completions.size());
       Wakeups.batch(() -> completions.forEach(Runnable::run));
       calls.clear();
+      // The extension overlaps with the round trip that the completions have started.
+      attempt(this::preallocate);
     }
     completions.clear();
     for (MonoSink<?> call : calls) {
@@ -319,8 +321,22 @@ public final class LogWriter {
   private void sync() throws IOException {
     long start = now();
     directory().log().sync();
+    recordSync(start, unsyncedEntries);
+    mustSync = false;
+    unsyncedEntries = 0;
+  }
+
+  private void preallocate() throws IOException {
+    long start = now();
+    // On a full volume, the extension would stop a host that can still vote and serve reads.
+    if (!volume.isShort() && directory().log().preallocate()) {
+      recordSync(start, 0);
+    }
+  }
+
+  private void recordSync(long start, int entries) {
     Duration took = Duration.ofNanos(now() - start);
-    config.recorder().synced(took, unsyncedEntries);
+    config.recorder().synced(took, entries);
     long slow = Math.min(SLOW_SYNC_NANOS, config.electionTimeout().toNanos());
     if (took.toNanos() > Math.max(slow, clock.resolutionNanos())) {
       slowSyncs.warn(
@@ -330,8 +346,6 @@ public final class LogWriter {
           config.directory(),
           took.toMillis());
     }
-    mustSync = false;
-    unsyncedEntries = 0;
   }
 
   private boolean attempt(Write write) {
