@@ -63,8 +63,8 @@ abstract class RoundsCommand implements Callable<Integer> {
       names = "--warmup",
       paramLabel = "N",
       description =
-          "Longest warm-up of a contender in seconds; it ends when compilation has settled."
-              + " Default: ${DEFAULT-VALUE}")
+          "Longest warm-up in seconds. Each contender has two, which end when compilation has"
+              + " settled. Default: ${DEFAULT-VALUE}")
   private int warmup = 120;
 
   @Option(
@@ -110,7 +110,13 @@ abstract class RoundsCommand implements Callable<Integer> {
     try (Workspace workspace = new Workspace(directory)) {
       List<Processes> running = new ArrayList<>();
       for (Library library : contenders) {
-        running.add(startAndWarmUp(library, workspace));
+        Processes processes = start(library, workspace);
+        warmUp(processes);
+        running.add(processes);
+      }
+      // A contender that was idle during the others' warm-up would compile in the first round.
+      for (Processes processes : running) {
+        warmUp(processes);
       }
       for (int round = 1; round <= rounds; round++) {
         for (Workload workload : workloads) {
@@ -152,9 +158,7 @@ abstract class RoundsCommand implements Callable<Integer> {
     return jvm;
   }
 
-  private Processes startAndWarmUp(Library library, Workspace workspace)
-      throws IOException, InterruptedException {
-    Processes processes = start(library, workspace);
+  private void warmUp(Processes processes) throws IOException, InterruptedException {
     // Each load has code paths of its own, which invalidate compiled code. So they take turns.
     long start = System.nanoTime();
     long millisPerSecond;
@@ -169,8 +173,7 @@ abstract class RoundsCommand implements Callable<Integer> {
           Math.round((processes.compilationMillis() - before) / GroupsCommand.since(passStart));
     } while (millisPerSecond > GroupsCommand.IDLE_JIT_MILLIS
         && GroupsCommand.since(start) < warmup);
-    GroupsCommand.reportWarmUp(library, start, millisPerSecond);
-    return processes;
+    GroupsCommand.reportWarmUp(processes.library(), start, millisPerSecond);
   }
 
   private void printMedians() {
