@@ -72,6 +72,7 @@
                 <param>io.raftwire.raft.host.internal.placement.GroupRecords</param>
                 <param>io.raftwire.raft.host.internal.placement.HostReadiness*</param>
                 <param>io.raftwire.raft.host.internal.placement.Planner*</param>
+                <param>io.raftwire.raft.node.internal.loop.ApplyBatches*</param>
                 <param>io.raftwire.raft.node.internal.proposal.ForwardedProposals</param>
                 <param>io.raftwire.raft.node.internal.proposal.LinkWindows*</param>
                 <param>io.raftwire.raft.node.internal.proposal.Proposal</param>
@@ -86,6 +87,7 @@
                 <param>io.raftwire.raft.node.internal.leadership.*</param>
                 <param>io.raftwire.raft.node.internal.time.*</param>
                 <param>io.raftwire.raft.host.internal.placement.*</param>
+                <param>io.raftwire.raft.node.internal.loop.*</param>
                 <param>io.raftwire.raft.node.internal.proposal.*</param>
                 <param>io.raftwire.raft.node.internal.read.*</param>
               </targetTests>

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Hooks;
+import reactor.core.publisher.Mono;
 import reactor.test.publisher.TestPublisher;
 
 /** What application code and errors can do to the threads and the log that groups share. */
@@ -160,6 +162,33 @@ class RaftHostIsolationTest extends HostFixture {
     assertFails(node.onTermination()).hasMessageContaining("injected");
     assertThat(host(1)).hasToString("host 1: 1 groups, 1 leaders");
     assertThat(get(node.statuses().last()).readyToLead()).isFalse();
+  }
+
+  @Test
+  void aReadOnAnOverloadedHostDoesNotWaitForATickAfterItsCommandIsApplied() {
+    // Each burst seems to take milliseconds, and no tick is due during the test.
+    AtomicLong nanos = new AtomicLong();
+    TestEnvironment environment = new TestEnvironment(id(1), () -> nanos.addAndGet(1_100_000));
+    settings =
+        builder ->
+            builder
+                .environment(environment)
+                .heartbeatInterval(Duration.ofHours(1))
+                .electionTimeout(Duration.ofHours(10));
+    start(1);
+    create(1, 1);
+    RaftNode<Long, Long, Sum> node = node(1, 0);
+    sum(1, 0).beforeApply = gate::await;
+    CompletableFuture<Long> command = node.propose(5L).toFuture();
+    await(() -> sum(1, 0).applyCalls == 1);
+
+    CompletableFuture<Long> read = node.read(Sum::value).toFuture();
+    // These requests pass the Raft thread after the read, and do not need the state machine.
+    get(node.membership().transferLeadership(node.id()).repeat(2).then());
+    gate.countDown();
+
+    assertThat(get(Mono.fromFuture(command))).isEqualTo(5);
+    assertThat(get(Mono.fromFuture(read))).isEqualTo(5);
   }
 
   @Test

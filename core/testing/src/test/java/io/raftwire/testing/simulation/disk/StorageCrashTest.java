@@ -88,6 +88,7 @@ class StorageCrashTest {
   @Test
   @Tag("long")
   void aCrashDuringAPreallocationLosesNoEntries() throws Exception {
+    int interruptedExtensions = 0;
     for (int call = 1; call <= 60; call++) {
       int crashAt = call;
       Machine machine = new Machine(call, 1, 4 << 20);
@@ -102,8 +103,11 @@ class StorageCrashTest {
               machine.sync();
             }
           });
+      interruptedExtensions += machine.preallocating ? 1 : 0;
       machine.live(0, () -> {});
     }
+
+    assertThat(interruptedExtensions).isPositive();
   }
 
   @Test
@@ -234,6 +238,7 @@ class StorageCrashTest {
     SimulatedFileSystem files;
     DataDirectory data;
     long term = 1;
+    boolean preallocating;
 
     Machine(long seed, int groups) {
       this(seed, groups, 1024 << Math.floorMod(seed, 10));
@@ -435,7 +440,9 @@ class StorageCrashTest {
     void sync() throws IOException {
       data.log().sync();
       durable();
+      preallocating = true;
       data.log().preallocate();
+      preallocating = false;
     }
 
     private void durable() {

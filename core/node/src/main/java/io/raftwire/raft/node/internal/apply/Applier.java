@@ -132,7 +132,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
   private final ElasticPool applyPool;
   private final Executor snapshotPool;
   private final SessionBudget budget;
-  private final ApplyPace pace;
+  private final ApplyPace.Meter pace;
   // If not, as in a foreign cluster, no command is filtered.
   private final boolean hasSessions;
   private final StateMachine<C, R> machine;
@@ -196,7 +196,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
     this.applyPool = applyPool;
     this.snapshotPool = snapshotPool;
     this.budget = budget;
-    this.pace = pace;
+    this.pace = pace.meter(node.group());
     this.hasSessions = hasSessions;
     this.reads = new QueryQueue(node);
     this.node = node;
@@ -645,12 +645,14 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
     machine.flush();
     // The catalog's commands say nothing about the application's.
     if (applied > 0 && node.group() >= 0) {
-      pace.applied(node.group(), applied, node.now() - start);
+      pace.applied(applied, node.now() - start);
     }
     reached(position);
     progress.incrementAndGet();
-    completeTogether(() -> afterFlush.forEach(Runnable::run));
-    afterFlush.clear();
+    if (!afterFlush.isEmpty()) {
+      completeTogether(() -> afterFlush.forEach(Runnable::run));
+      afterFlush.clear();
+    }
     return true;
   }
 

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,8 +40,8 @@ public final class ElasticPool implements Executor {
   // the queue is empty. Otherwise their delays would add up to minutes.
   private static final long BACKLOG_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  // Raft starts on the requests of one burst while the results of the next one are signalled.
-  private static final int MAX_RESULTS_BURST = 64;
+  // The tasks of one turn. With results, Raft starts on the requests of one turn during the next.
+  private static final int MAX_BURST = 64;
   private static final int BLOCKED = -1;
 
   /**
@@ -61,6 +62,9 @@ public final class ElasticPool implements Executor {
 
     long nanoTime();
 
+    /** See {@code Environment.limit}. */
+    int limit(String name, int usual);
+
     /** Returns the name with which log lines start. */
     String owner();
 
@@ -74,6 +78,7 @@ public final class ElasticPool implements Executor {
   private final LogLimiter stacks;
   private final LogLimiter capWarnings;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+  private final LongAdder completed = new LongAdder();
   private final Runnable dispatch = this::dispatch;
   // While no further thread may start, a task is queued without the lock.
   private volatile boolean full;
@@ -83,7 +88,6 @@ public final class ElasticPool implements Executor {
   private final BitSet busyThreads = new BitSet();
   private int blocked;
   private int reported;
-  private long completed;
   private boolean backlog;
   private boolean inspecting;
 
@@ -112,9 +116,9 @@ public final class ElasticPool implements Executor {
     }
   }
 
-  /** Returns a count that increases whenever a thread becomes free. */
-  public synchronized long completed() {
-    return completed;
+  /** Returns a count that increases whenever a task returns. */
+  public long completed() {
+    return completed.sum();
   }
 
   private synchronized void dispatch() {
@@ -150,7 +154,6 @@ public final class ElasticPool implements Executor {
     busyThreads.clear(burst.number);
     blocked -= burst.step.get() == BLOCKED ? 1 : 0;
     reported -= burst.reported ? 1 : 0;
-    completed++;
     dispatch();
   }
 
@@ -232,7 +235,7 @@ public final class ElasticPool implements Executor {
         stack);
   }
 
-  /** One turn of a thread. Only results are so small that a turn takes several tasks. */
+  /** One turn of a thread, in which it takes further tasks without the lock. */
   private final class Burst implements Runnable {
     final int number;
     final Runnable first;
@@ -257,16 +260,17 @@ public final class ElasticPool implements Executor {
       try {
         if (pool == Pool.RESULTS) {
           // The requests that the subscribers make, as in flatMap, then share one round of Raft.
-          wakeups.run(() -> runTasks(MAX_RESULTS_BURST));
+          wakeups.run(this::runTasks);
         } else {
-          runTasks(1);
+          runTasks();
         }
       } finally {
         finished(this);
       }
     }
 
-    private void runTasks(int max) {
+    private void runTasks() {
+      int max = environment.limit("pool burst", MAX_BURST);
       Runnable task = first;
       for (int done = 1; task != null; done++) {
         runIsolated(task);
@@ -283,6 +287,7 @@ public final class ElasticPool implements Executor {
         }
         environment.subscriberFailed(e);
       } finally {
+        completed.increment();
         Isolation.clearInterrupt();
       }
     }

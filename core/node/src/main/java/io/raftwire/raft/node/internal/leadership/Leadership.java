@@ -135,10 +135,23 @@ public final class Leadership implements Reconfiguration.Succession {
       stalled = !stalled;
       groups.setStalled(node.group(), stalled);
     }
-    if (settledRevision != monitor.revision() || !isSettled() || progress() != Condition.READY) {
+    if (!isCurrent() || progress() != Condition.READY) {
       decide();
     }
     previousCommit = state.commitIndex;
+  }
+
+  /** Replaces a {@link #tick} if this member is ready and the hosts' facts are unchanged. */
+  public boolean trySkipTick() {
+    boolean skips = isCurrent();
+    if (skips) {
+      previousCommit = state.commitIndex;
+    }
+    return skips;
+  }
+
+  private boolean isCurrent() {
+    return settledRevision == monitor.revision() && isSettled();
   }
 
   private boolean awaitsElection() {

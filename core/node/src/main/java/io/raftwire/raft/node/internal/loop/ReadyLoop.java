@@ -96,7 +96,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Drives the Raft algorithm on the Raft thread: feeds it ticks, messages and requests, and after
  * each burst distributes its {@link Ready} to the transport, the log and the applier. It waits for
- * none of them; their results return as tasks.
+ * none of them; their results return as tasks, or through {@link ApplyBatches}.
  */
 final class ReadyLoop {
 
@@ -150,6 +150,7 @@ final class ReadyLoop {
   private final CatchUp catchUp;
   private final NonBlockingLog raftLog;
   private final MemoryBudget.Share applying;
+  private final ApplyBatches batches;
 
   private volatile boolean refusesSnapshots;
 
@@ -157,6 +158,9 @@ final class ReadyLoop {
   private int ticksSinceRemoval;
   // For how many more ticks this member tries to be the first leader.
   private int foundingTicks;
+  // How many more ticks may be short ones, and the applied index at the previous tick.
+  private int shortTicks;
+  private long appliedAtTick;
   private @Nullable NodeStatus lastStatus;
 
   ReadyLoop(
@@ -189,6 +193,7 @@ final class ReadyLoop {
         new RaftState(new RawNode(raftConfig(snapshot.getIndex())), storage.hardState(), snapshot);
     appender = new LogAppender(writer, memory.unwritten(), storage, raftThread);
     applying = memory.applying().share();
+    batches = new ApplyBatches(() -> raftThread.execute(this::collectApplied));
     catchUp = new CatchUp(node, shared.reader(), state, peers, storage, raftThread, onFailure);
     state.raft.paceBacklogs(catchUp);
     long earlierPromise = parts.restarted() ? writer.directory().promiseNanos() : 0;
@@ -346,8 +351,34 @@ final class ReadyLoop {
       node.recorder().cluster(node.id(), () -> ClusterViews.toStatus(view()));
     }
     if (quiescence.tick()) {
-      periodic.forEach(part -> part.tick().run());
+      tickParts();
     }
+  }
+
+  // A ready replica that keeps applying entries has not stalled. So an overloaded host looks for
+  // stalls, expired requests and snapshot work only twice per election timeout.
+  private void tickParts() {
+    long applied = applier.appliedIndex();
+    if (shortTicks > 0 && applied > appliedAtTick && savesWork() && leadership.trySkipTick()) {
+      node.probe("TICK_SHORTENED", true);
+      shortTicks--;
+      tickRaft();
+      reconfiguration.tick();
+      proposals.tick();
+      appender.tick();
+      reads.retry();
+    } else {
+      periodic.forEach(part -> part.tick().run());
+      shortTicks = savesWork() && snapshots.isIdle() ? node.electionTicks() / 2 - 1 : 0;
+    }
+    appliedAtTick = applied;
+  }
+
+  /** Returns whether this is one of the application's groups on an overloaded worker of a host. */
+  private boolean savesWork() {
+    return worker.isOverloaded()
+        && node.group() >= 0
+        && node.settings().addressing() == Addressing.BY_HOST;
   }
 
   private void tickRaft() {
@@ -546,6 +577,7 @@ final class ReadyLoop {
    * Sends and processes what a burst of tasks has caused. Timeouts and clean-up wait for a tick.
    */
   void afterBurst() {
+    collectApplied();
     process();
     // A ready member decides at most on its ticks. Any other should become ready without a delay.
     if (leadership.condition() != Condition.READY) {
@@ -557,6 +589,21 @@ final class ReadyLoop {
     } while (process());
     logReads.serve(state.dispatchedIndex);
     node.recorder().pending(proposals.size());
+    if (!batches.isEmpty()) {
+      boolean awaited = !savesWork() || awaitsApplier();
+      node.probe("APPLIER_NOT_AWAITED", !awaited);
+      batches.setAwaited(awaited);
+    }
+  }
+
+  /** Returns whether a request, or the replica's own progress, waits for the applier. */
+  private boolean awaitsApplier() {
+    return state.appliedTerm != state.term
+        || state.dispatchedIndex < state.commitIndex
+        || leadership.condition() != Condition.READY
+        || proposals.hasQueued()
+        || forwarded.hasQueued()
+        || reads.awaitsApplier();
   }
 
   private boolean sendOwn() {
@@ -567,7 +614,7 @@ final class ReadyLoop {
     if (!leadership.leaderRefuses()) {
       timekeeper.propose();
     }
-    return (proposals.size() == 0 || timekeeper.prepare()) && proposals.send();
+    return (!proposals.hasQueued() || timekeeper.prepare()) && proposals.send();
   }
 
   // On an overloaded host, one round per proposal would cost more than waiting for the round that
@@ -751,14 +798,12 @@ final class ReadyLoop {
         addCommands(entry, items);
       }
     }
-    boolean changed = hasChange;
-    if (changed) {
+    if (hasChange) {
       membersChanged();
     }
     long heap = memory.applyCharge(bytes + (long) ENTRY_OVERHEAD_BYTES * items.size());
     applying.add(heap);
-    applier.apply(
-        items, finished -> raftThread.execute(() -> applied(entries, heap, finished, changed)));
+    applier.apply(items, batches.add(entries, heap, hasChange)::progressed);
     peers.reached(state.dispatchedIndex);
     snapshots.dispatched(items.size(), bytes);
   }
@@ -825,14 +870,17 @@ final class ReadyLoop {
         entry, next, proposal == null ? () -> {} : () -> proposal.resolve(entry.getIndex(), null));
   }
 
-  private void applied(List<Entry> entries, long heap, boolean finished, boolean hasChange) {
-    if (finished) {
-      applying.release(heap);
-      state.raft.applied(entries);
+  private void collectApplied() {
+    if (batches.isEmpty()) {
+      return;
+    }
+    for (ApplyBatches.Batch batch; (batch = batches.pollFinished()) != null; ) {
+      applying.release(batch.heapBytes);
+      state.raft.applied(batch.entries);
       storage.evict(state.raft.releasableIndex());
-      state.appliedTerm = entries.get(entries.size() - 1).getTerm();
+      state.appliedTerm = batch.entries.get(batch.entries.size() - 1).getTerm();
       proposals.unblock();
-      if (hasChange) {
+      if (batch.hasChange) {
         campaignEarly();
       }
     }

@@ -255,6 +255,11 @@ public final class Proposals {
     return pending.size();
   }
 
+  /** Returns whether a proposal has yet to be passed to Raft. */
+  public boolean hasQueued() {
+    return !queue.isEmpty();
+  }
+
   /** Returns whether the proposals need no ticks. */
   public boolean isIdle() {
     return pending.isEmpty() && window.isEmpty();

@@ -14,6 +14,7 @@ import io.raftwire.raft.node.internal.transport.HostTransport;
 import io.raftwire.raft.node.internal.transport.ReplicaEndpoint;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,6 +39,17 @@ public final class Peers implements Roster {
   // Bounds the peers that only a response has named.
   private static final int MAX_FOUND = 64;
 
+  /** A peer's last message. It is mutable, so that a message allocates nothing here. */
+  private static final class Contact {
+    final long member;
+    long time;
+    boolean campaigning;
+
+    Contact(long member) {
+      this.member = member;
+    }
+  }
+
   private final NodeContext node;
   private final HostTransport transport;
   private final ReplicaEndpoint self;
@@ -45,8 +57,8 @@ public final class Peers implements Roster {
   private final Map<MemberId, PeerUrls> added = new TreeMap<>();
   // The URLs that members have named themselves. They win until the log changes that member's.
   private final Map<MemberId, PeerUrls> found = new TreeMap<>();
-  private final Map<MemberId, Long> lastContact = new TreeMap<>();
-  private final Set<MemberId> campaigning = new TreeSet<>();
+  // A group has so few peers that a search is faster than a map.
+  private final List<Contact> contacts = new ArrayList<>(0);
   private Members members = Members.NONE;
   private List<MemberId> voters = List.of();
   private List<MemberId> allVoters = List.of();
@@ -193,8 +205,7 @@ public final class Peers implements Roster {
         transport.ban(self, id);
         transport.release(self, id, urls);
       }
-      lastContact.remove(id);
-      campaigning.remove(id);
+      stopped(id.value());
     }
   }
 
@@ -234,37 +245,49 @@ public final class Peers implements Roster {
 
   /** Notes that a member has stopped, although its host may keep running. */
   public void stopped(long member) {
-    lastContact.remove(MemberId.of(member));
+    contacts.removeIf(contact -> contact.member == member);
+  }
+
+  private @Nullable Contact lastContact(long member) {
+    for (int i = 0; i < contacts.size(); i++) {
+      if (contacts.get(i).member == member) {
+        return contacts.get(i);
+      }
+    }
+    return null;
   }
 
   public void contact(long from, long now) {
-    MemberId id = MemberId.of(from);
-    if (added.containsKey(id)) {
-      lastContact.put(id, now);
+    Contact last = lastContact(from);
+    if (last == null && added.containsKey(MemberId.of(from))) {
+      last = new Contact(from);
+      contacts.add(last);
+    }
+    if (last != null) {
+      last.time = now;
     }
   }
 
   /** Notes a member's message. */
   public void received(Message message, long now) {
-    MemberId id = MemberId.of(message.getFrom());
-    contact(id.value(), now);
-    MessageType type = message.getType();
-    if ((type == MessageType.MsgPreVote || type == MessageType.MsgVote) && added.containsKey(id)) {
-      campaigning.add(id);
-    } else {
-      campaigning.remove(id);
+    contact(message.getFrom(), now);
+    Contact last = lastContact(message.getFrom());
+    if (last != null) {
+      MessageType type = message.getType();
+      last.campaigning = type == MessageType.MsgPreVote || type == MessageType.MsgVote;
     }
   }
 
   @Override
   public boolean isCampaigning(MemberId id) {
-    return campaigning.contains(id);
+    Contact last = lastContact(id.value());
+    return last != null && last.campaigning;
   }
 
   /** Returns the nanoseconds since a member's last message, or null if it has sent none. */
   public @Nullable Long silentNanos(MemberId id) {
-    Long last = lastContact.get(id);
-    return last == null ? null : node.now() - last;
+    Contact last = lastContact(id.value());
+    return last == null ? null : node.now() - last.time;
   }
 
   @Override
@@ -274,9 +297,11 @@ public final class Peers implements Roster {
 
   @Override
   public boolean isActiveSince(MemberId id, long since) {
-    Long last = lastContact.get(id);
+    Contact last = lastContact(id.value());
     return id.equals(node.id())
-        || (last != null && last - since >= 0 && node.now() - last <= node.electionNanos());
+        || (last != null
+            && last.time - since >= 0
+            && node.now() - last.time <= node.electionNanos());
   }
 
   /** Returns whether the transport would accept an append of a size. From any thread. */

@@ -2,9 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.runtime;
 
-import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Measures how long this process takes to apply a command, and compares that with its peers.
@@ -25,13 +26,37 @@ public final class ApplyPace {
   private static final int SLOW_PERIODS = 3;
   private static final int CALM_PERIODS = 10;
 
-  private record Sample(long commands, long nanos) {
-    Sample plus(Sample other) {
-      return new Sample(commands + other.commands, nanos + other.nanos);
+  private record Sample(long commands, long nanos) {}
+
+  /** Counts the commands of one group. Thread-safe. */
+  public final class Meter {
+    private final long group;
+    private long commands;
+    private long nanos;
+
+    private Meter(long group) {
+      this.group = group;
+    }
+
+    /** Counts a slice of at least one command. */
+    public synchronized void applied(int sliceCommands, long sliceNanos) {
+      if (commands == 0) {
+        period.add(this);
+      }
+      commands += sliceCommands;
+      nanos += sliceNanos;
+    }
+
+    private synchronized Sample reset() {
+      Sample sample = new Sample(commands, nanos);
+      commands = 0;
+      nanos = 0;
+      return sample;
     }
   }
 
-  private final Map<Long, Sample> period = new ConcurrentHashMap<>();
+  // The groups that have applied a command in this period.
+  private final Queue<Meter> period = new ConcurrentLinkedQueue<>();
   private final Map<Long, Long> commandNanos = new ConcurrentHashMap<>();
 
   // Accessed on the first worker.
@@ -39,13 +64,13 @@ public final class ApplyPace {
   private int slowPeriods;
   private int calmPeriods;
 
-  /** Counts a slice of a group's commands. From any thread. */
-  public void applied(long group, int commands, long nanos) {
-    period.merge(group, new Sample(commands, nanos), Sample::plus);
+  /** Creates the meter of a group's replica. */
+  public Meter meter(long group) {
+    return new Meter(group);
   }
 
   void forget(long group) {
-    period.remove(group);
+    period.removeIf(meter -> meter.group == group);
     commandNanos.remove(group);
   }
 
@@ -58,12 +83,14 @@ public final class ApplyPace {
     long compared = busiest;
     long busy = 0;
     long max = 0;
-    for (long group : List.copyOf(period.keySet())) {
-      Sample sample = period.remove(group);
-      if (sample != null) {
-        commandNanos.put(group, Math.max(1, sample.nanos / sample.commands));
+    // A meter that is queued again meanwhile belongs to the next period.
+    for (int left = period.size(); left > 0; left--) {
+      Meter meter = period.poll();
+      if (meter != null) {
+        Sample sample = meter.reset();
+        commandNanos.put(meter.group, Math.max(1, sample.nanos / sample.commands));
         busy += sample.nanos;
-        busiest = sample.nanos > max ? group : busiest;
+        busiest = sample.nanos > max ? meter.group : busiest;
         max = Math.max(max, sample.nanos);
       }
     }

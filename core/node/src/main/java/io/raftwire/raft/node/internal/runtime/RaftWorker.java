@@ -11,7 +11,6 @@ import io.raftwire.raft.node.spi.Environment;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import reactor.core.scheduler.Scheduler;
 
@@ -28,12 +27,13 @@ public final class RaftWorker implements Executor {
   private static final int MAX_BURST = 16_384;
 
   // A worker is overloaded if the first task of a burst waits this long for the end of the burst.
-  private static final long OVERLOAD_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final int OVERLOAD_NANOS = 1_000_000;
 
   /** Accessed on this worker. */
   public final Ticker ticker;
 
   private final Environment environment;
+  private final int overloadNanos;
   private final SerialExecutor executor;
   private final Queue<GroupExecutor> touched = new ArrayDeque<>();
 
@@ -42,6 +42,7 @@ public final class RaftWorker implements Executor {
 
   public RaftWorker(HostConfig config, RunningClock clock, int number) {
     environment = config.environment();
+    overloadNanos = environment.limit("overload", OVERLOAD_NANOS);
     Scheduler thread = environment.scheduler(Environment.Pool.RAFT, number);
     // A single node has no other groups to wait for, so a later wake-up would only add latency.
     boolean isShared = config.addressing() == Addressing.BY_HOST;
@@ -69,13 +70,13 @@ public final class RaftWorker implements Executor {
     executor.schedule();
   }
 
-  /** Returns whether the tasks of the current burst had to wait. Only after a burst. */
+  /** Returns whether the tasks of the latest complete burst had to wait. Only on this worker. */
   public boolean isOverloaded() {
     return overloaded;
   }
 
   private void afterBurst() {
-    overloaded = environment.nanoTime() - scheduledAt > OVERLOAD_NANOS;
+    overloaded = environment.nanoTime() - scheduledAt > overloadNanos;
     for (GroupExecutor group; (group = touched.poll()) != null; ) {
       group.isTouched = false;
       group.attempt(group.afterBurst);

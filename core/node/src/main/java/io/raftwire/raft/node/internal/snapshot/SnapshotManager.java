@@ -298,7 +298,9 @@ public final class SnapshotManager {
   public void dispatched(int commands, long bytes) {
     commandsSince += commands;
     bytesSince += bytes;
-    serve();
+    if (isDue() || !wanted.isEmpty()) {
+      serve();
+    }
   }
 
   /** Uses the latest snapshot for whatever waits for one, and starts a new one if necessary. */
@@ -345,15 +347,7 @@ public final class SnapshotManager {
       onFinalCheckpoint.run();
       return;
     }
-    boolean counted =
-        Math.max(entriesSince, commandsSince) >= node.settings().snapshotCount()
-            && node.now() - countsFrom >= 0;
-    boolean due =
-        counted
-            || (entriesSince > 0 && (shrinks || repeats || bytesSince >= volume.logLimit() / 8))
-            || (latestIndex() < skippedIndex && skippedIndex <= state.dispatchedIndex)
-            || onFinalCheckpoint != null;
-    if (possible && (due || needsData)) {
+    if (possible && (isDue() || needsData)) {
       takePermit = takePermit != null ? takePermit : requestPermit();
       if (takePermit.isGranted()) {
         take(needsData || !applier.isDurable(), takePermit);
@@ -362,6 +356,18 @@ public final class SnapshotManager {
     }
     releaseTakePermit();
     deleteCopy();
+  }
+
+  /** Returns whether the log needs a snapshot, as opposed to a caller or a follower. */
+  private boolean isDue() {
+    long entriesSince = state.dispatchedIndex - latestIndex();
+    boolean counted =
+        Math.max(entriesSince, commandsSince) >= node.settings().snapshotCount()
+            && node.now() - countsFrom >= 0;
+    return counted
+        || (entriesSince > 0 && (shrinks || repeats || bytesSince >= volume.logLimit() / 8))
+        || (latestIndex() < skippedIndex && skippedIndex <= state.dispatchedIndex)
+        || onFinalCheckpoint != null;
   }
 
   // Each snapshot is written beside the one that it replaces. On a tight volume, several large ones

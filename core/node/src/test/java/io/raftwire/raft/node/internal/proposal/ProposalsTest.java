@@ -107,6 +107,7 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
           but not without a version    | version -1, leader, propose A 200, propose B   | ''
           a retry is recorded          | leader, propose a, retries, leader, retries    | a#1/1 0 a#1/1 1
           the pending ones are counted | leader, propose a, propose b, commit a, size   | a#1/1 b#2/1 a=ok 1
+          only unsent ones are queued  | propose a, queued, leader, queued              | true a#1/1 false
           a change travels alone       | leader, propose a + change b + propose c, commit b | a#1/1 b c#3/1 b=ok
           a dropped change is sent again | leader, change a, propose b, drop a, 1       | a b#2/1 a
           a change is never dormant    | leader, change a, timeout a, wait, propose b   | a a=TIMEOUT? b#2/2
@@ -266,6 +267,7 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
               String.valueOf(
                   Collections.frequency(replica.events, NodeRecorder.Event.PROPOSAL_RETRIED)));
       case "size" -> events.add(String.valueOf(proposals.size()));
+      case "queued" -> events.add(String.valueOf(proposals.hasQueued()));
       case "idle" -> events.add(String.valueOf(proposals.isIdle()));
       case "send" -> events.add(String.valueOf(proposals.send()));
       case "uncommitted" -> state.commitIndex = 0;

@@ -30,10 +30,11 @@ class ApplyPaceTest {
   void aProcessIsSlowAfterThreeSlowPeriodsUntilTenCalmOnes(
       String periods, long fastest, boolean slow) {
     ApplyPace pace = new ApplyPace();
+    ApplyPace.Meter meter = pace.meter(0);
     for (char period : periods.toCharArray()) {
       int count = period == '.' ? 0 : period == 'o' ? 1 : 3;
       if (count > 0) {
-        pace.applied(0, count, count * (period == 'f' ? 79L : 80L));
+        meter.applied(count, count * (period == 'f' ? 79L : 80L));
       }
       pace.endPeriod(1000, fastest);
     }
@@ -45,13 +46,28 @@ class ApplyPaceTest {
   @Test
   void onlyTheGroupThatThePeersHaveReportedIsCompared() {
     ApplyPace pace = new ApplyPace();
+    ApplyPace.Meter cheap = pace.meter(0);
+    ApplyPace.Meter costly = pace.meter(7);
     for (int period = 0; period < 3; period++) {
-      pace.applied(0, 1, 10);
-      pace.applied(7, 1, 900);
+      cheap.applied(1, 10);
+      costly.applied(1, 900);
       pace.endPeriod(1000, 10);
     }
 
     assertThat(pace.busiest()).isEqualTo(7);
     assertThat(pace.isSlow()).isFalse();
+  }
+
+  @Test
+  void aStoppedGroupIsForgottenWithItsCurrentPeriod() {
+    ApplyPace pace = new ApplyPace();
+    pace.meter(3).applied(1, 10);
+    pace.meter(7).applied(1, 900);
+
+    pace.forget(7);
+    pace.endPeriod(1000, 10);
+
+    assertThat(pace.busiest()).isEqualTo(3);
+    assertThat(pace.commandNanos(7)).isZero();
   }
 }

@@ -89,6 +89,11 @@ class RaftWorkerTest implements ElasticPool.Threads {
   }
 
   @Override
+  public int limit(String name, int usual) {
+    return usual;
+  }
+
+  @Override
   public String owner() {
     return "host";
   }
