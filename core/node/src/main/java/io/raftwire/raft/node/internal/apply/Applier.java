@@ -67,7 +67,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
   // Once a batch has run for this long, its results so far are published and reads run.
   private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  // In a long batch, the clock is read once per this many commands, and at each tick.
+  // In a long batch, the clock is read once per this many commands, and after a tick.
   private static final int CLOCK_STRIDE = 16;
 
   // How long a node that stops waits for an interrupted snapshot writer.

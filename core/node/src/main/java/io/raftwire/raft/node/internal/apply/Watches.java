@@ -167,7 +167,7 @@ public final class Watches {
     node.scheduler(Environment.Pool.RAFT).schedule(resume, nanos, TimeUnit.NANOSECONDS);
   }
 
-  /** Fails the watches once this member has not kept up for the request timeout. On each tick. */
+  /** Fails the watches once this member has not kept up for the request timeout. On a tick. */
   public void tick(boolean hasLeader, boolean caughtUp) {
     staleNanos = caughtUp ? 0 : staleNanos + node.settings().heartbeatInterval().toNanos();
     if (staleNanos > node.settings().requestTimeout().toNanos()) {

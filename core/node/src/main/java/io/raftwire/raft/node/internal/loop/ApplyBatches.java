@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ApplyBatches {
 
-  // A larger batch must return its memory at once, because other groups may need it.
-  private static final int MAX_SMALL_BYTES = 4096;
-
   /** The entries of one Ready, with their charge to the memory budget. */
   final class Batch {
     final List<Entry> entries;
@@ -35,7 +32,7 @@ final class ApplyBatches {
     void progressed(boolean last) {
       finished = last;
       // Raft refuses a further change of the members, and a campaign, until it knows of this one.
-      if (awaited || hasChange || heapBytes > MAX_SMALL_BYTES) {
+      if (awaited || hasChange) {
         wake.run();
       }
     }

@@ -596,14 +596,18 @@ final class ReadyLoop {
     }
   }
 
-  /** Returns whether a request, or the replica's own progress, waits for the applier. */
+  /** Returns whether anything on the Raft thread waits for the applier's progress. */
   private boolean awaitsApplier() {
     return state.appliedTerm != state.term
         || state.dispatchedIndex < state.commitIndex
         || leadership.condition() != Condition.READY
         || proposals.hasQueued()
         || forwarded.hasQueued()
-        || reads.awaitsApplier();
+        || reads.awaitsApplier()
+        // A deadline that is still due after its entry must get the next one at once.
+        || timekeeper.hasDeadline()
+        // Batches that are finished would otherwise keep the memory from other groups.
+        || memory.applying().usedBytes() > memory.applying().maxBytes() / 4;
   }
 
   private boolean sendOwn() {

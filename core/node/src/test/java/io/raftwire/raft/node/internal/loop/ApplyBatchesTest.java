@@ -15,17 +15,12 @@ class ApplyBatchesTest {
   private final AtomicInteger wakeups = new AtomicInteger();
   private final ApplyBatches batches = new ApplyBatches(wakeups::incrementAndGet);
 
-  /** The columns: whether something waits, a change of the members, the bytes, and the result. */
+  /** The columns: whether something waits, a change of the members, and the wake-ups. */
   @ParameterizedTest
-  @CsvSource({
-    "false, false, 4096, 0",
-    "false, false, 4097, 1",
-    "false, true, 100, 1",
-    "true, false, 100, 1"
-  })
+  @CsvSource({"false, false, 0", "false, true, 1", "true, false, 1"})
   void theApplierWakesTheRaftThreadOnlyIfThatCannotWait(
-      boolean awaited, boolean hasChange, long bytes, int expected) {
-    ApplyBatches.Batch batch = batches.add(List.of(), bytes, hasChange);
+      boolean awaited, boolean hasChange, int expected) {
+    ApplyBatches.Batch batch = batches.add(List.of(), 100, hasChange);
     batches.setAwaited(awaited);
 
     batch.progressed(true);
