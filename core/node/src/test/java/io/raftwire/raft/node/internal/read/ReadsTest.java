@@ -65,10 +65,12 @@ class ReadsTest {
           a follower has no lease        | follow, 1, lease a, respond 1 1, lease b            | ask a@1 ask
           a lease read needs no attempt  | lead, lease a, respond 1 1, commit 2, lease b, apply 2 | ask a@1 b@2
           any other read does            | lead, lease a, respond 1 1, read b                  | ask a@1 ask
+          only a lease read is recorded  | lead, lease a, respond 1 1, recorded, lease b, recorded | ask a@1 [] b@1 [LEASE_READ]
           a lease is renewed in time     | lead, lease a, respond 1 1, 699, lease b            | ask a@1 b@1 ask
           it starts with its own attempt | lead, lease a, 600, tick, respond 1 1, 100, lease b | ask ask a@1
           not with an earlier one        | lead, lease a, 600, tick, respond 2 1, 100, lease b | ask ask a@1 b@1
           nor with one as a follower     | follow, 1, read a, promote, respond 1 1, lease b    | ask a@1 ask
+          the latest attempt is remembered | attempts 1, lead, lease a, respond 1 1, lease b    | ask a@1 b@1
           """)
   void script(String name, String script, String expected) {
     replica.onReady =
@@ -123,6 +125,7 @@ class ReadsTest {
         reads.applied();
       }
       case "awaits" -> events.add(String.valueOf(reads.awaitsApplier()));
+      case "recorded" -> events.add(replica.events.toString());
       case "want" -> reads.requestCommitIndex();
       case "attempts" -> replica.limits.put("read attempts", Integer.valueOf(last));
       case "tick" -> reads.tick();
