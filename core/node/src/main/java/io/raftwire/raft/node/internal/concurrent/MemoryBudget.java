@@ -20,6 +20,8 @@ public final class MemoryBudget {
   private final long groupBytes;
   private final IntSupplier groups;
   private final AtomicLong used = new AtomicLong();
+  // What the groups hold beyond their parts.
+  private final AtomicLong borrowed = new AtomicLong();
 
   /** Creates a budget. If one group may take all of it, no other limit applies. */
   public MemoryBudget(long maxBytes, long groupBytes, IntSupplier groups) {
@@ -40,11 +42,18 @@ public final class MemoryBudget {
     return new Share();
   }
 
+  private long part() {
+    return groupBytes >= maxBytes
+        ? Long.MAX_VALUE
+        : Math.max(1, maxBytes / 2 / Math.max(1, groups.getAsInt()));
+  }
+
   /** What one group holds. */
   public final class Share {
 
     // Guarded by this.
     private long held;
+    private long beyondPart;
     private boolean closed;
 
     /** Returns how much this group may hold at present. */
@@ -52,10 +61,8 @@ public final class MemoryBudget {
       if (groupBytes >= maxBytes) {
         return maxBytes;
       }
-      long total = used.get();
-      long half = maxBytes / 2;
-      long part = Math.max(1, half / Math.max(1, groups.getAsInt()));
-      return total >= maxBytes ? 0 : Math.min(groupBytes, Math.max(part, half - total));
+      long free = Math.max(0, maxBytes / 2 - borrowed.get());
+      return used.get() >= maxBytes ? 0 : Math.min(groupBytes, part() + free);
     }
 
     public synchronized long held() {
@@ -88,6 +95,11 @@ public final class MemoryBudget {
       if (!closed) {
         held += bytes;
         used.addAndGet(bytes);
+        long excess = Math.max(0, held - part());
+        if (excess != beyondPart) {
+          borrowed.addAndGet(excess - beyondPart);
+          beyondPart = excess;
+        }
       }
     }
 

@@ -4,6 +4,8 @@ package io.raftwire.raft.node.internal.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +31,34 @@ class MemoryBudgetTest {
     for (int group = 0; group < GROUPS / 2; group++) {
       assertThat(budget.share().tryAdd(PART)).isTrue();
     }
+  }
+
+  @Test
+  void whatGroupsHoldWithinTheirPartsDoesNotLimitTheOthers() {
+    for (int group = 1; group < GROUPS; group++) {
+      budget.share().add(PART);
+    }
+    MemoryBudget.Share share = budget.share();
+    share.add(PART);
+
+    assertThat(share.tryAdd(10 * PART)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 10, GROUPS / 2, GROUPS - 1})
+  void stuckGroupsLeaveTheOtherGroupsTheirPartsAndReturnWhatTheyBorrowed(int stuckGroups) {
+    long unused = budget.share().limit();
+    List<MemoryBudget.Share> stuck = Stream.generate(budget::share).limit(stuckGroups).toList();
+    for (MemoryBudget.Share share : stuck) {
+      while (share.tryAdd(1000)) {
+        assertThat(share.held()).isLessThanOrEqualTo(MAX / 4);
+      }
+    }
+
+    assertThat(budget.usedBytes()).isLessThanOrEqualTo(MAX - (GROUPS - stuckGroups) * PART);
+    assertThat(budget.share().limit()).isGreaterThanOrEqualTo(PART);
+    stuck.forEach(MemoryBudget.Share::close);
+    assertThat(budget.share().limit()).isEqualTo(unused);
   }
 
   @Test
