@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MemoryBudgetTest {
@@ -89,5 +90,38 @@ class MemoryBudgetTest {
     assertThat(smallest.share().tryAdd(450)).isTrue();
 
     assertThat(smallest.share().tryAdd(450)).isTrue();
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a small one while any byte is free     | 65535 | 4096  | true
+          not once the budget is used up         | 65536 | 1     | false
+          a large one up to three quarters of it | 45055 | 4097  | true
+          and not beyond them                    | 45056 | 4097  | false
+          a huge one counts for half of it       | 16384 | 99999 | true
+          but not for less                       | 16385 | 99999 | false
+          """)
+  void aGroupsOnlyItemMayExceedItsLimit(String name, long others, long bytes, boolean fits) {
+    MemoryBudget small = new MemoryBudget(65_536, 16_384, () -> GROUPS);
+    small.share().add(others);
+
+    assertThat(small.share().tryAdd(bytes)).isEqualTo(fits);
+    assertThat(small.usedBytes()).isEqualTo(fits ? others + bytes : others);
+  }
+
+  @Test
+  void aShareIsFullOnceItHoldsMoreThanItsLimit() {
+    MemoryBudget single = new MemoryBudget(MAX, MAX, () -> 1);
+    MemoryBudget.Share share = single.share();
+
+    share.add(single.maxBytes());
+    assertThat(share.held()).isEqualTo(MAX);
+    assertThat(share.isFull()).isFalse();
+
+    share.add(1);
+    assertThat(share.isFull()).isTrue();
   }
 }

@@ -5,6 +5,7 @@ package io.raftwire.raft.node.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.internal.Wakeups;
+import io.raftwire.raft.node.internal.NodeContexts;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.concurrent.SerialExecutor;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
-/** When a burst wakes other threads, which only the rate of a busy host would show otherwise. */
+/** The bursts, and when they wake other threads, which only a busy host's rate would show. */
 class RaftWorkerTest implements ElasticPool.Threads {
 
   private static final int GROUPS = 100;
@@ -76,6 +77,66 @@ class RaftWorkerTest implements ElasticPool.Threads {
           CompletableFuture.runAsync(applier::wake).join();
           assertThat(applyThread).hasSize(1);
         });
+  }
+
+  @Test
+  void aThreadThatStallsInItsBatchDoesNotHoldBackTheWorkerForOthers() {
+    List<String> calls = new ArrayList<>();
+
+    Wakeups.batch(
+        () -> {
+          worker.execute(() -> calls.add("task"));
+          assertThat(calls).isEmpty();
+          CompletableFuture.runAsync(worker::schedule).join();
+          assertThat(calls).containsExactly("task");
+        });
+  }
+
+  @Test
+  void aSingleNodeWakesOtherThreadsAtOnce() {
+    HostConfig single = NodeContexts.withClock(() -> 0).settings();
+    List<String> calls = new ArrayList<>();
+
+    new RaftWorker(single, new RunningClock(single), 0)
+        .execute(
+            () -> {
+              Wakeups.wake(() -> calls.add("wake"));
+              calls.add("work");
+            });
+
+    assertThat(calls).containsExactly("wake", "work");
+  }
+
+  @Test
+  void aGroupDistributesItsWorkOncePerBurstAndKeepsItsErrorsAndInterruptsToItself() {
+    List<String> calls = new ArrayList<>();
+    RaftWorker.GroupExecutor a = worker.new GroupExecutor(() -> calls.add("end a"), errors::add);
+    RaftWorker.GroupExecutor b = worker.new GroupExecutor(() -> calls.add("end b"), e -> {});
+    Error error = new StackOverflowError();
+
+    worker.execute(
+        () -> {
+          a.runNow(
+              () -> {
+                Thread.currentThread().interrupt();
+                throw error;
+              });
+          b.runNow(() -> calls.add("interrupted: " + Thread.interrupted()));
+          a.execute(() -> calls.add("a"));
+        });
+    b.execute(() -> calls.add("b"));
+
+    assertThat(calls).containsExactly("interrupted: false", "a", "end a", "end b", "b", "end b");
+    assertThat(errors).containsExactly(error);
+  }
+
+  @Test
+  void aWorkerIsOverloadedWhileItsBurstsTakeMoreThanAMillisecond() {
+    worker.execute(() -> replica.advance(2));
+    assertThat(worker.isOverloaded()).isTrue();
+
+    worker.execute(() -> replica.advance(1));
+    assertThat(worker.isOverloaded()).isFalse();
   }
 
   @Override
