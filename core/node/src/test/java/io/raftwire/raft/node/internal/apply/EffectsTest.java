@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * In a script, a word is an entry with a command for each letter. A small letter takes effect. "-"
  * is an empty entry, "+" a configuration change, "!" a deadline that fires, and "?" one that does
- * not. "@" is a snapshot's anchor, and "/3" forgets the entries before index 3.
+ * not. "=" resets the time. "@" is a snapshot's anchor, and "/3" forgets the entries before index
+ * 3.
  */
 class EffectsTest {
 
@@ -69,6 +70,27 @@ class EffectsTest {
   }
 
   @Test
+  void manyCommandsInFewEntriesAlsoDisplaceTheOldestEffects() {
+    run("a");
+    for (long position = 1001; position <= Positions.of(40_000); position++) {
+      if (position % Positions.PER_ENTRY == 0) {
+        effects.mark(position, Instant.EPOCH);
+      }
+      effects.passed(position);
+    }
+
+    assertThat(describe(1000)).isEqualTo("compacted");
+  }
+
+  @Test
+  void aReaderNeedsNoEntryThatTheStoreHadCompletely() {
+    effects.startAfter(2000);
+    run("A @ B c");
+
+    assertThat(effects.anchorOf(3)).isEqualTo(3);
+  }
+
+  @Test
   void aReaderCannotStartAtWhatTheStoreHad() {
     effects.startAfter(1999);
     run("A BCd e");
@@ -97,7 +119,7 @@ class EffectsTest {
   void aReaderGetsTheCallsOfTheApplierFromAnyPosition(long seed) {
     Random random = new Random(seed);
     List<String> words =
-        List.of("a", "B", "aB", "Ab", "ABC", "aBcD".repeat(20), "-", "+", "!", "?");
+        List.of("a", "B", "aB", "Ab", "ABC", "aBcD".repeat(20), "-", "+", "!", "?", "=");
     for (int round = 0; round < 5; round++) {
       long snapshot = log.size();
       run("@");
@@ -136,6 +158,9 @@ class EffectsTest {
     }
     if (word.equals("+")) {
       entry.setType(EntryType.EntryConfChange).setData(Timestamps.reset(0));
+    } else if (word.equals("=")) {
+      millis /= 2;
+      entry.setData(Timestamps.reset(millis));
     } else if (!word.equals("-")) {
       // Only some entries have a time of their own.
       entry.setData(hasCommands && log.size() % 3 > 0 ? data : Timestamps.add(++millis, data));

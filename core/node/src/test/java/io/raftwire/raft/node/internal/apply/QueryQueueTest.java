@@ -27,6 +27,8 @@ class QueryQueueTest {
     "a slice ends in time,                200, 1,    1,  1, 10,  0",
     "a slow one has a slice to itself,    200, 50,   50, 3, 3,   0",
     "the excess is refused after four,    200, 50,   50, 4, 4,   146",
+    "also if each slice ends on time,     300, 10,   10, 4, 4,   46",
+    "the fastest slice gives the rate,    200, 10,   50, 4, 4,   0",
     "what fits is not refused,            54,  50,   50, 4, 4,   0",
     "one slow query refuses none,         200, 3000, 1,  8, 71,  0"
   })

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.node.Positions;
+import io.raftwire.raft.node.internal.LoggedLines;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord.Kind;
@@ -72,8 +73,15 @@ class SessionBudgetTest {
 
   // The 4,000 ids take 204 bytes each.
   @ParameterizedTest(name = "{0} bytes, {1} configured")
-  @CsvSource({"816000, 5000, 5000", "408000, 5000, 2000", "1000, 5000, 1000", "1000, 10, 10"})
-  void fewerRequestIdsAreKeptIfTheyExceedTheShare(long bytes, int configured, int retained) {
+  @CsvSource({
+    "816000, 5000, 5000, ''",
+    "816000, 4000, 4000, ''",
+    "408000, 5000, 2000, WARN",
+    "1000,   5000, 1000, WARN",
+    "1000,   10,   10,   ''"
+  })
+  void fewerRequestIdsAreKeptIfTheyExceedTheShare(
+      long bytes, int configured, int retained, String logged) {
     requestIds = memory(bytes);
     SessionBudget budget = budget(configured);
     for (int id = 1000; id < 5000; id++) {
@@ -81,7 +89,10 @@ class SessionBudgetTest {
     }
     budget.charge(stored);
 
-    assertThat(budget.retainedRequestIds()).isEqualTo(retained);
+    try (LoggedLines lines = new LoggedLines(SessionBudget.class)) {
+      assertThat(budget.retainedRequestIds()).isEqualTo(retained);
+      assertThat(lines.takeLevels()).isEqualTo(logged);
+    }
   }
 
   private static MemoryBudget memory(long bytes) {

@@ -30,6 +30,15 @@ class SessionsTest {
 
   private static final SessionCommand.Limits LIMITS = new SessionCommand.Limits(2, 3, 10);
 
+  private final List<NodeRecorder.Event> events = new ArrayList<>();
+  private final NodeRecorder recorder =
+      new NodeRecorder() {
+        @Override
+        public void event(Event event) {
+          events.add(event);
+        }
+      };
+
   /**
    * An entry is "session.sequence", with options. Its outcome is "new", the index at which it was
    * applied before, or another kind. Each result takes one byte, and two request ids are retained.
@@ -71,6 +80,7 @@ class SessionsTest {
           a caller cannot pose as a member   | 99 | 1.1 caller=2.1.1.0, 2.1, 3.1 caller=1.1.1.0 | new new new
           a caller's floor filters a copy    | 99 | 1.1 caller=7.1.1.0, 1.2 caller=7.2.2.0, 2.1 caller=7.1.1.0 | new new UNAVAILABLE
           a caller's floor filters a late one | 99 | 1.1 caller=7.2.2.0, 2.1 caller=7.1.1.0 | new UNAVAILABLE
+          but keeps the outcome at it        | 99 | 1.1 caller=7.2.1.0, 1.2 caller=7.3.2.0, 2.1 caller=7.2.2.0 | new new 1
           a member's late copy is filtered | 99 | 1.1 caller=7.1.1.0, 2.1 caller=7.1.1.0, 1.2 caller=7.2.2.0, 2.1 caller=7.1.1.0 | new 1 new UNAVAILABLE
           a caller outlives an id            | 99 | 1.1 id=a, 1.2 id=a caller=7.1.1.0, 1.3 id=b, 1.4 id=c, 2.1 id=a caller=7.1.1.0 | new 1 new new 1
           an evicted caller has expired      | 99 | 1.1 caller=7.1.1.0, 1.2 caller=8.1.1.0, 1.3 caller=9.1.1.0, 1.4 caller=7.1.1.0, 1.5 caller=7.2.2.1 | new new new CALLER_EXPIRED new
@@ -82,10 +92,12 @@ class SessionsTest {
           unless 8,192 have overtaken it     | 99 | 1.1 caller=7.8193.1.0, 1.2 caller=8.1.1.0, 1.3 caller=8.2.1.0, 1.4 caller=8.3.1.0, 1.5 caller=7.1.1.0, 1.6 caller=7.2.1.0, 1.7 caller=7.8193.1.0 | new new new new UNAVAILABLE new UNAVAILABLE
           an owner displaces only its own    | 99 | 1.1 caller=7.1.1.0, 1.2 caller=-1.1.1.9, 1.3 caller=-2.1.1.9, 1.4 caller=-3.1.1.9, 1.5 caller=7.1.1.0, 1.6 caller=-1.1.1.1, 1.7 caller=8.1.1.0 | new new new new 1 CALLER_EXPIRED new
           of equal owners, the idlest loses  | 99 | 1.1 caller=7.1.1.0, 1.2 caller=-1.1.1.0, 1.3 caller=72057594037927936.1.1.9, 1.4 caller=-1.1.1.0, 1.5 caller=7.1.1.0 | new new new 2 CALLER_EXPIRED
+          whichever number it has            | 99 | 1.1 caller=-1.1.1.0, 1.2 caller=7.1.1.0, 1.3 caller=72057594037927936.1.1.9, 1.4 caller=7.1.1.0, 1.5 caller=-1.1.1.0 | new new new 2 CALLER_EXPIRED
           a caller's floor frees its bytes   | 2  | 2.1, 1.1 caller=7.1.1.0, 1.2 caller=7.2.2.0, 1.3 caller=7.3.3.0, 2.1 | new new new new 1
           an owner's eviction outlives it    | 99 | 1.1 caller=-1.1.1.0, 0.0 time=99, 1.2 caller=-1.1.1.0, 1.3 caller=-2.1.1.1, 1.4 caller=-1.1.1.0 | new 0 CALLER_EXPIRED new CALLER_EXPIRED
           a closed session filters all       | 99 | 1.1 caller=7.1.1.0, 1.2 close=7, 1.3 caller=7.1.1.0, 1.4 caller=7.2.2.9 | new NULL UNAVAILABLE UNAVAILABLE
           a close expires no other caller    | 99 | 1.1 caller=7.1.1.0, 1.2 close=7, 1.3 close=9, 1.4 caller=8.1.1.0, 1.5 caller=9.1.1.0 | new NULL NULL new new
+          a close raises its member's floor  | 99 | 1.1, 1.2 close=7 floor=2, 1.1       | new NULL UNAVAILABLE
           a session expires by the time      | 99 | 1.1 caller=7.1.1.0, 0.0 time=10, 1.2 caller=7.1.1.0, 0.0 time=11, 1.3 caller=7.1.1.0 | new 1 1 0 CALLER_EXPIRED
           a command extends its session      | 99 | 1.1 caller=7.1.1.0, 1.2 caller=8.1.1.0, 1.3 caller=7.2.2.0, 0.0 time=12, 1.4 caller=7.2.2.0 | new new new 1 3
           callers do not evict members       | 99 | 1.1, 2.1 caller=1.1.1.9, 2.2 caller=2.1.1.9, 2.3 caller=3.1.1.9, 2.4 caller=4.1.1.9, 2.5 caller=5.1.1.9, 2.6 caller=6.1.1.9, 2.7 caller=7.1.1.9, 2.8 caller=8.1.1.9, 1.1 | new new new new new new new new new 1
@@ -119,6 +131,36 @@ class SessionsTest {
       }
       assertThat(String.join(" ", outcomes)).as("restored: %s", restore).isEqualTo(expected);
     }
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          1.1, 1.2                                         | []
+          1.1, 1.1                                         | [DUPLICATE_FILTERED]
+          1.1 caller=7.1.1.0, 2.1 caller=7.1.1.0           | [DUPLICATE_FILTERED]
+          1.1, 2.1, 3.1, 4.1, 5.1, 6.1, 7.1, 8.1, 9.1, 1.1 | [SESSION_EXPIRED]
+          """)
+  void duplicatesAndExpiredSessionsAreRecorded(String log, String expected) {
+    Sessions sessions = new Sessions(() -> 99, SnapshotHeader.getDefaultInstance());
+    long index = 0;
+    for (String entry : log.split(", ", -1)) {
+      apply(sessions, entry, ++index, "");
+    }
+
+    assertThat(events).hasToString(expected);
+  }
+
+  @Test
+  void anExpiredCallerIsRecorded() {
+    Sessions sessions = new Sessions(() -> 99, SnapshotHeader.getDefaultInstance());
+    apply(sessions, "1.1 caller=7.1.1.0", 1, "");
+    apply(sessions, "0.0 time=99", 2, "");
+    apply(sessions, "1.2 caller=7.2.1.0", 3, "");
+
+    assertThat(events).containsOnlyOnce(NodeRecorder.Event.SESSION_EXPIRED);
   }
 
   @ParameterizedTest
@@ -171,8 +213,9 @@ class SessionsTest {
   }
 
   /** The sessions' floors never advance, and the entries allow 99 sessions. */
-  @Test
-  void membersThatStoreTooManyOutcomesLoseTheirSessions() {
+  @ParameterizedTest(name = "restored: {0}")
+  @CsvSource({"false", "true"})
+  void membersThatStoreTooManyOutcomesLoseTheirSessions(boolean restore) throws IOException {
     Sessions sessions = new Sessions(() -> 0, SnapshotHeader.getDefaultInstance());
     Outcome none = Outcome.of(Kind.NULL, ByteString.EMPTY);
     long index = 0;
@@ -181,6 +224,10 @@ class SessionsTest {
         SessionCommand command =
             new SessionCommand(id, sequence, 1, 0, 99, ByteString.EMPTY, null, ByteString.EMPTY);
         sessions.record(command, Positions.of(++index), 0, none);
+      }
+      if (restore && id == 1) {
+        ByteString header = sessions.capture(SnapshotHeader.newBuilder()).get();
+        sessions = new Sessions(() -> 0, SnapshotHeader.parseFrom(header));
       }
     }
     assertThat(apply(sessions, "1.1 find", 0, "")).isEqualTo("NULL");
@@ -239,7 +286,7 @@ class SessionsTest {
         new GroupRequest.Session(parts[0], parts[1], parts[2], parts[3], after), LIMITS);
   }
 
-  private static String apply(Sessions sessions, String entry, long index, String result) {
+  private String apply(Sessions sessions, String entry, long index, String result) {
     Map<String, String> options = new HashMap<>();
     String[] words = entry.split(" ", -1);
     for (int i = 1; i < words.length; i++) {
@@ -273,7 +320,7 @@ class SessionsTest {
       return found == null ? "none" : describe(found);
     }
     long position = Positions.of(index);
-    Outcome earlier = sessions.findDuplicate(command, position, index, NodeRecorder.NONE);
+    Outcome earlier = sessions.findDuplicate(command, position, index, recorder);
     if (earlier != null) {
       return describe(earlier);
     }
