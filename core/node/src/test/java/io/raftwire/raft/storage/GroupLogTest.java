@@ -12,7 +12,6 @@ import static io.raftwire.raft.storage.Fixtures.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.wal.GroupLog;
@@ -20,7 +19,6 @@ import io.raftwire.raftpb.Entry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -157,24 +155,9 @@ class GroupLogTest {
     data.log().sync();
 
     assertThat(segments(directory)).hasSize(1);
-    assertThat(deletedButOpen()).isGreaterThanOrEqualTo(before - 1).isPositive();
+    assertThat(OpenFiles.deletedBelow(directory)).isGreaterThanOrEqualTo(before - 1).isPositive();
     freeing.forEach(Runnable::run);
-    assertThat(deletedButOpen()).isZero();
-  }
-
-  private long deletedButOpen() throws IOException {
-    long count = 0;
-    for (Path descriptor : DurableFiles.list(Path.of("/proc/self/fd"))) {
-      try {
-        Path file = Files.readSymbolicLink(descriptor);
-        if (file.startsWith(directory.toRealPath()) && file.toString().endsWith(" (deleted)")) {
-          count++;
-        }
-      } catch (NoSuchFileException closed) {
-        // The listing includes its own descriptor.
-      }
-    }
-    return count;
+    assertThat(OpenFiles.deletedBelow(directory)).isZero();
   }
 
   @Test

@@ -40,8 +40,6 @@ import reactor.test.scheduler.VirtualTimeScheduler;
 /** Member 1 without threads or I/O. A tick is 100 ms, and the election timeout is one second. */
 public final class TestReplica implements Environment, NodeRecorder {
 
-  private static final Path UNUSED = Path.of("unused");
-
   public final List<Event> events = new ArrayList<>();
   public final MemoryStorage storage = new MemoryStorage();
   public final Map<String, Integer> limits = new HashMap<>();
@@ -61,17 +59,11 @@ public final class TestReplica implements Environment, NodeRecorder {
 
   /** Creates such a follower with another election timeout, or one that may fall asleep. */
   public TestReplica(int electionTicks, boolean quiescence, Long... voters) {
-    this(electionTicks, quiescence, 1000, UNUSED, HostRecorder.NONE, voters);
+    this(electionTicks, quiescence, 1000, voters);
   }
 
-  private TestReplica(
-      int electionTicks,
-      boolean quiescence,
-      int requestIds,
-      Path directory,
-      HostRecorder recorder,
-      Long[] voters) {
-    node = context(electionTicks, quiescence, requestIds, directory, recorder);
+  private TestReplica(int electionTicks, boolean quiescence, int requestIds, Long[] voters) {
+    node = context(electionTicks, quiescence, requestIds);
     SnapshotMetadata.Builder snapshot = SnapshotMetadata.newBuilder();
     if (voters.length > 0) {
       snapshot.setIndex(1).setTerm(1).getConfStateBuilder().addAllVoters(List.of(voters));
@@ -88,12 +80,7 @@ public final class TestReplica implements Environment, NodeRecorder {
 
   /** Returns a member without a log that has a setting of retainedRequestIds. */
   public static TestReplica retaining(int requestIds) {
-    return new TestReplica(10, false, requestIds, UNUSED, HostRecorder.NONE, new Long[0]);
-  }
-
-  /** Returns a member without a log whose settings name a data directory and a recorder. */
-  public static TestReplica in(Path directory, HostRecorder recorder) {
-    return new TestReplica(10, false, 1000, directory, recorder, new Long[0]);
+    return new TestReplica(10, false, requestIds, new Long[0]);
   }
 
   /** Follows another leader, 2 or 3, in the next term. */
@@ -130,12 +117,7 @@ public final class TestReplica implements Environment, NodeRecorder {
     }
   }
 
-  private NodeContext context(
-      int electionTicks,
-      boolean quiescence,
-      int requestIds,
-      Path directory,
-      HostRecorder recorder) {
+  private NodeContext context(int electionTicks, boolean quiescence, int requestIds) {
     OwnId id = OwnId.of(MemberId.of(1));
     HostConfig config =
         new HostConfig(
@@ -144,7 +126,7 @@ public final class TestReplica implements Environment, NodeRecorder {
             Level.DEBUG,
             new LogLimiter(),
             Addressing.BY_HOST,
-            directory,
+            Path.of("unused"),
             null,
             urls(1),
             "test",
@@ -165,11 +147,12 @@ public final class TestReplica implements Environment, NodeRecorder {
             true,
             false,
             quiescence,
-            recorder,
+            HostRecorder.NONE,
             null,
             null,
             new SupervisedEnvironment(this, "test"));
-    return new NodeContext(config, 0, id, urls(1), 1, this, member -> UNUSED, "replace it");
+    return new NodeContext(
+        config, 0, id, urls(1), 1, this, member -> Path.of("unused"), "replace it");
   }
 
   public static PeerUrls urls(long address) {

@@ -12,6 +12,7 @@ import io.raftwire.raft.storage.DataDirectory;
 import io.raftwire.raft.storage.identity.Identity;
 import io.raftwire.raft.storage.identity.Owner;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
+import io.raftwire.raft.storage.wal.WriteAheadLog;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.testing.simulation.kernel.RunSettings;
 import io.raftwire.testing.simulation.kernel.SimulatedProcess;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
@@ -71,11 +73,30 @@ class KillThenPowerLossTest {
         KillThenPowerLossTest::open);
   }
 
+  @Test
+  void entriesThatAProcessHasReadAreDurable() throws Exception {
+    AtomicLong read = new AtomicLong();
+    forEachCrash(
+        path -> {
+          read.set(0);
+          claim(open(path));
+        },
+        path -> {
+          // The second entry starts a segment.
+          WriteAheadLog log = open(path).log();
+          log.group(0).append(List.of(entry(1, 1024)), null);
+          log.group(0).append(List.of(entry(2, 0)), null);
+          log.flush();
+        },
+        path -> read.set(open(path).log().group(0).lastIndex()),
+        path ->
+            assertThat(open(path).log().group(0).lastIndex()).isGreaterThanOrEqualTo(read.get()));
+  }
+
   /** The record ends just after the first of the pieces in which it is written. */
   @Test
   void aLargeEntryIsWholeOrAbsentAfterAKillAlone() throws Exception {
-    ByteString data = ByteString.copyFromUtf8("x".repeat(2 << 20));
-    Entry large = Entry.newBuilder().setIndex(1).setTerm(1).setData(data).build();
+    Entry large = entry(1, 2 << 20);
     Program append =
         path -> {
           DataDirectory directory = DataDirectory.open(path, () -> {}, 8 << 20, 0);
@@ -92,6 +113,11 @@ class KillThenPowerLossTest {
       long min = killed ? 0 : 1;
       run(loop, disk, 0, path -> assertThat(open(path).log().group(0).lastIndex()).isIn(min, 1L));
     }
+  }
+
+  private static Entry entry(long index, int bytes) {
+    ByteString data = ByteString.copyFromUtf8("x".repeat(bytes));
+    return Entry.newBuilder().setIndex(index).setTerm(1).setData(data).build();
   }
 
   private static void claim(DataDirectory data) throws IOException {

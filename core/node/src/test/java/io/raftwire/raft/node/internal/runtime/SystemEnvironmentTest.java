@@ -3,8 +3,10 @@
 package io.raftwire.raft.node.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.raftwire.raft.node.spi.Environment.Pool;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -84,6 +86,63 @@ class SystemEnvironmentTest {
     turn.run();
 
     assertThat(ran).isNotDone();
+  }
+
+  @Test
+  void eachWorkerHasAThreadThatIsNamedAfterIt() throws Exception {
+    assertThat(threadOf(environment.scheduler(Pool.IO), 0)).isEqualTo("raftwire-io-1");
+    assertThat(threadOf(environment.scheduler(Pool.IO, 1), 0)).isEqualTo("raftwire-io-1-1");
+  }
+
+  @Test
+  void idleThreadsExitAfterTheirKeepAliveExceptThatOfTheFirstStateMachine() throws Exception {
+    SystemEnvironment brief = new SystemEnvironment("2", Duration.ofMillis(100));
+    try {
+      Thread patient = start(environment.scheduler(Pool.IO));
+      Thread apply = start(brief.scheduler(Pool.APPLY));
+
+      assertExit(start(brief.scheduler(Pool.APPLY, 1)), start(brief.scheduler(Pool.IO)));
+      assertExit(start(brief.scheduler(Pool.IO)));
+
+      assertThat(start(environment.scheduler(Pool.IO))).isSameAs(patient);
+      assertThat(start(brief.scheduler(Pool.APPLY))).isSameAs(apply);
+    } finally {
+      brief.release();
+    }
+  }
+
+  @Test
+  void afterTheReleaseAllThreadsExitEvenIfATimerWasCancelledOrATaskIsLate() throws Exception {
+    Thread apply = start(environment.scheduler(Pool.APPLY));
+    Thread io = start(environment.scheduler(Pool.IO));
+    environment.scheduler(Pool.IO).schedule(() -> {}, 1, TimeUnit.DAYS).dispose();
+
+    environment.release();
+
+    assertExit(apply, io, start(environment.scheduler(Pool.LOG)));
+  }
+
+  @Test
+  void theClocksAreThoseOfTheSystem() {
+    long before = System.nanoTime();
+    long read = environment.nanoTime();
+
+    assertThat(read - before).isBetween(0L, System.nanoTime() - before);
+    assertThat(environment.currentTimeMillis())
+        .isCloseTo(System.currentTimeMillis(), within(600_000L));
+  }
+
+  private static Thread start(Scheduler scheduler) throws Exception {
+    CompletableFuture<Thread> thread = new CompletableFuture<>();
+    scheduler.schedule(() -> thread.complete(Thread.currentThread()));
+    return thread.get();
+  }
+
+  private static void assertExit(Thread... threads) throws InterruptedException {
+    for (Thread thread : threads) {
+      thread.join(30_000);
+      assertThat(thread.isAlive()).as(thread.getName()).isFalse();
+    }
   }
 
   private static ExecutorService newLoop() {
