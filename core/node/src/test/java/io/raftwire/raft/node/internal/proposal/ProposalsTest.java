@@ -9,6 +9,7 @@ import io.raftwire.MemberId;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.Ready;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.node.internal.LoggedLines;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.apply.LocalCommand;
 import io.raftwire.raft.node.internal.apply.SessionCommand;
@@ -30,6 +31,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -40,18 +43,21 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Nothing is sent between steps that "+" joins. A command may have a size in KiB, and a capital
  * letter needs the application version 1. "respond" returns the last probe, with the last index of
  * the leader. "hog" is another group that takes half of the window of a link, unless that is
- * "full". "overtake" commits the commands after "a", up to a sequence number.
+ * "full". "free" releases all of those, and "free 1" the first. "overtake" commits the commands
+ * after "a", up to a sequence number.
  *
  * <p>The events are the batches that were sent, as "a#sequence/floor", and the outcomes of
  * attempts. Commands that "&" joins share an entry. A question mark means indeterminate.
  */
 class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
 
+  @AutoClose private final LoggedLines lines = new LoggedLines(Proposals.class);
   private final TestReplica replica = new TestReplica(1L, 2L, 3L);
   private final RaftState state = replica.state;
   private final LinkWindows windows = new LinkWindows(1 << 20);
   private final List<LinkWindows.Share> hogs = new ArrayList<>();
   private final List<String> events = new ArrayList<>();
+  private final List<String> committed = new ArrayList<>();
   private final Map<String, Proposal> byName = new HashMap<>();
   private final Map<String, Request<Object>> requests = new HashMap<>();
   private final Map<String, Entry> entries = new HashMap<>();
@@ -108,6 +114,8 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
           a retry is recorded          | leader, propose a, retries, leader, retries    | a#1/1 0 a#1/1 1
           the pending ones are counted | leader, propose a, propose b, commit a, size   | a#1/1 b#2/1 a=ok 1
           only unsent ones are queued  | propose a, queued, leader, queued              | true a#1/1 false
+          one in flight is not queued  | leader, propose a, wait, commit a, propose b, respond 1 + queued | a#1/1 probe a=ok b#2/2 false
+          a span learns of the commit  | leader, propose a, propose b, commit b, committed | a#1/1 b#2/1 b=ok [b]
           a change travels alone       | leader, propose a + change b + propose c, commit b | a#1/1 b c#3/1 b=ok
           a dropped change is sent again | leader, change a, propose b, drop a, 1       | a b#2/1 a
           a change is never dormant    | leader, change a, timeout a, wait, propose b   | a a=TIMEOUT? b#2/2
@@ -116,7 +124,7 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
           it needs a commit index      | leader, uncommitted, propose a                 | ''
           garbage is not forwarded     | leader, propose a, forward a, forward garbage  | a#1/1 true false
           a batch ends at the window   | leader, propose a 99, propose b 30 + propose c 1 | a#1/1 b#2/1
-          a full link is overload      | leader, hog 2, hog 2, propose a 4, 2501        | a=OVERLOADED
+          a full link is overload      | leader, hog 2, hog 2, propose a 4, 2501, logged | a=OVERLOADED WARN
           an old rate does not count   | window 1, leader, propose a 9, commit a, wait, propose b, propose c, wait, wait, propose d 1 | a#1/1 a=ok b#2/2 probe probe d=OVERLOADED
           a batch is bounded           | leader, propose a 15 + propose b 15 + propose c 15 | a#1/1+b#2/1 c#3/1
           small commands share an entry | leader, propose a + propose b + propose c 5 + propose d + propose e | a#1/1&b#2/1+c#3/1+d#4/1&e#5/1
@@ -135,6 +143,14 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
           unless it is stuck           | leader, 1, hog 2, propose a 64, 2500, hog 2, 1, hog 2 | a#1/1 probe full
           nor is a steady backlog      | leader, 1, hog 2, propose a, propose b 64, 2000, commit a, 1000, hog 2 | a#1/1 b#2/1 probe a=ok probe full
           a closed one holds none      | leader, hog 2, propose a 64, close + hog 2     | a#1/1
+          nor one without a leader     | leader, hog 2, propose a 64, leaderless, hog 2 | a#1/1
+          a tick releases a stuck share | leader, 1, hog 2, propose a 64, 2501 + hog 2  | a#1/1 probe
+          commits widen the link       | leader, propose a 300, commit a, hog 2, hog 2, hog 2 | a#1/1 a=ok
+          a turn is for one batch      | leader, hog 2, hog 2, propose a 64, propose b 4, free 1 | a#1/1
+          an unneeded turn is passed   | leader, hog 2, hog 2, propose a 64, timeout a + free 1, hog 2 | a=TIMEOUT
+          so is that of a blocked queue | leader, propose a, hog 2, hog 2, propose b 64, drop a + free 1, hog 2 | a#1/1
+          a tick passes an unused turn | leader, hog 2, hog 2, propose a 64, uncommitted + free 1, hog 2, 1 + hog 2 | full
+          a sent one needs no turn     | leader, propose a, hog 2, hog 2, propose b 4, drop a, unblock | a#1/1 a#1/1
           a leader uses a quorum's link | lead, acknowledge 3, 1, hog 2, hog 2, propose a 4, free, commit a, hog 3, hog 3, propose b 4 | a#1/1 a=ok
           """)
   void script(String name, String script, String expected) {
@@ -188,6 +204,10 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
       case "leader", "lead" -> {
         Runnable election = action.equals("lead") ? replica::lead : replica::follow;
         election.run();
+        proposals.leaderChanged();
+      }
+      case "leaderless" -> {
+        state.leader = 0;
         proposals.leaderChanged();
       }
       case "acknowledge" -> {
@@ -258,7 +278,10 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
           events.add("full");
         }
       }
-      case "free" -> hogs.forEach(LinkWindows.Share::leave);
+      case "free" ->
+          (name.equals("1") ? hogs.subList(0, 1) : hogs).forEach(LinkWindows.Share::leave);
+      case "logged" -> events.add(lines.takeLevels());
+      case "committed" -> events.add(committed.toString());
       case "version" -> version = Integer.parseInt(name);
       case "window", "dormant" -> replica.limits.put(action, Integer.valueOf(name));
       case "collects" -> events.add(String.valueOf(proposals.canWaitForCommit()));
@@ -287,11 +310,20 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
 
   private Request<Object> request(String name) {
     Request.Receiver<Object> receiver =
-        (result, failure) ->
+        new Request.Receiver<>() {
+          @Override
+          public void done(@Nullable Object result, @Nullable Throwable failure) {
             events.add(
                 failure instanceof RequestException e
                     ? name + "=" + e.reason() + (e.isIndeterminate() ? "?" : "")
                     : name + "=" + result);
+          }
+
+          @Override
+          public void committed() {
+            committed.add(name);
+          }
+        };
     Request<Object> request = new Request<>(receiver, Runnable::run, null, 0);
     request.setDeadline(replica.nanoTime() + replica.node.settings().requestTimeout().toNanos());
     requests.put(name, request);
