@@ -8,17 +8,20 @@ import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
+import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** The threads on which a client signals its own failures. */
 class ClientThreadsTest {
@@ -108,6 +111,30 @@ class ClientThreadsTest {
             Flux.from(request).materialize().map(signal -> Thread.currentThread());
         assertThat(threads.blockLast(PATIENCE)).isNotSameAs(Thread.currentThread());
       }
+    }
+  }
+
+  // All clients share the timer's thread, so it would limit their throughput.
+  @ParameterizedTest
+  @CsvSource({"OK, 0", "COMMAND_REJECTED, 0", "OVERLOADED, 1", "FORBIDDEN, 1"})
+  void onlyARefusalPassesThroughTheTimer(GroupResponse.Status status, long tasks) {
+    VirtualTimeScheduler timer = VirtualTimeScheduler.create();
+    GroupResponse response = new GroupResponse(status, false, null, 0, 0, null);
+    try (RaftClient<Long, Long, Long, Long> client =
+        RaftClient.builder(new Codecs<>(Codec.LONG, Codec.LONG, Codec.LONG, Codec.LONG))
+            .urls("http://a:1")
+            .environment(timer, new Random(1))
+            .connector(
+                (url, request) ->
+                    Flux.just(
+                        request.kind() == GroupRequest.Kind.PING
+                            ? GroupResponse.ok(null)
+                            : response))
+            .build()) {
+      long before = timer.getScheduledTaskCount();
+
+      assertThat(client.group(0).read(1L).toFuture()).isDone();
+      assertThat(timer.getScheduledTaskCount() - before).isEqualTo(tasks);
     }
   }
 }

@@ -10,6 +10,7 @@ import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -58,5 +59,44 @@ class DiscoveryTest {
     assertThat(commands).containsExactly(used);
     assertThat(dialled.contains(advertised))
         .isEqualTo(used.equals(advertised) || advertised.contains("silent"));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "a new host is learned,           a,        9, a leader, leader",
+    "fewer hosts are no news,         a leader, 9, a,        leader",
+    "another cluster is not believed, a,        8, a leader, given"
+  })
+  void aLocationAddsToWhatThePingsHaveDescribed(
+      String name, String pinged, long cluster, String located, String used) {
+    List<String> commands = new ArrayList<>();
+    try (var client =
+        RaftClient.builder(Codecs.withoutQueries(Codec.LONG, Codec.LONG))
+            .urls("http://given:1")
+            .environment(VirtualTimeScheduler.create(), new Random(1))
+            .connector(
+                (url, request) -> {
+                  if (request.kind() == Kind.COMMAND) {
+                    commands.add(url.host() + " of cluster " + request.cluster());
+                  }
+                  return Flux.just(
+                      request.kind() == Kind.PING
+                          ? describe(9, pinged)
+                          : describe(cluster, located));
+                })
+            .build()) {
+      client.group(0).propose(1L).subscribe();
+    }
+
+    assertThat(commands).containsExactly(used + " of cluster 9");
+  }
+
+  private static GroupResponse describe(long cluster, String hosts) {
+    Map<MemberId, PeerUrl> urls = new HashMap<>();
+    for (String host : hosts.split(" ", -1)) {
+      urls.put(MemberId.of(host.equals("leader") ? 1 : 2), PeerUrl.parse("http://" + host + ":1"));
+    }
+    return new GroupResponse(
+        Status.OK, false, null, 1, 1, new GroupResponse.Cluster(cluster, urls));
   }
 }

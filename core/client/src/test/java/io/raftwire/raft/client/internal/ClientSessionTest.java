@@ -105,6 +105,16 @@ class ClientSessionTest {
     assertThat(located).isEqualTo(1);
   }
 
+  @Test
+  void commandsThatHaveNoTimeLeftDoNotLocateTheirGroupAgain() {
+    locations.add(after(10, parse("NO_LEADER")));
+    command().mergeWith(command()).subscribe(responses::add);
+    time.advanceTimeBy(Duration.ofSeconds(10));
+
+    assertThat(responses).hasSize(2).containsOnly(parse("NO_LEADER"));
+    assertThat(located).isEqualTo(1);
+  }
+
   @ParameterizedTest
   @CsvSource({"8, OK", "10, NO_LEADER"})
   void aCommandThatJoinsARequestForTheIndexHasItsOwnTimeout(long seconds, Status expected) {
@@ -224,6 +234,20 @@ class ClientSessionTest {
     Flux.defer(this::command).repeat(Session.WINDOW * 3 / 4).subscribe();
 
     assertThat(sent).extracting(Session::floor).containsOnly(1L);
+  }
+
+  @Test
+  void aLateRetryDoesNotLowerTheFloorAgain() {
+    script.add(Flux.just(parse("TIMEOUT?")));
+    Flux<GroupResponse> first = command();
+    first.subscribe();
+    Flux.defer(this::command).repeat(Session.WINDOW / 2 + 1).subscribe();
+    script.add(Flux.never());
+    first.subscribe();
+    command().subscribe();
+
+    Session last = sent.get(sent.size() - 1);
+    assertThat(last.floor()).isEqualTo(last.sequence());
   }
 
   @Test

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.test.StepVerifier;
 import reactor.test.publisher.TestPublisher;
@@ -34,6 +35,8 @@ class RouterTest implements Router.Destinations {
   private static final GroupResponse OK = GroupResponse.ok(ByteString.EMPTY);
   private static final GroupResponse DOWN =
       GroupResponse.failure(Status.NOT_RUNNING, false, "refused");
+  private static final GroupResponse CUT_OFF =
+      GroupResponse.failure(Status.NO_LEADER, false, "cut off");
 
   private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
   private final Router router = new Router(this, time, new Random(1), Duration.ofSeconds(10));
@@ -77,7 +80,8 @@ class RouterTest implements Router.Destinations {
     return switch (name) {
       case "reset" -> Flux.error(new IOException("reset"));
       case "slow" -> Flux.never();
-      default -> Flux.just(new GroupResponse(Status.valueOf(name), false, null, 0, 0, null));
+      case "empty" -> Flux.empty();
+      default -> Flux.just(GroupResponse.failure(Status.valueOf(name), false, name));
     };
   }
 
@@ -90,6 +94,8 @@ class RouterTest implements Router.Destinations {
     "WATCH,   HOST_OVERLOADED, INVALID,      INVALID,          false, ab",
     "COMMAND, reset,       REQUEST_ID_REUSED, REQUEST_ID_REUSED, false, ab",
     "COMMAND, TIMEOUT,     OK,               TIMEOUT,          false, a",
+    "COMMAND, FORBIDDEN,   OK,               FORBIDDEN,        false, a",
+    "COMMAND, empty,       OVERLOADED,       OVERLOADED,       true,  ab",
     "COMMAND, reset,       OK,               OK,               false, ab",
     "COMMAND, reset,       COMMAND_REJECTED, COMMAND_REJECTED, false, ab",
     "COMMAND, reset,       OVERLOADED,       OVERLOADED,       true,  ab",
@@ -308,6 +314,114 @@ class RouterTest implements Router.Destinations {
     assertThat(responses.get(0).message()).contains("http://a:1: another cluster");
   }
 
+  @ParameterizedTest(name = "pings {0} {1}, attempts {2} {3}")
+  @CsvSource({
+    "OK,          OK,              NO_LEADER,   NOT_RUNNING, NO_LEADER,       ms: http://a:1: NO_LEADER",
+    "OK,          OK,              NOT_RUNNING, NO_LEADER,   NO_LEADER,       ms: http://b:1: NO_LEADER",
+    "OK,          OK,              NOT_RUNNING, NOT_RUNNING, NO_LEADER,       ms: http://a:1: NOT_RUNNING",
+    "OK,          OK,              NO_LEADER,   slow,        TIMEOUT,         at http://a:1: NO_LEADER",
+    "NOT_RUNNING, HOST_OVERLOADED, OK,          OK,          HOST_OVERLOADED, ms: http://b:1: HOST_OVERLOADED",
+    "slow,        HOST_OVERLOADED, OK,          OK,          HOST_OVERLOADED, ms: http://b:1: HOST_OVERLOADED",
+    "slow,        slow,            OK,          OK,          NO_LEADER,       ms: http://a:1 has not responded",
+    "FORBIDDEN,   NOT_RUNNING,     OK,          OK,          NO_LEADER,       ms: http://a:1: FORBIDDEN"
+  })
+  void aRequestThatExpiresNamesTheCauseThatExplainsMost(
+      String pingOfA, String pingOfB, String a, String b, Status status, String cause) {
+    Map.of("a", pingOfA, "b", pingOfB)
+        .forEach(
+            (name, ping) -> {
+              if (ping.equals("slow")) {
+                silent.add(name);
+              } else {
+                pingResponses.put(name, behavior(ping).blockLast());
+              }
+            });
+    processes.putAll(Map.of("a", behavior(a), "b", behavior(b)));
+    request(Kind.COMMAND);
+    advance(10);
+
+    assertThat(responses).extracting(GroupResponse::status).containsExactly(status);
+    assertThat(responses.get(0).message()).contains("within 10000 ms").endsWith(cause);
+  }
+
+  @Test
+  void aRequestStartsAsSoonAsAProcessRespondsToItsPing() {
+    pingDelay = Duration.ofMillis(1);
+    request(Kind.COMMAND);
+    time.advanceTimeBy(pingDelay);
+
+    assertThat(attempts).containsExactly("a");
+  }
+
+  @Test
+  void aQuickAttemptCausesNoPing() {
+    processes.put("a", Flux.just(OK).delayElements(Duration.ofMillis(500), time));
+    for (int i = 0; i < 5; i++) {
+      request(Kind.QUERY);
+      advance(2);
+    }
+
+    assertThat(responses).hasSize(5).containsOnly(OK);
+    assertThat(pings).isEqualTo(1);
+  }
+
+  @Test
+  void aProcessThatIsCutOffMayServeARequestIfNoneIsUp() {
+    pingResponses.putAll(Map.of("a", CUT_OFF, "b", CUT_OFF));
+    processes.put("a", Flux.just(OK).delayElements(Duration.ofMillis(500), time));
+    request(Kind.QUERY);
+    advance(1);
+
+    assertThat(attempts).containsExactly("a");
+    assertThat(responses).containsExactly(OK);
+  }
+
+  @Test
+  void aProcessThatIsCutOffIsAvoidedWhileAnotherIsUp() {
+    pingResponses.put("b", CUT_OFF);
+    processes.put("a", behavior("NO_LEADER"));
+    request(Kind.COMMAND);
+    advance(10);
+
+    assertThat(attempts).containsOnly("a");
+  }
+
+  @Test
+  void anAttemptIsCancelledInTimeIfItsProcessIsCutOffOrItsCallerCancels() {
+    TestPublisher<GroupResponse> first = TestPublisher.create();
+    TestPublisher<GroupResponse> second = TestPublisher.create();
+    processes.putAll(Map.of("a", first.flux(), "b", second.flux()));
+    Disposable call =
+        new Router(this, time, new Random(1), Duration.ofMillis(700))
+            .exchange(GroupRequest.of(Kind.COMMAND, 0, ByteString.EMPTY))
+            .subscribe();
+
+    pingResponses.put("a", CUT_OFF);
+    time.advanceTimeBy(Duration.ofMillis(350));
+    first.assertCancelled();
+    second.assertSubscribers(1);
+
+    call.dispose();
+    second.assertCancelled();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"reset", "TIMEOUT"})
+  void aWatchWhoseProcessFailsOrLagsHasAWholeTimeoutToFindAnother(String failure) {
+    TestPublisher<GroupResponse> first = TestPublisher.create();
+    processes.put("a", first.flux().concatWith(behavior(failure)));
+    request(Kind.WATCH);
+    first.next(OK, OK);
+    advance(60);
+
+    first.complete();
+    advance(9);
+    assertThat(responses).containsExactly(OK, OK);
+
+    advance(2);
+    assertThat(responses).extracting(GroupResponse::status).endsWith(Status.TIMEOUT);
+  }
+
   @Test
   void waitingRequestsShareTheirPings() {
     for (int i = 0; i < 100; i++) {
@@ -323,7 +437,10 @@ class RouterTest implements Router.Destinations {
   void withoutALeaderTheAttemptsSlowDownAndFailDefinitely() {
     processes.put("a", behavior("NO_LEADER"));
     processes.put("b", behavior("NOT_RUNNING"));
+    pingDelay = Duration.ofMillis(1);
     request(Kind.COMMAND);
+    time.advanceTimeBy(pingDelay);
+    assertThat(attempts).hasSize(2);
     advance(10);
 
     assertThat(attempts).hasSizeBetween(10, 50);
@@ -341,6 +458,7 @@ class RouterTest implements Router.Destinations {
 
     assertThat(attempts).containsExactly("a", "b");
     assertThat(responses).extracting(GroupResponse::status).containsExactly(Status.NO_LEADER);
+    assertThat(responses.get(0).message()).isEqualTo("http://b:1: NO_LEADER");
   }
 
   @Test
@@ -351,10 +469,9 @@ class RouterTest implements Router.Destinations {
     advance(60);
     assertThat(attempts).containsExactly("a");
 
-    pingResponses.put("a", GroupResponse.failure(Status.NO_LEADER, false, "cut off"));
+    pingResponses.put("a", CUT_OFF);
     advance(60);
     router.close();
-    advance(1);
 
     assertThat(attempts).containsExactly("a", "b");
     assertThat(responses)
