@@ -54,42 +54,41 @@
             <artifactId>pitest-maven</artifactId>
             <configuration>
               <targetClasses>
-                <param>io.raftwire.raft.node.internal.apply.CallerSessions*</param>
-                <param>io.raftwire.raft.node.internal.apply.Effects*</param>
-                <param>io.raftwire.raft.node.internal.apply.Outcome</param>
-                <param>io.raftwire.raft.node.internal.apply.QueryQueue</param>
-                <param>io.raftwire.raft.node.internal.time.ReplicatedTime*</param>
-                <param>io.raftwire.raft.node.internal.apply.ResultCache*</param>
-                <param>io.raftwire.raft.node.internal.apply.SessionCommand*</param>
-                <param>io.raftwire.raft.node.internal.apply.Sessions*</param>
-                <param>io.raftwire.raft.node.internal.apply.Watches*</param>
-                <param>io.raftwire.raft.node.internal.time.QuorumClock</param>
-                <param>io.raftwire.raft.node.internal.leadership.Decision*</param>
-                <param>io.raftwire.raft.node.internal.leadership.LeaderContact*</param>
-                <param>io.raftwire.raft.node.internal.leadership.Quiescence*</param>
-                <param>io.raftwire.raft.node.internal.time.Timekeeper</param>
+                <param>io.raftwire.raft.admin.RaftFiles*</param>
                 <param>io.raftwire.raft.host.internal.placement.Catalog*</param>
                 <param>io.raftwire.raft.host.internal.placement.GroupRecords</param>
                 <param>io.raftwire.raft.host.internal.placement.HostReadiness*</param>
                 <param>io.raftwire.raft.host.internal.placement.Planner*</param>
-                <param>io.raftwire.raft.node.internal.loop.ApplyBatches*</param>
-                <param>io.raftwire.raft.node.internal.proposal.ForwardedProposals</param>
-                <param>io.raftwire.raft.node.internal.proposal.LinkWindows*</param>
-                <param>io.raftwire.raft.node.internal.proposal.Proposal</param>
-                <param>io.raftwire.raft.node.internal.proposal.Proposals*</param>
-                <param>io.raftwire.raft.node.internal.proposal.Throttle*</param>
+                <param>io.raftwire.raft.node.internal.apply.*</param>
+                <param>io.raftwire.raft.node.internal.client.*</param>
+                <param>io.raftwire.raft.node.internal.concurrent.*</param>
+                <param>io.raftwire.raft.node.internal.interop.ClusterMode*</param>
+                <param>io.raftwire.raft.node.internal.leadership.*</param>
+                <param>io.raftwire.raft.node.internal.log.DeferredMessages</param>
+                <param>io.raftwire.raft.node.internal.log.Divergence</param>
+                <param>io.raftwire.raft.node.internal.loop.*</param>
+                <param>io.raftwire.raft.node.internal.proposal.*</param>
+                <param>io.raftwire.raft.node.internal.raft.Peers*</param>
+                <param>io.raftwire.raft.node.internal.raft.RaftState</param>
                 <param>io.raftwire.raft.node.internal.read.Lease</param>
                 <param>io.raftwire.raft.node.internal.read.ReadBatcher</param>
                 <param>io.raftwire.raft.node.internal.read.Reads*</param>
+                <param>io.raftwire.raft.node.internal.runtime.ApplyPace*</param>
+                <param>io.raftwire.raft.node.internal.runtime.HostMonitor*</param>
+                <param>io.raftwire.raft.node.internal.runtime.LogWriter*</param>
+                <param>io.raftwire.raft.node.internal.runtime.RaftWorker*</param>
+                <param>io.raftwire.raft.node.internal.runtime.Volume</param>
+                <param>io.raftwire.raft.node.internal.snapshot.SnapshotManager*</param>
+                <param>io.raftwire.raft.node.internal.startup.Recovery*</param>
+                <param>io.raftwire.raft.node.internal.time.*</param>
+                <param>io.raftwire.raft.storage.wal.SegmentWriter</param>
+                <param>io.raftwire.raft.storage.wal.WriteAheadLog*</param>
               </targetClasses>
               <targetTests>
-                <param>io.raftwire.raft.node.internal.apply.*</param>
-                <param>io.raftwire.raft.node.internal.leadership.*</param>
-                <param>io.raftwire.raft.node.internal.time.*</param>
+                <param>io.raftwire.raft.admin.*</param>
                 <param>io.raftwire.raft.host.internal.placement.*</param>
-                <param>io.raftwire.raft.node.internal.loop.*</param>
-                <param>io.raftwire.raft.node.internal.proposal.*</param>
-                <param>io.raftwire.raft.node.internal.read.*</param>
+                <param>io.raftwire.raft.node.internal.*</param>
+                <param>io.raftwire.raft.storage.*</param>
               </targetTests>
             </configuration>
           </plugin>
