@@ -9,7 +9,8 @@ import java.util.function.IntSupplier;
  * The bytes that a host's groups may hold for one purpose; nothing is allocated. Each group has a
  * right to an equal part of one half, so groups that are stuck cannot crowd it out. Beyond that, it
  * may hold as much as is still free of the other half (the dynamic threshold of Choudhury and
- * Hahne). Thread-safe; concurrent callers may exceed a limit by one item each.
+ * Hahne), until three quarters of the whole are in use. Thread-safe; concurrent callers may exceed
+ * a limit by one item each.
  */
 public final class MemoryBudget {
 
@@ -61,8 +62,10 @@ public final class MemoryBudget {
       if (groupBytes >= maxBytes) {
         return maxBytes;
       }
-      long free = Math.max(0, maxBytes / 2 - borrowed.get());
-      return used.get() >= maxBytes ? 0 : Math.min(groupBytes, part() + free);
+      long total = used.get();
+      // Without the last quarter, a group that starts later would use up the budget for all.
+      long free = Math.min(maxBytes / 2 - borrowed.get(), maxBytes - maxBytes / 4 - total);
+      return total >= maxBytes ? 0 : Math.min(groupBytes, part() + Math.max(0, free));
     }
 
     public synchronized long held() {

@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,25 @@ class MemoryBudgetTest {
     assertThat(budget.share().limit()).isGreaterThanOrEqualTo(PART);
     stuck.forEach(MemoryBudget.Share::close);
     assertThat(budget.share().limit()).isEqualTo(unused);
+  }
+
+  // A budget that is used up would make each group forget most of its request ids.
+  @ParameterizedTest
+  @ValueSource(ints = {3, GROUPS})
+  void busyGroupsLeaveRoomForThoseThatStartLater(int first) {
+    List<MemoryBudget.Share> shares = new ArrayList<>();
+    MemoryBudget growing = new MemoryBudget(MAX, MAX / 4, shares::size);
+    Stream.generate(growing::share).limit(first).forEach(shares::add);
+
+    for (int later = 0; later < 2; later++) {
+      while (shares.stream().filter(share -> share.tryAdd(1000)).count() > 0) {
+        assertThat(growing.usedBytes()).isLessThan(MAX);
+      }
+      shares.add(growing.share());
+    }
+
+    assertThat(shares).allMatch(share -> share.limit() >= MAX / 2 / shares.size());
+    assertThat(growing.usedBytes()).isLessThan(MAX - MAX / 2 / shares.size());
   }
 
   @Test
