@@ -30,6 +30,9 @@ import reactor.core.scheduler.Scheduler;
  */
 public final class OperationCall {
 
+  // More than it takes to add, promote, demote and remove a member.
+  private static final int MAX_STEPS_PER_MEMBER = 8;
+
   private final NodeContext node;
   private final ClusterId cluster;
   private final Supplier<@Nullable PeerUrls> contact;
@@ -38,6 +41,7 @@ public final class OperationCall {
   private @Nullable PeerUrls leader;
   private @Nullable PeerUrls lastResponder;
   private long deadline;
+  private long steps;
   private long catchUp;
   // The lowest lag under the present ticket and since the last snapshot, or 0 if there is none.
   private long minLag;
@@ -127,9 +131,9 @@ public final class OperationCall {
           operation.hasTicket()
               ? RequestException.Reason.TIMEOUT
               : RequestException.Reason.NO_LEADER;
+      String cause = hasTooManySteps() ? "another operation undoes its steps" : obstacle;
       return Mono.error(
-          new RequestException(
-              reason, indeterminate, "the operation timed out: " + obstacle, null));
+          new RequestException(reason, indeterminate, "the operation timed out: " + cause, null));
     }
     PeerUrls preferred = leader != null ? leader : contact.get();
     PeerUrls to = preferred != null ? preferred : lastResponder;
@@ -195,13 +199,22 @@ public final class OperationCall {
     // thesis, section 4.2.1). If that counted as progress, it would block each repair of its group.
     minLag = response.getTicket().equals(operation.getTicket()) ? minLag : 0;
     boolean converges = minLag == 0 || lag < minLag;
-    if ((catchingUp && converges) || response.getStatus() == ControlResponse.Status.PROPOSED) {
+    boolean proposed = response.getStatus() == ControlResponse.Status.PROPOSED;
+    steps += proposed ? 1 : 0;
+    if ((catchingUp && converges) || (proposed && !hasTooManySteps())) {
       catchUp = response.getCatchUp();
       minLag = lag;
       extendDeadline();
     }
     operation = operation.toBuilder().setTicket(response.getTicket()).build();
     return Mono.empty();
+  }
+
+  // Two operations may undo each other's steps, such as an operator's change of a member's URLs and
+  // that member's publication of its own. If each step were progress, neither would ever end.
+  private boolean hasTooManySteps() {
+    long members = 1L + operation.getMembersCount() + operation.getRemoveCount();
+    return steps > MAX_STEPS_PER_MEMBER * members;
   }
 
   /**
