@@ -22,9 +22,9 @@ import reactor.core.publisher.Mono;
  * snapshot writer counts as progress. While all voters run, a member replaces one only after it has
  * restored its snapshot, and that wait counts as progress too. While a voter is down, the change
  * waits only if the new quorum depends on that member, and for about 200 election timeouts if that
- * member replaces a voter. Entries that reach a new member count only while its lag falls. After an
- * indeterminate failure, some steps may have been taken; repeat the operation, or remove the new
- * member.
+ * member replaces a voter. Entries that reach a new member count only while its lag falls. An
+ * operation whose steps another one keeps undoing times out too. After an indeterminate failure,
+ * some steps may have been taken; repeat the operation, or remove the new member.
  */
 public interface Membership {
 
