@@ -72,7 +72,7 @@ public final class SessionBudget {
 
   /** Returns the limits for a caller's next command. Half of the share is for the outcomes. */
   public SessionCommand.Limits limits() {
-    long half = Math.min(Integer.MAX_VALUE, sessions.limit() / 2);
+    long half = Math.min(Integer.MAX_VALUE, sessions.lastingLimit() / 2);
     return new SessionCommand.Limits(
         node.limit("client sessions", Math.max(MIN_SESSIONS, (int) half / SESSION_BYTES)),
         node.limit("client outcomes", Math.max(MIN_OUTCOMES, (int) half / OUTCOME_BYTES)),
@@ -83,7 +83,7 @@ public final class SessionBudget {
   public int retainedRequestIds() {
     int configured = node.settings().retainedRequestIds();
     long held = requestIds.held();
-    long limit = requestIds.limit();
+    long limit = requestIds.lastingLimit();
     int fitting =
         held <= limit
             ? configured

@@ -68,6 +68,14 @@ public final class MemoryBudget {
       return total >= maxBytes ? 0 : Math.min(groupBytes, part() + Math.max(0, free));
     }
 
+    /**
+     * Like {@link #limit}, for what a group keeps while it is idle. Such a group does not shrink to
+     * its part when further groups start, so all that the groups hold counts as borrowed.
+     */
+    public long lastingLimit() {
+      return Math.min(limit(), Math.max(part(), maxBytes / 2 - used.get()));
+    }
+
     public synchronized long held() {
       return held;
     }

@@ -64,6 +64,22 @@ class MemoryBudgetTest {
   }
 
   // A budget that is used up would make each group forget most of its request ids.
+  @Test
+  void idleGroupsLeaveRoomForTwiceAsManyThatStartLater() {
+    List<MemoryBudget.Share> shares = new ArrayList<>();
+    MemoryBudget growing = new MemoryBudget(MAX, MAX / 2, shares::size);
+    for (int started : List.of(2, 4)) {
+      List<MemoryBudget.Share> busy = Stream.generate(growing::share).limit(started).toList();
+      shares.addAll(busy);
+      for (int round = 0; round < MAX / 1000; round++) {
+        busy.forEach(share -> share.add(share.held() + 1000 <= share.lastingLimit() ? 1000 : 0));
+      }
+    }
+
+    assertThat(growing.usedBytes()).isLessThan(MAX - MAX / 8);
+    assertThat(shares).allMatch(share -> share.lastingLimit() == MAX / 2 / shares.size());
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {3, GROUPS})
   void busyGroupsLeaveRoomForThoseThatStartLater(int first) {
