@@ -62,7 +62,7 @@ class PeersTest {
           an earlier removal is not sent   | known 1 2, update 2 -2, ban 2                | ''
           found URLs win over the log      | update 1 2, found 2@5, named 2@5, update 2 2 3 | retain 2@2, retain 2@5, release 2@2, true, false, retain 3@3
           until it changes that member's   | found 2@5, update 1 2                        | retain 2@5, true, retain 2@2, release 2@5
-          a stranger may not be added      | named 2                                      | false
+          an unknown one may not be added  | named 2                                      | false
           nor a removed member             | update 1 -2, found 2                         | false
           nor a replica of this host       | found 1, found 281474976710657@1             | false, false
           nor one without a host           | found 281474976710656@2                      | false

@@ -33,7 +33,7 @@ class HostMonitorTest {
   private static final MemberId SELF = MemberId.of(1);
   private static final MemberId PEER = MemberId.of(2);
   private static final MemberId OTHER = MemberId.of(3);
-  private static final MemberId STRANGER = MemberId.of(9);
+  private static final MemberId NON_PEER = MemberId.of(9);
 
   @AutoClose private final LoggedLines lines = new LoggedLines(HostMonitor.class);
   private final ManualHost.Settings settings = new ManualHost.Settings();
@@ -249,22 +249,22 @@ class HostMonitorTest {
 
   @Test
   void aNewPeerHasAnElectionTimeoutForItsFirstReport() {
-    monitor.add(STRANGER);
+    monitor.add(NON_PEER);
     host.report(2, "silent: 9");
     host.report(3, "silent: 9");
     host.tick(10);
-    assertThat(monitor.isDown(STRANGER)).isFalse();
-    assertThat(monitor.notLost()).contains(STRANGER);
+    assertThat(monitor.isDown(NON_PEER)).isFalse();
+    assertThat(monitor.notLost()).contains(NON_PEER);
     host.tick(1);
-    assertThat(monitor.isDown(STRANGER)).isTrue();
+    assertThat(monitor.isDown(NON_PEER)).isTrue();
   }
 
   @Test
   void anUnknownCallerIsNotLostUntilItsNextRoundIsOverdue() {
-    monitor.called(STRANGER);
+    monitor.called(NON_PEER);
     monitor.called(PEER);
     host.tick(39);
-    assertThat(monitor.notLost()).containsExactlyInAnyOrder(STRANGER, PEER, OTHER);
+    assertThat(monitor.notLost()).containsExactlyInAnyOrder(NON_PEER, PEER, OTHER);
     host.tick(1);
     assertThat(monitor.notLost()).containsExactly(PEER, OTHER);
   }
@@ -332,7 +332,7 @@ class HostMonitorTest {
   @Test
   void onlyAPeersProbeIsReturned() {
     Notice probe = Notice.newBuilder().setProbe(ByteString.copyFromUtf8("abc")).build();
-    monitor.receive(STRANGER, probe);
+    monitor.receive(NON_PEER, probe);
     monitor.receive(PEER, probe);
 
     assertThat(host.sent).extracting(Message::getTo).containsExactly(2L);
