@@ -249,9 +249,9 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
    * warning, and a third of the available space takes the place of this size.
    *
    * <p>On a host, this is the size of the shared log. From half of it on, the oldest segments are
-   * reclaimed: groups with many entries there take a snapshot, and what remains is rewritten. The
-   * entries of stopped groups stay. If many groups write small commands, the log's index takes
-   * about a tenth of the log's size.
+   * reclaimed: groups with many entries there take snapshots in turn, and what remains is
+   * rewritten. The entries of stopped groups stay. If many groups write small commands, the log's
+   * index takes about a tenth of the log's size.
    */
   public B maxLogBytes(long bytes) {
     this.maxLogBytes = atLeast(4096, "maxLogBytes", bytes);

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,10 +56,14 @@ class ManyGroupsTest {
   }
 
   private void open(int segmentBytes) throws IOException {
+    open(segmentBytes, /* cacheBytes= */ 0);
+  }
+
+  private void open(int segmentBytes, long cacheBytes) throws IOException {
     if (data != null) {
       data.close(true);
     }
-    data = openDirectory(directory, segmentBytes, 0);
+    data = openDirectory(directory, segmentBytes, cacheBytes);
     log = data.log();
   }
 
@@ -204,6 +209,48 @@ class ManyGroupsTest {
     }
 
     assertThat(log.groupsToCompact(THRESHOLD)).containsExactly(1L, 2L);
+  }
+
+  @Test
+  void manyGroupsAreAskedToCompactInTurnUnlessTheLogKeepsGrowing() throws IOException {
+    open(SEGMENT, /* cacheBytes= */ 1 << 20);
+    long threshold = fillWithEqualGroups(70, SEGMENT / 100);
+
+    // A hundred entries fill a segment. Each group has four, besides their framing.
+    List<Long> first = log.groupsToCompact(threshold);
+    assertThat(first).hasSizeBetween(20, 25).isEqualTo(ids(0, first.size()));
+
+    for (long id : first) {
+      log.group(id).compact(snapshot(4, 1), 5);
+    }
+    assertThat(log.groupsToCompact(threshold)).startsWith((long) first.size());
+    assertThat(log.groupsToCompact(log.bytes() * 4 / 7 + 8)).hasSameSizeAs(first);
+    assertThat(log.groupsToCompact(log.bytes() * 4 / 7 - 8)).isEqualTo(ids(first.size(), 70));
+  }
+
+  @Test
+  void severalLargeGroupsAreAskedToCompactTogether() throws IOException {
+    open(SEGMENT, /* cacheBytes= */ 1 << 20);
+    long threshold = fillWithEqualGroups(20, SEGMENT / 40);
+
+    assertThat(log.groupsToCompact(threshold)).isEqualTo(ids(0, 16));
+  }
+
+  /** Has each group write four entries, in turn. Returns a size that the log just exceeds. */
+  private long fillWithEqualGroups(int groups, int entryBytes) throws IOException {
+    for (int id = 0; id < groups; id++) {
+      create(id, 1, entryBytes);
+    }
+    for (int index = 2; index <= 4; index++) {
+      for (int id = 0; id < groups; id++) {
+        log.group(id).append(entries(index, 1, 1, entryBytes), null);
+      }
+    }
+    return log.bytes() - 1;
+  }
+
+  private static List<Long> ids(long from, long to) {
+    return LongStream.range(from, to).boxed().toList();
   }
 
   @Test

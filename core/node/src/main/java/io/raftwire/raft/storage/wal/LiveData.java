@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.storage.wal;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
@@ -80,14 +81,24 @@ final class LiveData {
 
   /**
    * Returns the groups, oldest first, that need a segment up to a number and whose entries exceed
-   * an equal share of a size.
+   * an equal share of a size. The list ends once it has {@code minGroups} groups, and their entries
+   * take {@code minBytes}.
    */
-  List<Long> largeGroups(int segment, long totalBytes) {
-    return byAge.stream()
-        .takeWhile(share -> share.oldestSegment <= segment)
-        .filter(share -> share.group.index().entryBytes() > totalBytes / byAge.size())
-        .map(share -> share.group.id())
-        .toList();
+  List<Long> largeGroups(int segment, long totalBytes, int minGroups, long minBytes) {
+    List<Long> groups = new ArrayList<>();
+    long listedBytes = 0;
+    for (Share share : byAge) {
+      if (share.oldestSegment > segment
+          || (groups.size() >= minGroups && listedBytes >= minBytes)) {
+        break;
+      }
+      long entryBytes = share.group.index().entryBytes();
+      if (entryBytes > totalBytes / byAge.size()) {
+        groups.add(share.group.id());
+        listedBytes += entryBytes;
+      }
+    }
+    return groups;
   }
 
   /** Returns the groups, oldest first, whose indexes exceed an equal share of a size. */

@@ -45,6 +45,9 @@ public final class WriteAheadLog {
   private static final int MAX_TURN_COST = 16 << 20;
   private static final int RECORD_COST = 4 << 10;
 
+  // Enough to use the host's concurrent snapshots, even if some of the groups cannot compact.
+  private static final int MIN_ASKED_GROUPS = 16;
+
   private final Path directory;
   private final IdentityFile identityFile;
   private final TailCache cache = new TailCache();
@@ -192,12 +195,21 @@ public final class WriteAheadLog {
    * size. They need its older half, and all others with entries there have a quarter of that size
    * at most. If the index has far outgrown its heap, those with the largest indexes follow. Takes
    * time in proportion to the number of groups.
+   *
+   * <p>Until the log exceeds that size by three quarters, a long list ends after a segment's worth
+   * of entries. A caller that asks after each half segment thus has the groups compact in turn, and
+   * faster than the log grows.
    */
   public synchronized List<Long> groupsToCompact(long thresholdBytes) {
     Set<Long> asked = new LinkedHashSet<>();
     if (bytes > thresholdBytes && !sealedSizes.isEmpty()) {
-      asked.addAll(
-          live.largeGroups(sealedSizes.firstKey() + sealedSizes.size() / 2, thresholdBytes / 4));
+      // If a thousand groups took their snapshots together, the host's rate would halve for
+      // seconds, and it would refuse commands. A log that keeps growing needs all of them,
+      // because the oldest ones may be unable to compact.
+      boolean inTurn = bytes - thresholdBytes < thresholdBytes / 4 * 3;
+      long askedBytes = inTurn ? segmentBytes : Long.MAX_VALUE;
+      int olderHalf = sealedSizes.firstKey() + sealedSizes.size() / 2;
+      asked.addAll(live.largeGroups(olderHalf, thresholdBytes / 4, MIN_ASKED_GROUPS, askedBytes));
     }
     // The groups with the largest indexes need not be old or large, and the host would refuse
     // commands for ever.
