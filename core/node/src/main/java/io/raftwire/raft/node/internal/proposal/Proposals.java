@@ -18,6 +18,7 @@ import io.raftwire.raft.node.internal.interop.ProposalDelivery;
 import io.raftwire.raft.node.internal.membership.MemberChanges;
 import io.raftwire.raft.node.internal.proto.ProposalCheck;
 import io.raftwire.raft.node.internal.raft.RaftState;
+import io.raftwire.raft.node.internal.time.Timestamps;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.Entry;
@@ -581,7 +582,8 @@ public final class Proposals {
     for (Entry entry : message.getEntriesList()) {
       if (entry.getType() != EntryType.EntryNormal) {
         sequences.add(sequenceOfChange(entry));
-      } else {
+      } else if (!clusterMode.hasTime() || !Timestamps.isAlone(entry.getData())) {
+        // A leader that is deposed while it resets the time forwards an entry without a command.
         clusterMode
             .commands(entry)
             .forEach(command -> sequences.add(clusterMode.sequence(command, session)));

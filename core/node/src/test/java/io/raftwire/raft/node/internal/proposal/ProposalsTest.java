@@ -19,6 +19,7 @@ import io.raftwire.raft.node.internal.interop.ProposalDelivery;
 import io.raftwire.raft.node.internal.membership.MemberChanges;
 import io.raftwire.raft.node.internal.proto.ProposalCheck;
 import io.raftwire.raft.node.internal.raft.RaftState;
+import io.raftwire.raft.node.internal.time.Timestamps;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.Entry;
@@ -119,6 +120,7 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
           a change travels alone       | leader, propose a + change b + propose c, commit b | a#1/1 b c#3/1 b=ok
           a dropped change is sent again | leader, change a, propose b, drop a, 1       | a b#2/1 a
           a change is never dormant    | leader, change a, timeout a, wait, propose b   | a a=TIMEOUT? b#2/2
+          a dropped reset has no command | leader, propose a, dropReset, 1              | a#1/1
           a drop blocks the queue      | leader, propose a, drop a, propose b, unblock  | a#1/1 a#1/1&b#2/1
           a blocked queue says so      | leader, send, propose a, drop a + send         | true a#1/1 false
           it needs a commit index      | leader, uncommitted, propose a                 | ''
@@ -249,6 +251,11 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
       }
       case "timeout" -> requests.get(name).fail(RequestException.Reason.TIMEOUT, "late", null);
       case "drop" -> proposals.dropped(Message.newBuilder().addEntries(entries.get(name)).build());
+      case "dropReset" ->
+          proposals.dropped(
+              Message.newBuilder()
+                  .addEntries(Entry.newBuilder().setData(Timestamps.reset(1)))
+                  .build());
       case "respond" ->
           proposals.checked(
               ProposalCheck.newBuilder()
