@@ -200,12 +200,16 @@ public final class RaftFiles {
     } else if (Files.exists(directory) && !Files.isDirectory(directory)) {
       throw new IOException("directory: " + directory + " (expected: a directory, not a file)");
     }
-    // A link would otherwise replace the only copy of the backup.
     Path placed = directory.resolve(DataDirectory.BACKUP);
-    if (Files.isRegularFile(placed, LinkOption.NOFOLLOW_LINKS)
-        && Files.isSameFile(backup, placed)) {
-      throw new IOException(
-          "backup: " + backup + " (expected: another file; this one is in place)");
+    Path temporary = directory.resolve(DataDirectory.BACKUP + ".tmp");
+    // The only copy of the backup would otherwise be deleted, or replaced by a link.
+    for (Path target : List.of(placed, temporary)) {
+      if (Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)
+          && Files.isSameFile(backup, target)) {
+        throw new IOException(
+            "backup: %s (expected: another file than %s, which a restore replaces)"
+                .formatted(backup, target));
+      }
     }
     BackupInfo snapshots = BackupInfo.verify(backup);
     DurableFiles.createDirectories(directory);
@@ -220,7 +224,6 @@ public final class RaftFiles {
                   .formatted(directory, identity.cluster()));
         }
       }
-      Path temporary = directory.resolve(DataDirectory.BACKUP + ".tmp");
       Files.deleteIfExists(temporary);
       try {
         copyOrLink(backup, temporary);

@@ -189,6 +189,18 @@ class RaftFilesTest {
     assertThat(RaftFiles.verify(directory).restorePending()).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"raft.backup", "raft.backup.tmp"})
+  void aRestoreDoesNotDeleteItsSource(String name) throws Exception {
+    Path backup = Files.move(backup(), directory.resolve(name));
+
+    assertThatIOException()
+        .isThrownBy(() -> RaftFiles.restore(backup, directory))
+        .withMessageContaining("expected: another file");
+
+    assertThat(backup).isNotEmptyFile();
+  }
+
   /** Stores replicas of member 1 for owner 9, of whose entries the first one is committed. */
   private void store(Owner.Kind kind, List<Long> groups, Entry.Builder... entries)
       throws IOException {
