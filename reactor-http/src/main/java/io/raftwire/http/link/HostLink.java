@@ -469,9 +469,13 @@ final class HostLink implements LinkPeer.Link {
    */
   void preferConfigured(@Nullable PeerUrls caller) {
     List<PeerUrl> preferred = configuredUrls();
+    PeerUrl reached = member.urls().pick();
     if (caller == null
         || Collections.disjoint(preferred, caller.urls())
-        || preferred.contains(member.urls().pick())) {
+        || preferred.contains(reached)
+        // Two hosts that reach each other at further URLs would close each other's streams for
+        // ever.
+        || caller.urls().contains(reached)) {
       return;
     }
     advertised = null;

@@ -8,6 +8,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
@@ -117,6 +118,8 @@ public final class SnapshotSender {
     private final AtomicLong sentBytes = new AtomicLong();
     private volatile @Nullable Channel connection;
     private volatile PeerRecorder.Request request = PeerRecorder.Request.UNOBSERVED;
+    private volatile boolean refusedByGroup;
+
     // Guarded by this.
     private boolean ended;
 
@@ -141,8 +144,10 @@ public final class SnapshotSender {
               .uri(extended && path.equals(PATH) ? Extensions.PATH + "/snapshot" : path)
               .send((request, out) -> out.send(content(body, attach(out))))
               .response(
-                  (response, text) ->
-                      PeerResponses.checkPostResponse(member, CHANNEL, response, text))
+                  (response, text) -> {
+                    refusedByGroup = response.status().equals(HttpResponseStatus.CONFLICT);
+                    return PeerResponses.checkPostResponse(member, CHANNEL, response, text);
+                  })
               .then();
       return ProgressTimeout.limit(exchange, member, CHANNEL, this::progress)
           .doOnSuccess(ignored -> succeeded())
@@ -262,6 +267,9 @@ public final class SnapshotSender {
         if (cause.reason() != Reason.LOCAL && !(quiet && refused)) {
           member.urls().failed(url);
           member.status().failed(cause);
+        } else if (cause.reason() == Reason.REFUSED && !refusedByGroup) {
+          // Another host or a proxy has responded. Open streams would never leave its URL.
+          member.urls().failed(url);
         }
         Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
         member.recorder().sendFailed(CHANNEL);

@@ -378,6 +378,25 @@ class MultiplexHostileTest {
   }
 
   @Test
+  void aHostThatWasReachedAtItsSecondUrlKeepsItsStreamsWhenItDials() throws Exception {
+    String advertised = RaftwirePeer.NOWHERE + "," + other.url();
+    Collection<GroupMessage> received = host.receive();
+    host.transport.addPeer(MemberId.of(0xa2), PeerUrls.of(RaftwirePeer.NOWHERE));
+    try (RawHttp first = request("GET", PREFIX + "stream/control", "X-PeerURLs", advertised)) {
+      assertThat(first.head().first()).startsWith("HTTP/1.1 200");
+      control.get().sendChunk(frame(HEARTBEAT));
+      Await.until("the second URL is in use", () -> received.size() == 1);
+
+      try (RawHttp second = request("GET", PREFIX + "stream/data", "X-PeerURLs", advertised)) {
+        assertThat(second.head().first()).startsWith("HTTP/1.1 200");
+        control.get().sendChunk(frame(HEARTBEAT));
+
+        Await.until("the stream is still read", () -> received.size() == 2);
+      }
+    }
+  }
+
+  @Test
   void bytesAfterTheRequestCloseTheStream() {
     try (RawHttp stream = stream("data")) {
       assertThat(stream.send("x").closedWithin(10_000)).isTrue();

@@ -322,6 +322,19 @@ class MultiplexTest {
   }
 
   @Test
+  void aSnapshotLeavesAUrlOnlyIfAnotherHostHasRefusedIt() {
+    a.join(b);
+    try (TestHost c = new TestHost(3)) {
+      // The streams stay open, so only snapshots try the first URL.
+      a.transport.addPeer(b.id, PeerUrls.of(c.url().toString(), b.url().toString()));
+
+      assertFails(sendSnapshot(1, endless()), Reason.REFUSED, "host at this URL: a3");
+      assertFails(sendSnapshot(1, endless()), Reason.REFUSED, "no snapshots here");
+      assertFails(sendSnapshot(1, endless()), Reason.REFUSED, "no snapshots here");
+    }
+  }
+
+  @Test
   void anotherHostAtTheUrlIsReportedUntilTheUrlsAreReplaced() {
     try (TestHost c = new TestHost(3)) {
       HostPeer peer = a.transport.addPeer(b.id, c.urls());
