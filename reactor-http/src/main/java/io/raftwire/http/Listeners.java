@@ -210,35 +210,45 @@ final class Listeners {
         AcceptedConnection.accept(channel, config.linkTimeout(), budget);
     guard.count(channel);
     connections.put(channel, connection);
-    connection.onTransfer(() -> connections.remove(channel));
+    connection.onTransfer(
+        () -> connections.remove(channel),
+        () -> {
+          connections.put(channel, connection);
+          enforceLimit();
+        });
     channel.closeFuture().addListener(closed -> connections.remove(channel));
     SslHandler tls = channel.pipeline().get(SslHandler.class);
     if (tls != null) {
       tls.handshakeFuture().addListener(done -> onHandshakeComplete(connection, done.cause()));
     }
     accepted.add(channel);
-    if (connections.size() > config.maxConnections()) {
-      evictIdleConnection();
-    }
+    enforceLimit();
   }
 
-  /** Closes the longest-idle connection that is not a peer's, so that peers can always connect. */
-  private void evictIdleConnection() {
-    connections.values().stream()
-        .filter(connection -> !connection.isPeer())
-        .min(Comparator.comparingLong(AcceptedConnection::lastActivityNanos))
-        .ifPresent(
-            idlest -> {
-              Channel channel = idlest.channel();
-              connections.remove(channel);
-              connectionLimitWarning.warn(
-                  log,
-                  "{}: closed the connection from {}: connection limit of {} exceeded",
-                  config.id(),
-                  channel.remoteAddress(),
-                  config.maxConnections());
-              LingeringClose.closeAtOnce(channel);
-            });
+  /**
+   * Closes the longest-idle connections that are not a peer's, so that peers can always connect.
+   */
+  private void enforceLimit() {
+    // Two event loops may choose the same connection. One eviction each would let the number grow.
+    while (connections.size() > config.maxConnections()) {
+      AcceptedConnection idlest =
+          connections.values().stream()
+              .filter(connection -> !connection.isPeer())
+              .min(Comparator.comparingLong(AcceptedConnection::lastActivityNanos))
+              .orElse(null);
+      if (idlest == null) {
+        return;
+      }
+      Channel channel = idlest.channel();
+      connections.remove(channel);
+      connectionLimitWarning.warn(
+          log,
+          "{}: closed the connection from {}: connection limit of {} exceeded",
+          config.id(),
+          channel.remoteAddress(),
+          config.maxConnections());
+      LingeringClose.closeAtOnce(channel);
+    }
   }
 
   private void onHandshakeComplete(AcceptedConnection connection, @Nullable Throwable failure) {

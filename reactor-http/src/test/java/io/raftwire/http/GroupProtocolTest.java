@@ -464,6 +464,44 @@ class GroupProtocolTest {
     assertThat(outcomes.get(6)).isEqualTo(Status.HOST_OVERLOADED);
   }
 
+  // A load balancer in HTTP mode passes the requests of several clients over one connection.
+  @Test
+  void aConnectionDoesNotCountForAPrincipalOnceAnotherOneUsesIt() throws IOException {
+    bind(named().maxConnections(2).timeout(Duration.ofHours(1)));
+    LongSupplier counted = served.used.get(ClientPort.Resource.CONNECTIONS);
+    byte[] ofAlice = http("POST /groups/7/queries", JSON + "Authorization: alice\r\n", "q");
+    byte[] ofEve = http("POST /groups/7/queries", JSON + "Authorization: eve\r\n", "denied");
+    service =
+        request ->
+            Flux.just(
+                request.body().toStringUtf8().equals("denied")
+                    ? GroupResponse.failure(Status.FORBIDDEN, false, "denied")
+                    : ok("v"));
+    try (RawClient shared = RawClient.connect(url.port())) {
+      for (byte[] other :
+          List.of(
+              ofEve,
+              http("POST /groups/7/queries", JSON, ""),
+              http("GET /", "", ""),
+              http("GET /unknown", "", ""))) {
+        assertThat(shared.write(ofAlice).response().status()).isEqualTo(200);
+        await().atMost(WAIT).until(() -> counted.getAsLong() == 1);
+
+        shared.write(other).response();
+        assertThat(counted.getAsLong()).isZero();
+      }
+
+      // It is the longest idle one of three connections without an authorized request.
+      try (RawClient second = RawClient.connect(url.port())) {
+        assertThat(second.write(ofEve).response().status()).isEqualTo(403);
+        assertThat(
+                curl("POST /groups/7/queries", JSON + "Authorization: eve\r\n", "denied").status())
+            .isEqualTo(403);
+        assertThat(shared.isClosed()).isTrue();
+      }
+    }
+  }
+
   @Test
   void aFullPortRefusesNewConnectionsAndKeepsTheAuthorizedOnes() throws IOException {
     bind(RaftHttpClientPort.builder(ANY_PORT).maxConnections(2).timeout(Duration.ofHours(1)));

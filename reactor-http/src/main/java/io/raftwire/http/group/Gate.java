@@ -3,6 +3,7 @@
 package io.raftwire.http.group;
 
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.raftwire.TransportRecorder;
 import io.raftwire.group.GroupRequest;
@@ -75,6 +76,9 @@ public record Gate(
       throw new Refusal(HttpResponseStatus.UNAUTHORIZED, UNAUTHENTICATED);
     }
     Caller caller = new Caller(AcceptedConnection.of(channel), certificate, principal);
+    // A load balancer reuses its connections. A principal that is denied everything could otherwise
+    // hold them at the expense of the others, until those are refused.
+    caller.connection.usedBy(caller.owner);
     if (!caller.connection.isTransferred() && !connections.fits(caller.owner, 1)) {
       throw new Refusal(HttpResponseStatus.SERVICE_UNAVAILABLE, beyond("connections", connections));
     }
@@ -165,12 +169,19 @@ public record Gate(
     /** Records the first response to a request. From any thread. */
     void responded(Kind kind, GroupResponse response) {
       // Until a request has been authorized, a new connection may evict this one.
-      if (record(kind, response.status()) && response.isOk() && !connection.isTransferred()) {
-        try {
-          connection.channel().eventLoop().execute(this::protect);
-        } catch (RejectedExecutionException e) {
-          // The event loop has shut down, which closed the connection.
-        }
+      if (!record(kind, response.status()) || !response.isOk() || connection.isTransferred()) {
+        return;
+      }
+      EventLoop loop = connection.channel().eventLoop();
+      if (loop.inEventLoop()) {
+        // A task could run after the response, and during the request of another principal.
+        protect();
+        return;
+      }
+      try {
+        loop.execute(this::protect);
+      } catch (RejectedExecutionException e) {
+        // The event loop has shut down, which closed the connection.
       }
     }
 

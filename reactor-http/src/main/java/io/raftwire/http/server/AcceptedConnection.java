@@ -95,6 +95,7 @@ public final class AcceptedConnection {
   private boolean anyChunkSize;
   // Whether the request is an exchange of frames, which has its own timeouts and charges.
   private boolean exempt;
+  private boolean hasSender;
   private long chunks;
   private long chunkBytes;
   // The size of each request that waits for an earlier response, and their sum.
@@ -106,8 +107,12 @@ public final class AcceptedConnection {
 
   private volatile long lastActivityNanos;
   private volatile boolean peer;
-  private volatile boolean transferred;
+  private volatile @Nullable Charge charge;
   private Runnable onTransfer = () -> {};
+  private Runnable onReturn = () -> {};
+
+  /** The quota against which the connection counts, and for whom. */
+  private record Charge(Quota quota, Object owner) {}
 
   private AcceptedConnection(
       Channel channel, Duration linkTimeout, ReceiveBudget budget, LongSupplier nanoTime) {
@@ -124,6 +129,7 @@ public final class AcceptedConnection {
     channel.closeFuture().addListener(closed -> ticks.cancel(false));
     this.responses = budget.open();
     channel.closeFuture().addListener(closed -> responses.close());
+    channel.closeFuture().addListener(closed -> releaseCharge());
     channel.attr(KEY).set(this);
   }
 
@@ -231,25 +237,52 @@ public final class AcceptedConnection {
     }
   }
 
-  /** Sets what the listener does when the connection leaves its limit. */
-  public void onTransfer(Runnable action) {
-    onTransfer = action;
+  /** Sets what the listener does when the connection leaves its limit, and when it returns. */
+  public void onTransfer(Runnable onTransfer, Runnable onReturn) {
+    this.onTransfer = onTransfer;
+    this.onReturn = onReturn;
   }
 
   /** Returns whether the connection has left its listener's limit. */
   public boolean isTransferred() {
-    return transferred;
+    return charge != null;
   }
 
   /**
-   * Counts the connection against a quota instead of its listener's limit until it closes, so that
-   * it is not evicted. It stays where it is if the quota is used up. Call it on the event loop.
+   * Counts the connection against a quota instead of its listener's limit, so that it is not
+   * evicted. It stays where it is if the quota is used up. Call it on the event loop.
    */
   public void transfer(Quota quota, Object owner) {
-    if (!transferred && quota.tryAdd(owner, 1)) {
-      transferred = true;
+    if (charge == null && !channel.closeFuture().isDone() && quota.tryAdd(owner, 1)) {
+      charge = new Charge(quota, owner);
       onTransfer.run();
-      channel.closeFuture().addListener(closed -> quota.add(owner, -1));
+    }
+  }
+
+  /**
+   * Names the sender of the present request. A transferred connection returns to its listener's
+   * limit if that is another owner, or if a request ends without this call. On the event loop.
+   */
+  public void usedBy(Object owner) {
+    hasSender = true;
+    Charge present = charge;
+    if (present != null && !present.owner().equals(owner)) {
+      returnToListener();
+    }
+  }
+
+  private void returnToListener() {
+    if (isTransferred()) {
+      releaseCharge();
+      onReturn.run();
+    }
+  }
+
+  private void releaseCharge() {
+    Charge present = charge;
+    if (present != null) {
+      charge = null;
+      present.quota().add(present.owner(), -1);
     }
   }
 
@@ -498,6 +531,10 @@ public final class AcceptedConnection {
       boolean last = message instanceof LastHttpContent && !informational;
       // A pipelined request may start before this write completes, and would escape all limits.
       exempt &= !last;
+      if (last && !hasSender) {
+        returnToListener();
+      }
+      hasSender &= !last;
       // The time that a response has waited for its next part does not count against the client.
       if (!isResponseUnread()) {
         lastActivityNanos = now();
