@@ -120,6 +120,8 @@ public final class Lease {
     return state.isLeader()
         && heldInTerm == state.term
         && revokedInTerm != state.term
+        // A follower that the change leaves as the only voter elects itself despite its promise.
+        && !state.raft.isConfChangePending()
         && heldUntil - node.now() > 0;
   }
 

@@ -719,13 +719,16 @@ class ReadyLoopTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"nothing, 1", "a transfer, 0", "a change, 0"})
+  @CsvSource({"nothing, 1", "a transfer, 0", "a change, 0", "a pending change, 0"})
   void theLeaseEndsWithATransferOrAChangeOfTheMembers(String cause, int leaseReads) {
     replica.lead();
     replica.call(replica.node().read(ReadConsistency.LEASE, machine -> 1));
     if (cause.equals("a transfer")) {
       replica.receive(replica.from(3, MsgTransferLeader));
     } else if (cause.equals("a change")) {
+      replica.call(replica.mailbox().propose(put(learner(4))));
+    } else if (cause.equals("a pending change")) {
+      replica.acknowledging.clear();
       replica.call(replica.mailbox().propose(put(learner(4))));
     }
 
