@@ -222,7 +222,11 @@ public final class PeerSink {
     private final BooleanSupplier attempt;
     private final Supplier<Object> lane;
     private final MonoSink<Void> sink;
+
+    // Guarded by this.
     private boolean done;
+    private boolean attempting;
+    private boolean signalled;
 
     Waiter(BooleanSupplier attempt, Supplier<Object> lane, MonoSink<Void> sink) {
       this.attempt = attempt;
@@ -230,26 +234,39 @@ public final class PeerSink {
       this.sink = sink;
     }
 
-    /** Repeats the attempt. Returns false if it still has to wait. */
+    /** Repeats the attempt. Returns false if this thread has found that it still has to wait. */
     boolean retry() {
-      synchronized (this) {
-        if (done) {
-          return true;
+      if (!begin()) {
+        return true;
+      }
+      try {
+        // The lane may emit the message and signal at once. With a lock held here, two threads
+        // could each wait for the other's waiter.
+        while (!attempt.getAsBoolean()) {
+          if (!repeats()) {
+            return false;
+          }
         }
-        // This guards against reentry: the lane may emit the message immediately and call back.
-        done = true;
-        try {
-          done = attempt.getAsBoolean();
-        } catch (Throwable e) {
-          sink.error(e);
-          return true;
-        }
-        if (!done) {
-          return false;
-        }
+      } catch (Throwable e) {
+        sink.error(e);
+        return true;
       }
       sink.success();
       return true;
+    }
+
+    private synchronized boolean begin() {
+      signalled = attempting;
+      boolean first = !attempting && !done;
+      attempting = true;
+      return first;
+    }
+
+    /** Returns whether a signal has arrived during an attempt that has failed. */
+    private synchronized boolean repeats() {
+      attempting = signalled && !done;
+      signalled = false;
+      return attempting;
     }
 
     void dispose() {

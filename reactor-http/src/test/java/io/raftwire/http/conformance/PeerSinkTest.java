@@ -21,8 +21,12 @@ import io.raftwire.raftpb.MessageType;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Phaser;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -74,6 +78,56 @@ class PeerSinkTest {
     sink.signal();
 
     assertThat(produced).hasValue(100);
+  }
+
+  // A lane signals inside of an offer if its subscriber takes the message at once.
+  @Test
+  void twoThreadsThatSignalDuringTheirOffersDoNotWaitForEachOther() throws Exception {
+    PeerSink sink = new PeerSink(MemberId.of(2), Runnable::run, Runnable::run);
+    AtomicBoolean open = new AtomicBoolean();
+    Phaser bothOffer = new Phaser(2);
+    Function<Message, SendOutcome> enqueue =
+        message -> {
+          if (!open.get()) {
+            return SendOutcome.FULL;
+          }
+          bothOffer.arriveAndAwaitAdvance();
+          sink.signal();
+          return SendOutcome.QUEUED;
+        };
+    CompletableFuture<Void> sent =
+        Flux.just("one lane", "another")
+            .flatMap(
+                lane -> sink.send(Mono.just(HEARTBEAT), enqueue, message -> lane, Message::getType))
+            .then()
+            .toFuture();
+    open.set(true);
+
+    for (int i = 0; i < 2; i++) {
+      Thread thread = new Thread(sink::signal);
+      thread.setDaemon(true);
+      thread.start();
+    }
+
+    sent.get(30, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void aSignalDuringAnOfferThatFailsIsNotLost() {
+    PeerSink sink = new PeerSink(MemberId.of(2), Runnable::run, Runnable::run);
+    AtomicInteger offers = new AtomicInteger();
+    Function<Message, SendOutcome> enqueue =
+        message -> {
+          if (offers.incrementAndGet() == 2) {
+            sink.signal();
+          }
+          return offers.get() <= 2 ? SendOutcome.FULL : SendOutcome.QUEUED;
+        };
+
+    assertThat(
+            sink.send(Mono.just(HEARTBEAT), enqueue, message -> "lane", Message::getType)
+                .toFuture())
+        .isCompleted();
   }
 
   @Test
