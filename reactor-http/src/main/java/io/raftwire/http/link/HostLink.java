@@ -469,12 +469,12 @@ final class HostLink implements LinkPeer.Link {
    */
   void preferConfigured(@Nullable PeerUrls caller) {
     List<PeerUrl> preferred = configuredUrls();
+    // If the caller advertises this URL, it is the process that was reached. Two such hosts would
+    // otherwise keep closing each other's streams.
     PeerUrl reached = member.urls().pick();
     if (caller == null
         || Collections.disjoint(preferred, caller.urls())
         || preferred.contains(reached)
-        // Two hosts that reach each other at further URLs would close each other's streams for
-        // ever.
         || caller.urls().contains(reached)) {
       return;
     }

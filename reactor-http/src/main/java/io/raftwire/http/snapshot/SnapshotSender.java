@@ -118,6 +118,7 @@ public final class SnapshotSender {
     private final AtomicLong sentBytes = new AtomicLong();
     private volatile @Nullable Channel connection;
     private volatile PeerRecorder.Request request = PeerRecorder.Request.UNOBSERVED;
+    // Whether the status is that of a host whose group refuses the snapshot, or cannot store it.
     private volatile boolean refusedByGroup;
 
     // Guarded by this.
@@ -145,7 +146,9 @@ public final class SnapshotSender {
               .send((request, out) -> out.send(content(body, attach(out))))
               .response(
                   (response, text) -> {
-                    refusedByGroup = response.status().equals(HttpResponseStatus.CONFLICT);
+                    refusedByGroup =
+                        response.status().equals(HttpResponseStatus.CONFLICT)
+                            || response.status().equals(HttpResponseStatus.INTERNAL_SERVER_ERROR);
                     return PeerResponses.checkPostResponse(member, CHANNEL, response, text);
                   })
               .then();
@@ -268,7 +271,7 @@ public final class SnapshotSender {
           member.urls().failed(url);
           member.status().failed(cause);
         } else if (cause.reason() == Reason.REFUSED && !refusedByGroup) {
-          // Another host or a proxy has responded. Open streams would never leave its URL.
+          // Another host or a proxy may have responded. Open streams would never leave its URL.
           member.urls().failed(url);
         }
         Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
