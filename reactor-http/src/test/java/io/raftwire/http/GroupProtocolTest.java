@@ -493,7 +493,10 @@ class GroupProtocolTest {
 
       // It is the longest idle one of three connections without an authorized request.
       try (RawClient second = RawClient.connect(url.port())) {
-        assertThat(second.write(ofEve).response().status()).isEqualTo(403);
+        // The server notes an activity after the client has seen it.
+        for (int i = 0; i < 3; i++) {
+          assertThat(second.write(ofEve).response().status()).isEqualTo(403);
+        }
         assertThat(
                 curl("POST /groups/7/queries", JSON + "Authorization: eve\r\n", "denied").status())
             .isEqualTo(403);
@@ -803,6 +806,28 @@ class GroupProtocolTest {
     assertThat(single.exchange(url, request(Kind.WATCH, "q")).take(2).collectList().block(WAIT))
         .containsExactly(ok("1"), ok("2"));
     assertThat(cancelled.join()).isTrue();
+  }
+
+  @Test
+  @Tag("long")
+  void withoutDuplexOnlySoManyRequestsWaitForAConnection() {
+    GroupConnector single = connector(RaftHttpConnector.builder().duplex(false));
+    service = any -> Flux.never();
+
+    // Each group stays below its own limit.
+    GroupResponse first =
+        Flux.range(0, 12_000)
+            .flatMap(
+                i ->
+                    single
+                        .exchange(url, GroupRequest.of(Kind.QUERY, i % 2, ByteString.EMPTY))
+                        .onErrorComplete(),
+                Integer.MAX_VALUE)
+            .filter(response -> response.message().contains("8192"))
+            .blockFirst(WAIT);
+
+    assertThat(first.status()).isEqualTo(Status.NOT_RUNNING);
+    assertThat(first.indeterminate()).isFalse();
   }
 
   @Test

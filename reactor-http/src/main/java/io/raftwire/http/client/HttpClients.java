@@ -30,6 +30,9 @@ import reactor.netty.resources.LoopResources;
 public final class HttpClients {
 
   private static final Duration MAX_LIFETIME = Duration.ofSeconds(30);
+  // Reactor Netty keeps a cancelled request in the queue for a connection. Without a limit, callers
+  // that time out and retry would fill the heap.
+  private static final int MAX_WAITING = 8192;
 
   private final PeerHeaders headers;
   private final PeerRecorder recorder;
@@ -66,8 +69,7 @@ public final class HttpClients {
     this.pool =
         ConnectionProvider.builder("raftwire-" + config.id())
             .maxConnections(maxPooled)
-            // Further requests wait without a limit or a timeout, until their callers cancel them.
-            .pendingAcquireMaxCount(-1)
+            .pendingAcquireMaxCount(MAX_WAITING)
             .pendingAcquireTimeout(Duration.ZERO)
             .maxIdleTime(PeerPipeline.idleTimeout(config.linkTimeout()).dividedBy(2))
             // A busy connection would keep the address of a stale DNS record for good.
