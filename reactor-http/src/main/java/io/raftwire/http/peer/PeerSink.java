@@ -184,7 +184,8 @@ public final class PeerSink {
    * Makes an attempt now and after each {@link #signal}, and completes when one succeeds.
    *
    * @param lane identifies what the attempt waits for. Attempts that wait for the same lane are
-   *     repeated in order, because small messages would otherwise starve a large one.
+   *     repeated in order, because small messages would otherwise starve a large one. One may
+   *     overtake another that a second thread is repeating at that moment.
    */
   private Mono<Void> until(BooleanSupplier attempt, Supplier<Object> lane) {
     return Mono.create(
