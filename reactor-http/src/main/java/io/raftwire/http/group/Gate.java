@@ -185,7 +185,7 @@ public record Gate(
       }
     }
 
-    /** Returns how long the connection is not read after a flood; 0 once it was authorized. */
+    /** Returns how long the connection is not read after a flood; 0 while it is protected. */
     long restAfter(long workNanos) {
       return connection.isTransferred() ? 0 : floods.restAfter(principal, workNanos);
     }

@@ -256,6 +256,10 @@ public final class PeerSink {
       return true;
     }
 
+    /**
+     * Returns whether this thread makes the attempt. Otherwise a running one is repeated if it
+     * fails.
+     */
     private synchronized boolean begin() {
       signalled = attempting;
       boolean first = !attempting && !done;

@@ -95,6 +95,7 @@ public final class AcceptedConnection {
   private boolean anyChunkSize;
   // Whether the request is an exchange of frames, which has its own timeouts and charges.
   private boolean exempt;
+  // Whether usedBy has been called for the present request.
   private boolean hasSender;
   private long chunks;
   private long chunkBytes;

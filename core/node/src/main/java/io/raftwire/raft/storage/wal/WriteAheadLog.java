@@ -204,7 +204,7 @@ public final class WriteAheadLog {
     Set<Long> asked = new LinkedHashSet<>();
     if (bytes > thresholdBytes && !sealedSizes.isEmpty()) {
       // If a thousand groups took their snapshots together, the host's rate would halve for
-      // seconds, and it would refuse commands. A log that keeps growing needs all of them,
+      // seconds, and it would refuse commands. If the log keeps growing, all groups are asked,
       // because the oldest ones may be unable to compact.
       boolean inTurn = bytes - thresholdBytes < thresholdBytes / 4 * 3;
       long askedBytes = inTurn ? segmentBytes : Long.MAX_VALUE;

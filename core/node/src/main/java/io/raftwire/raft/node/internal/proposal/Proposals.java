@@ -583,7 +583,8 @@ public final class Proposals {
       if (entry.getType() != EntryType.EntryNormal) {
         sequences.add(sequenceOfChange(entry));
       } else if (!clusterMode.hasTime() || !Timestamps.isAlone(entry.getData())) {
-        // A leader that is deposed while it resets the time forwards an entry without a command.
+        // Decoding a lone timestamp would fail, and stop the replica. A leader forwards one if it
+        // is deposed while it resets the time.
         clusterMode
             .commands(entry)
             .forEach(command -> sequences.add(clusterMode.sequence(command, session)));
