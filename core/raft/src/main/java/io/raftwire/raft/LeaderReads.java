@@ -21,6 +21,9 @@ final class LeaderReads {
   /** The count in a heartbeat's context: eight bytes, little-endian. */
   static final int CONTEXT_BYTES = Long.BYTES;
 
+  // Callers repeat their requests, which would fill the heap of a leader that cannot commit.
+  private static final int MAX_POSTPONED = 1024;
+
   private record Read(Message request, long index) {}
 
   private final RaftCore core;
@@ -44,6 +47,9 @@ final class LeaderReads {
       // Earlier leaders may have committed more than this one knows. Unlike in etcd, a single voter
       // also waits: its commit index is not fsynced and may have been lost in a crash.
       core.postponedReads().add(request);
+      if (core.postponedReads().size() > MAX_POSTPONED) {
+        core.postponedReads().remove(0);
+      }
     }
   }
 

@@ -461,6 +461,30 @@ class RawNodeTest {
   }
 
   @Test
+  void aLeaderThatCannotCommitKeepsOnlyTheLatestReads() {
+    TestMember leader = TestMember.of(3).log(1, 1).state(1, 0, 1).start(1);
+    leader.node.campaign();
+    leader.work();
+    leader.node.step(messageFrom(2, MessageType.MsgVoteResp, 2).build());
+    for (int read = 1; read <= 1500; read++) {
+      leader.node.readIndex(ByteString.copyFromUtf8("read " + read));
+    }
+    leader.work();
+
+    leader.node.step(messageFrom(2, MessageType.MsgAppResp, 2).setIndex(3).build());
+    for (Message sent : leader.work()) {
+      if (sent.hasContext()) {
+        leader.node.step(
+            messageFrom(2, MessageType.MsgHeartbeatResp, 2).setContext(sent.getContext()).build());
+      }
+    }
+    leader.work();
+
+    assertThat(leader.reads.size()).isEqualTo(1024);
+    assertThat(leader.reads).endsWith(new ReadState(3, ByteString.copyFromUtf8("read 1500")));
+  }
+
+  @Test
   void leaseBasedReadsAreServedImmediately() {
     TestMember leader =
         TestMember.of(3)
