@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
@@ -25,6 +26,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.concurrent.BlockingQueue;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
@@ -141,6 +143,10 @@ final class StateCodec<T> implements Codec<T> {
         (comparator(value) == null) == (comparator(copy) == null),
         path,
         "it would lose its comparator (expected: Comparable elements)");
+    require(
+        !isBounded(value) && !isBounded(copy),
+        path,
+        "JSON does not store its capacity (expected: an unbounded queue, and a limit in apply)");
     List<Field> fields = FIELDS.get(type);
     if (!fields.isEmpty()) {
       Object earlier = copies.put(value, copy);
@@ -154,11 +160,13 @@ final class StateCodec<T> implements Codec<T> {
     }
     if (value instanceof Map<?, ?> map && copy instanceof Map<?, ?> other) {
       require(map.keySet().equals(other.keySet()), path, "it would have other keys");
+      compareEqualElements(path, map.keySet(), other.keySet(), copies);
       map.forEach((key, element) -> compare(path + "[]", element, other.get(key), copies));
     } else if (value instanceof Collection<?> all && copy instanceof Collection<?> other) {
       require(all.size() == other.size(), path, "it would have another size");
       if (copy.getClass() == HashSet.class) {
         require(other.containsAll(all), path, "it would have other elements");
+        compareEqualElements(path, all, other, copies);
       } else {
         Iterator<?> others = other.iterator();
         all.forEach(element -> compare(path + "[]", element, others.next(), copies));
@@ -183,6 +191,23 @@ final class StateCodec<T> implements Codec<T> {
           ReflectionUtils.getField(field, copy),
           copies);
     }
+  }
+
+  // An element's equals may ignore fields, and does not show that the element is shared.
+  private static void compareEqualElements(
+      String path, Collection<?> all, Collection<?> other, IdentityHashMap<Object, Object> copies) {
+    Map<Object, Object> byValue = new HashMap<>();
+    other.forEach(copy -> byValue.put(copy, copy));
+    for (Object element : all) {
+      if (byValue.containsKey(element)) {
+        compare(path + "[]", element, byValue.get(element), copies);
+      }
+    }
+  }
+
+  private static boolean isBounded(Object value) {
+    return value instanceof BlockingQueue<?> queue
+        && (long) queue.remainingCapacity() + queue.size() < Integer.MAX_VALUE;
   }
 
   private static @Nullable Comparator<?> comparator(Object value) {

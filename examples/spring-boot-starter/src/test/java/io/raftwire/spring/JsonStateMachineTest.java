@@ -24,9 +24,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -128,6 +131,35 @@ class JsonStateMachineTest {
     assertRefused(machine::snapshot, "state[]", "UrgentJob would become");
   }
 
+  @Test
+  void theElementsOfAHashSetAndTheKeysOfAMapAreComparedToo() throws Exception {
+    Machine<Tasks> machine = new Machine<Tasks>(new Tasks()) {};
+    Task task = new Task("a");
+    machine.get().running.add(task);
+    assertThat(machine.snapshot()).isNotNull();
+
+    machine.get().all.add(task);
+    assertRefused(machine::snapshot, "state.running[]", "two places");
+
+    machine.get().all.clear();
+    machine.get().running.clear();
+    machine.get().owners.put(task, "b");
+    assertThat(machine.snapshot()).isNotNull();
+    task.attempts = 1;
+    assertRefused(machine::snapshot, "state.owners[].attempts", "another value");
+  }
+
+  @Test
+  void anInitialStateThatWouldLoseItsCapacityIsRefused() throws Exception {
+    assertRefused(
+        () -> new Machine<Queue<Long>>(new LinkedBlockingQueue<>(9)) {}, "state", "capacity");
+    assertRefused(
+        () -> new Machine<ArrayBlockingQueue<Long>>(new ArrayBlockingQueue<>(1)) {},
+        "state",
+        "capacity");
+    assertThat(new Machine<Queue<Long>>(new LinkedBlockingQueue<>()) {}.snapshot()).isNotNull();
+  }
+
   private static void assertRefused(ThrowingCallable call, String path, String problem) {
     assertThatThrownBy(call)
         .isInstanceOf(RaftwireException.class)
@@ -184,4 +216,36 @@ class JsonStateMachineTest {
   }
 
   static final class UrgentJob extends Job {}
+
+  static final class Task {
+    String id = "";
+    int attempts;
+
+    Task() {}
+
+    Task(String id) {
+      this.id = id;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Task task && id.equals(task.id);
+    }
+
+    @Override
+    public int hashCode() {
+      return id.hashCode();
+    }
+
+    @Override
+    public String toString() {
+      return id;
+    }
+  }
+
+  static final class Tasks {
+    final List<Task> all = new ArrayList<>();
+    final HashSet<Task> running = new HashSet<>();
+    final Map<Task, String> owners = new HashMap<>();
+  }
 }
