@@ -17,6 +17,8 @@ import io.raftwire.http.inbound.Inbox;
 import io.raftwire.http.member.RemoteMember;
 import io.raftwire.raftpb.Message;
 import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,15 +36,18 @@ final class IncomingMessages extends IncomingStream implements MessageSink, Inbo
   private static final long MAX_PENDING_BYTES = 1L << 20;
 
   private final Inbox inbox;
+  private final Leftovers leftovers;
   private final StreamDecoder decoder;
   private final AtomicLong pendingBytes = new AtomicLong();
   private final long startNanos = System.nanoTime();
   private long readMessages;
   private long readMessageBytes;
 
-  IncomingMessages(StreamType type, RemoteMember member, Inbox inbox, Channel channel) {
+  IncomingMessages(
+      StreamType type, RemoteMember member, Inbox inbox, Leftovers leftovers, Channel channel) {
     super(type.channel(), member, channel);
     this.inbox = inbox;
+    this.leftovers = leftovers;
     this.decoder = type.decoder(member.local(), member.id(), member.config().maxMessageBytes());
   }
 
@@ -58,6 +63,7 @@ final class IncomingMessages extends IncomingStream implements MessageSink, Inbo
 
   @Override
   protected void onClosed(LinkFailure cause) {
+    leftovers.streams.add(pendingBytes);
     Duration age = Duration.ofNanos(System.nanoTime() - startNanos);
     member.recorder().streamClosed(kind, Direction.RECEIVE, cause.reason(), age);
     member.status().streamDown(Direction.RECEIVE, cause);
@@ -139,5 +145,15 @@ final class IncomingMessages extends IncomingStream implements MessageSink, Inbo
   public void emitted(int bytes) {
     pendingBytes.addAndGet(-bytes);
     resume();
+  }
+
+  /** The messages of a reader's closed streams that Raft has not yet consumed. Thread-safe. */
+  static final class Leftovers {
+    private final Queue<AtomicLong> streams = new ConcurrentLinkedQueue<>();
+
+    boolean isFull() {
+      streams.removeIf(bytes -> bytes.get() == 0);
+      return streams.stream().mapToLong(AtomicLong::get).sum() >= MAX_PENDING_BYTES;
+    }
   }
 }

@@ -72,13 +72,21 @@ public final class StreamReader {
   /** Returns a reader of one of etcd's streams. */
   public static StreamReader of(
       StreamType type, RemoteMember member, HttpClients clients, StreamLoops loops, Inbox inbox) {
+    IncomingMessages.Leftovers leftovers = new IncomingMessages.Leftovers();
     return new StreamReader(
         type.channel(),
         type.path(member.local()),
         member,
-        url -> clients.dedicated(url, type.channel()),
+        url -> {
+          // Each stream reads up to its own limit, so repeated dials could fill the heap.
+          if (leftovers.isFull()) {
+            throw new IllegalStateException(
+                "the messages of earlier streams are waiting for demand");
+          }
+          return clients.dedicated(url, type.channel());
+        },
         loops,
-        channel -> new IncomingMessages(type, member, inbox, channel),
+        channel -> new IncomingMessages(type, member, inbox, leftovers, channel),
         member.status()::failed);
   }
 

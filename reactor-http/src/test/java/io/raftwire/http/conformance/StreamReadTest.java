@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -293,6 +294,32 @@ class StreamReadTest {
     awaitMessages(3);
     assertThat(member.records(PEER).closedFor(PeerChannel.MESSAGE, Direction.RECEIVE))
         .containsOnly(Reason.CLOSED_BY_PEER);
+  }
+
+  @Test
+  void streamsThatCloseDoNotAddUpBeyondTheBacklogOfOne() {
+    ByteString data = ByteString.copyFrom(new byte[90_000]);
+    byte[] frame = Frames.message(TestMessages.append(PEER, ME, 1, 5, data));
+    RawServer server =
+        RawServer.streams(
+            "message",
+            (connection, request) -> {
+              connection.send(RawServer.accepted());
+              connection.sendChunk(Frames.join(frame, frame, frame, frame));
+              connection.send("0\r\n\r\n");
+            });
+    closeables.add(0, server);
+    member.pauseReading();
+    member.addPeer(PEER, server.url());
+    member.start();
+    IntSupplier closed =
+        () -> member.records(PEER).closedFor(PeerChannel.MESSAGE, Direction.RECEIVE).size();
+
+    Await.until("a mebibyte waits for Raft", () -> closed.getAsInt() >= 3);
+    Await.during("no further stream is read", Duration.ofMillis(600), () -> closed.getAsInt() < 5);
+
+    member.resumeReading();
+    awaitMessages(20);
   }
 
   private void assertEndsFor(PeerChannel channel, Reason reason) {
