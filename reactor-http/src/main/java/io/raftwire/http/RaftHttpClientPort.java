@@ -145,13 +145,15 @@ public final class RaftHttpClientPort implements ClientPort {
     MemberId id = context.id();
     RaftHttpConfig config =
         config(id).recorder(context.recorder()).maxMessageBytes(context.maxBodyBytes()).build();
+    long bytes = memoryBytes > 0 ? memoryBytes : Gate.defaultBytes(context.maxBodyBytes());
     Gate gate =
         new Gate(
             principal -> context.services().of(principal, authorizer),
             this::authenticate,
             new Quota(maxConnections),
             new Quota(maxWatches),
-            new Quota(memoryBytes > 0 ? memoryBytes : Gate.defaultBytes(context.maxBodyBytes())),
+            new Quota(bytes),
+            Gate.refusalsFor(bytes),
             new FloodLimiter(System::nanoTime),
             context.maxBodyBytes(),
             config.recorder(),

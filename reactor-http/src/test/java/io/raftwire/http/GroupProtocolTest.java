@@ -679,6 +679,43 @@ class GroupProtocolTest {
   }
 
   @Test
+  void theUnreadRefusalsOfAllConnectionsHaveOneLimit() throws IOException {
+    bind(RaftHttpClientPort.builder(ANY_PORT).memoryBytes(100_000).timeout(Duration.ofHours(1)));
+    service = any -> Flux.never();
+    String head =
+        "POST /exchange HTTP/1.1\r\nHost: a\r\nRaftwire-Duplex: false\r\n"
+            + FRAMES
+            + "Transfer-Encoding: chunked\r\n\r\n";
+    StringBuilder queries = new StringBuilder();
+    for (int id = 1; id <= 250; id++) {
+      queries.append("0000001d13%016x%s".formatted(id, "00".repeat(29)));
+    }
+
+    // Each connection stays below its own limit of refusals.
+    List<RawClient> clients = new ArrayList<>();
+    try {
+      for (int i = 0; i < 8; i++) {
+        clients.add(RawClient.connect(url.port()).patience(1));
+        clients.get(i).write(head.getBytes(UTF_8)).chunk(HexFormat.of().parseHex(queries));
+      }
+      await()
+          .atMost(WAIT)
+          .until(
+              () -> {
+                int open = 0;
+                for (RawClient client : clients) {
+                  open += client.isClosed() ? 0 : 1;
+                }
+                return open <= 4;
+              });
+    } finally {
+      for (RawClient client : clients) {
+        client.close();
+      }
+    }
+  }
+
+  @Test
   void aResultBeyondTheBudgetIsAFinalRefusal() {
     bind(RaftHttpClientPort.builder(ANY_PORT).memoryBytes(100_000));
     service = any -> Flux.just(ok("x".repeat(200_000)));

@@ -32,6 +32,7 @@ import reactor.core.publisher.Mono;
  * @param services returns the service of a principal
  * @param authenticator returns the principal of a certificate and an {@code Authorization} header,
  *     or null to deny it; it does not throw
+ * @param refusals counts the refusals that are not yet written, which the bytes do not cover
  * @param recorder gets the statuses of the responses
  * @param timeout the interval of a single watch's keepalives. A client may be silent for twice as
  *     long, and may leave a response unread for twelve times as long.
@@ -42,6 +43,7 @@ public record Gate(
     Quota connections,
     Quota watches,
     Quota bytes,
+    Quota refusals,
     FloodLimiter floods,
     long maxBodyBytes,
     TransportRecorder recorder,
@@ -62,6 +64,11 @@ public record Gate(
   /** Returns an eighth of the heap, or what the largest request needs. */
   public static long defaultBytes(long maxBodyBytes) {
     return Math.max(Runtime.getRuntime().maxMemory() / 8, 2 * maxBodyBytes + (1 << 20));
+  }
+
+  /** Returns a limit of unwritten refusals whose memory is about a third of a budget in bytes. */
+  public static Quota refusalsFor(long bytes) {
+    return new Quota(Math.max(512, bytes / 1024));
   }
 
   /**

@@ -61,6 +61,8 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
   private static final int MAX_QUEUED = 64;
   // Refusals are not charged, so a client that leaves more of them unread is disconnected.
   private static final int MAX_QUEUED_REFUSALS = 256;
+  // This many may wait even when the unread refusals of all connections have reached their limit.
+  private static final int FREE_REFUSALS = 8;
   private static final int MIN_TICKS = 5;
   // More frames between two ticks are a flood.
   private static final int FLOOD_FRAMES = 32;
@@ -195,10 +197,12 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
       rest = channel.eventLoop().schedule(this::endRest, nanos, TimeUnit.NANOSECONDS);
       updateReading();
     }
-    if (queued() > MAX_QUEUED) {
+    if (queued() > MAX_QUEUED || refusals > FREE_REFUSALS) {
       writer.drain();
     }
-    if (refusals > MAX_QUEUED_REFUSALS) {
+    // Without the common limit, the refusals of thousands of connections would fill the heap.
+    if (refusals > MAX_QUEUED_REFUSALS
+        || (refusals > FREE_REFUSALS && !gate.refusals().fits(caller.owner, 0))) {
       throw new CorruptStreamException(refusals + " unread refusals");
     }
   }
@@ -380,6 +384,7 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
     private void refuse(GroupResponse refusal) {
       refused = true;
       refusals++;
+      gate.refusals().add(caller.owner, 1);
       hookOnNext(refusal);
     }
 
@@ -485,7 +490,10 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
         responseBytes = 0;
       }
       calls.remove(id);
-      refusals -= refused ? 1 : 0;
+      if (refused) {
+        refusals--;
+        gate.refusals().add(caller.owner, -1);
+      }
       // A single response is followed by its completion, which a cancellation could overtake.
       if (!last || kind == Kind.WATCH) {
         dispose();

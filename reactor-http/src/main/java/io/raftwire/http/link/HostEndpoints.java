@@ -67,6 +67,7 @@ public final class HostEndpoints {
 
   /** Returns the handler of each endpoint, given the service for forwarded requests. */
   public Map<Endpoint, Endpoint.Handler> handlers(GroupService service) {
+    long bytes = Gate.defaultBytes(config.maxMessageBytes());
     return Map.of(
         Endpoint.FORWARD,
         new GroupHandler(
@@ -76,7 +77,8 @@ public final class HostEndpoints {
                 (certificate, authorization) -> "",
                 new Quota(Math.max(config.maxConnections(), Gate.defaultMaxConnections())),
                 new Quota(Gate.defaultMaxWatches()),
-                new Quota(Gate.defaultBytes(config.maxMessageBytes())),
+                new Quota(bytes),
+                Gate.refusalsFor(bytes),
                 new FloodLimiter(System::nanoTime),
                 config.maxMessageBytes(),
                 TransportRecorder.noop(),
