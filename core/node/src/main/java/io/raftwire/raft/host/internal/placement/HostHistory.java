@@ -38,7 +38,7 @@ public record HostHistory(Duration downTime, int failures, Duration upTime) {
   public HostHistory up(Duration time, Duration minSteady, Duration timeout) {
     Duration total = upTime.plus(time);
     boolean steady =
-        total.compareTo(timeout.multipliedBy(2)) >= 0
+        total.minus(timeout).compareTo(timeout) >= 0
             || (total.compareTo(minSteady.multipliedBy(MEMORY)) >= 0
                 && total.compareTo(downTime) >= 0);
     if (failures == 0 || steady) {

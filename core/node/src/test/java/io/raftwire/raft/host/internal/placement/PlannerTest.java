@@ -11,6 +11,7 @@ import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.HostRemoval;
 import io.raftwire.raft.node.internal.runtime.ReplicaSize;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -419,6 +420,16 @@ class PlannerTest {
 
     assertThat(history.isDead(timeout)).isEqualTo(dead);
     assertThat(history.isSuspect(minSteady, timeout)).isEqualTo(suspect);
+  }
+
+  @Test
+  void aTimeoutOfForeverDoesNotOverflow() {
+    Duration second = Duration.ofSeconds(1);
+    Duration forever = ChronoUnit.FOREVER.getDuration();
+
+    HostHistory history = HostHistory.STEADY.down(second).up(second, second, forever);
+
+    assertThat(history.isDead(forever)).isFalse();
   }
 
   @Test
