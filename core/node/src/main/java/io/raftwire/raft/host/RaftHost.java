@@ -15,7 +15,6 @@ import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -172,10 +171,9 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
   CatalogView catalog();
 
   /**
-   * Returns the operations of an operator, such as moving a replica or removing a host. They run on
-   * this host without a connection, and signal on its results threads; {@link RaftAdmin#backup}
-   * writes its file and signals on the transport's worker threads. The instance may be kept, also
-   * across a force.
+   * Returns the operations of an operator, such as moving a replica or taking a backup. They run on
+   * this host without a connection, and signal on its results threads. The instance may be kept,
+   * also across a force.
    */
   RaftAdmin admin();
 
@@ -198,12 +196,6 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
    */
   <Q, V extends @Nullable Object> Mono<RaftGroup<C, R, Q, V>> createGroup(
       long group, Set<MemberId> hosts);
-
-  /**
-   * Writes a backup of all groups of all hosts, like {@link RaftAdmin#backup}, but does not read
-   * the file back.
-   */
-  Mono<Void> backup(Path file);
 
   /**
    * Returns this host's node of a group, which it starts with a new state machine unless it is

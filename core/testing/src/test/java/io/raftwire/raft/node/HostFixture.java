@@ -429,4 +429,9 @@ abstract class HostFixture {
       };
     }
   }
+
+  /** Writes a backup of all groups through a host. */
+  static Mono<BackupInfo> backup(RaftHost<?, ?, ?> host, Path file) {
+    return host.admin().backup(file, Set.of(), bytes -> {});
+  }
 }

@@ -51,7 +51,7 @@ class RaftHostBackupTest extends HostFixture {
     }
     Path all = root.resolve("all");
     Path some = root.resolve("some");
-    get(host(2).backup(all));
+    get(backup(host(2), all));
     get(host(1).admin().backup(some, Set.of(2L), bytes -> {}));
     assertThat(BackupInfo.verify(all).indexes().keySet()).containsExactly(0L, 1L, 2L);
     assertThat(BackupInfo.verify(some).indexes().keySet()).containsExactly(2L);
@@ -76,7 +76,7 @@ class RaftHostBackupTest extends HostFixture {
     start(2);
     assertThat(read(2, 1)).isEqualTo(111);
 
-    get(host(1).stopGroup(1).then(host(1).backup(all)));
+    get(host(1).stopGroup(1).then(backup(host(1), all)));
     assertThat(BackupInfo.verify(all).indexes()).containsOnlyKeys(0L, 1L, 2L);
   }
 
@@ -88,7 +88,7 @@ class RaftHostBackupTest extends HostFixture {
     RaftHost<Long, Long, Sum> source = builder(9).build();
     try {
       get(source.start().then(source.found()));
-      get(Flux.range(0, groups).flatMap(source::createGroup).then(source.backup(file)));
+      get(Flux.range(0, groups).flatMap(source::createGroup).then(backup(source, file)));
     } finally {
       get(source.kill());
     }
@@ -155,7 +155,7 @@ class RaftHostBackupTest extends HostFixture {
     Path file = root.resolve("backup");
     start(1);
     create(1, 1);
-    get(host(1).backup(file).then(host(1).stop()));
+    get(backup(host(1), file).then(host(1).stop()));
     ClusterFixture.restore(file, directory(2));
     boolean readyBeforeItsGroups = false;
     RaftHost<Long, Long, Sum> restored = builder(2).initialMembers(members(2)).build();
@@ -180,7 +180,7 @@ class RaftHostBackupTest extends HostFixture {
     tasks = (url, events) -> events.doOnSubscribe(subscription -> streams.incrementAndGet());
     Path file = root.resolve("backup");
 
-    get(host(6).backup(file));
+    get(backup(host(6), file));
     assertThat(host(6).catalog().storedGroups()).isEmpty();
     assertThat(streams.get()).isLessThanOrEqualTo(5);
     // Each host serves two backups, and meanwhile its part of all others.
@@ -220,7 +220,7 @@ class RaftHostBackupTest extends HostFixture {
                     .concatWith(host(hostAt(url)).kill().then(Mono.error(new IOException("lost"))));
     Path file = root.resolve("backup");
 
-    get(host(6).backup(file));
+    get(backup(host(6), file));
 
     assertThat(victim.get()).isNotNull();
     restored(7, file, host -> assertSums(host, 10));
@@ -242,7 +242,7 @@ class RaftHostBackupTest extends HostFixture {
                 : events;
     Path file = root.resolve("backup");
 
-    get(host(3).backup(file));
+    get(backup(host(3), file));
 
     restored(7, file, host -> assertSums(host, 1));
   }
@@ -255,12 +255,12 @@ class RaftHostBackupTest extends HostFixture {
       get(host(1).createGroup(group, on(1 + group % 3)));
     }
     Path file = Files.createDirectory(root.resolve("backups")).resolve("backup");
-    get(host(1).backup(file));
+    get(backup(host(1), file));
     byte[] before = Files.readAllBytes(file);
     get(host(3).kill());
     awaitHealth(1, 5, GroupHealth.STOPPED);
 
-    assertFails(host(1).backup(file)).hasMessageContaining("the groups [2, 5]");
+    assertFails(backup(host(1), file)).hasMessageContaining("the groups [2, 5]");
     assertFails(host(1).admin().backup(file, Set.of(1L, 9L), bytes -> {}))
         .hasMessageStartingWith("group: 9");
 
@@ -276,8 +276,7 @@ class RaftHostBackupTest extends HostFixture {
     Path all = root.resolve("all");
     Path some = root.resolve("some");
     get(
-        host(1)
-            .backup(all)
+        backup(host(1), all)
             .then(host(1).admin().deleteGroup(4))
             .then(host(6).admin().backup(some, Set.of(0L), bytes -> {})));
 
@@ -289,7 +288,7 @@ class RaftHostBackupTest extends HostFixture {
           assertThat(host.catalog().omittedGroups()).containsExactly(1L, 2L, 3L);
           assertFails(host.createGroup(1)).hasMessageContaining("backup omits it");
           assertFails(host.createGroup(4)).hasMessageContaining("was deleted");
-          assertFails(host.backup(all)).hasMessageContaining("to be restored: [1, 2, 3]");
+          assertFails(backup(host, all)).hasMessageContaining("to be restored: [1, 2, 3]");
           get(host.admin().deleteGroup(3).then(host.admin().backup(some, Set.of(0L), bytes -> {})));
         });
     restored(
@@ -328,7 +327,7 @@ class RaftHostBackupTest extends HostFixture {
     start(1);
     create(2, 1);
     Path all = root.resolve("all");
-    get(host(1).backup(all));
+    get(backup(host(1), all));
     byte[] damaged = Files.readAllBytes(all);
     damaged[damaged.length - 1] ^= 1;
     Files.write(all, damaged);
@@ -340,7 +339,7 @@ class RaftHostBackupTest extends HostFixture {
     assertFails(host(2).admin().restoreGroups(all)).hasMessageContaining("damaged");
 
     assertThat(host(2).catalog().omittedGroups()).isNotEmpty();
-    assertFails(host(2).backup(all)).hasMessageContaining("to be restored");
+    assertFails(backup(host(2), all)).hasMessageContaining("to be restored");
   }
 
   /** Starts six hosts, and creates groups on the first five. Each sum is 100 plus the group. */
@@ -373,7 +372,7 @@ class RaftHostBackupTest extends HostFixture {
     create(2, 1);
     add(1, 1, 5);
     Path file = root.resolve("backup");
-    get(host(1).backup(file).then(host(1).stop()));
+    get(backup(host(1), file).then(host(1).stop()));
     machines =
         group -> {
           if (group == 1) {
@@ -441,9 +440,9 @@ class RaftHostBackupTest extends HostFixture {
     start(1);
     create(1, 1);
     Path file = root.resolve("backup");
-    get(host(1).backup(file).then(host(1).admin().deleteGroup(0)));
+    get(backup(host(1), file).then(host(1).admin().deleteGroup(0)));
 
-    assertFails(host(1).backup(file)).hasMessageStartingWith("groups: none");
+    assertFails(backup(host(1), file)).hasMessageStartingWith("groups: none");
 
     assertThat(BackupInfo.verify(file).indexes()).containsOnlyKeys(0L);
   }

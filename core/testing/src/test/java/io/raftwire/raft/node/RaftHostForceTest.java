@@ -120,7 +120,7 @@ class RaftHostForceTest extends HostFixture {
     try {
       get(spare.start().then(spare.found()));
       await(() -> spare.isReady() && spare.replica(0).isPresent());
-      get(spare.backup(file));
+      get(backup(spare, file));
     } finally {
       get(spare.kill());
     }
@@ -494,7 +494,7 @@ class RaftHostForceTest extends HostFixture {
     RaftAdmin admin = host(1).admin();
     RaftAdmin kept = get(admin.group(0));
     get(kept.snapshot());
-    get(host(1).backup(root.resolve("backup")));
+    get(backup(host(1), root.resolve("backup")));
     get(admin.deleteGroup(0).then(admin.restoreGroup(0, root.resolve("backup"))));
 
     assertFails(kept.snapshot()).hasMessageContaining("cluster id: " + kept.cluster());

@@ -229,7 +229,7 @@ class RaftHostIdentityTest {
   void aBackupInOneDirectoryFoundsTheHostsAndGroups(boolean waitedBefore) throws IOException {
     found();
     Path backup = root.resolve("backup");
-    get(hosts.get(1).backup(backup));
+    get(HostFixture.backup(hosts.get(1), backup));
     for (int host = 1; host <= 3; host++) {
       wipe(host);
     }
@@ -251,7 +251,7 @@ class RaftHostIdentityTest {
   void aLinkedBackupMustExistAndOutlivesTheRestore() throws IOException {
     found();
     Path backup = root.resolve("backup");
-    get(hosts.get(1).backup(backup));
+    get(HostFixture.backup(hosts.get(1), backup));
     for (int host = 1; host <= 3; host++) {
       wipe(host);
     }

@@ -379,7 +379,7 @@ class RaftHostPlacementTest extends HostFixture {
           return method.invoke(root.resolve("backup"), arguments);
         };
     Path file = (Path) Proxy.newProxyInstance(null, new Class<?>[] {Path.class}, volume);
-    host(1).backup(file).onErrorComplete().subscribe();
+    backup(host(1), file).onErrorComplete().subscribe();
     await(hangs::get);
 
     get(host(1).admin().addReplica(0, id(2)));

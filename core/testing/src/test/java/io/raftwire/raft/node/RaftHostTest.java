@@ -90,7 +90,7 @@ class RaftHostTest extends HostFixture {
     start(1);
     create(1, 1);
     Path file = root.resolve("backup");
-    get(host(1).backup(file).then(host(1).admin().deleteGroup(0)));
+    get(backup(host(1), file).then(host(1).admin().deleteGroup(0)));
     RaftAdmin remote = get(RaftAdmin.connect(network, PeerUrls.of(url(1)), Duration.ofMinutes(1)));
 
     assertFails(remote.restoreGroup(0, file))

@@ -19,6 +19,7 @@ import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.internal.backup.BackupTask;
 import io.raftwire.raft.node.internal.config.Addressing;
 import io.raftwire.raft.node.internal.config.Arguments;
+import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.AdminRequest;
 import io.raftwire.raft.node.internal.proto.AdminResponse;
@@ -60,8 +61,10 @@ public final class DefaultRaftAdmin implements RaftAdmin {
   // The responder, the selected group if any, and the cluster id. A host's own ids change at
   // its start and at a force, so each request reads them when it is subscribed.
   private final Supplier<AdminRequest> target;
-  // Runs the tasks of a host in this process, without the limits and timeouts of a connection.
-  private final @Nullable Function<AdminRequest, Flux<AdminEvent>> local;
+  private final @Nullable Local local;
+
+  /** A host in this process, whose tasks run without the limits and timeouts of a connection. */
+  public record Local(HostConfig config, Function<AdminRequest, Flux<AdminEvent>> tasks) {}
 
   /** Creates an instance for the responder and the cluster that a request names. */
   public DefaultRaftAdmin(
@@ -69,7 +72,7 @@ public final class DefaultRaftAdmin implements RaftAdmin {
       PeerUrl url,
       boolean host,
       Supplier<AdminRequest> target,
-      @Nullable Function<AdminRequest, Flux<AdminEvent>> local) {
+      @Nullable Local local) {
     this.calls = calls;
     this.url = url;
     this.host = host;
@@ -344,9 +347,13 @@ public final class DefaultRaftAdmin implements RaftAdmin {
 
   @Override
   public Mono<BackupInfo> backup(Path file, Set<Long> groups, LongConsumer progress) {
+    Objects.requireNonNull(file, "file");
     AdminRequest.Builder request = request(AdminRequest.Kind.BACKUP).addAllSelected(groups);
     if (groups.isEmpty() && target.get().hasGroup()) {
       request.addSelected(target.get().getGroup());
+    }
+    if (local != null) {
+      return BackupTask.run(local.config(), file, events(request), progress, /* readBack= */ true);
     }
     return BackupTask.write(
         events(request).publishOn(TransportThreads.WORKERS, 1),
@@ -540,7 +547,8 @@ public final class DefaultRaftAdmin implements RaftAdmin {
   private Flux<AdminEvent> events(AdminRequest.Builder request) {
     AdminRequest task = request.build();
     return Flux.defer(
-        () -> local != null ? local.apply(addressed(task)) : calls.run(url, addressed(task)));
+        () ->
+            local != null ? local.tasks().apply(addressed(task)) : calls.run(url, addressed(task)));
   }
 
   private static Placement toPlacement(Places places) {

@@ -32,7 +32,6 @@ import io.raftwire.raft.node.internal.DefaultRaftNode;
 import io.raftwire.raft.node.internal.Host;
 import io.raftwire.raft.node.internal.Lifecycle;
 import io.raftwire.raft.node.internal.NodeSpec;
-import io.raftwire.raft.node.internal.backup.BackupTask;
 import io.raftwire.raft.node.internal.client.GroupAccess;
 import io.raftwire.raft.node.internal.client.PrincipalService;
 import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
@@ -56,7 +55,6 @@ import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raft.storage.identity.Identity;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -402,7 +400,12 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
             config.requestTimeout(),
             config.scheduler(Environment.Pool.RESULTS, 0));
     return new DefaultRaftAdmin(
-        calls, own, true, this::target, request -> toCaller(() -> adminService.localTask(request)));
+        calls,
+        own,
+        true,
+        this::target,
+        new DefaultRaftAdmin.Local(
+            config, request -> toCaller(() -> adminService.localTask(request))));
   }
 
   // An application may get the instance before the start, and keep it across a force.
@@ -523,12 +526,6 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
     Map<Long, RaftNode<C, R, S>> nodes = new TreeMap<>();
     groups.running().forEach((group, node) -> nodes.compute(group, (id, none) -> typed(id, node)));
     return Collections.unmodifiableMap(nodes);
-  }
-
-  @Override
-  public Mono<Void> backup(Path file) {
-    Objects.requireNonNull(file, "file");
-    return operations.operate(0, () -> BackupTask.run(config, file, backups.events(Set.of())));
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.raftwire.raft.node.internal.apply.SessionCommand;
 import io.raftwire.raft.node.internal.backup.BackupTask;
 import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.proposal.ProposalMono;
+import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.spi.Environment;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -125,6 +126,7 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
   @Override
   public Mono<Void> backup(Path file) {
     Objects.requireNonNull(file, "file");
-    return BackupTask.run(node.settings(), file, BackupTask.events(lifecycle.managed()));
+    Flux<AdminEvent> events = BackupTask.events(lifecycle.managed());
+    return BackupTask.run(node.settings(), file, events, bytes -> {}, /* readBack= */ false).then();
   }
 }

@@ -80,7 +80,7 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
 
   @Override
   public Mono<Void> backup(Path file) {
-    return raft.backup(file);
+    return raft.admin().backup(file, Set.of(), bytes -> {}).then();
   }
 
   @Override

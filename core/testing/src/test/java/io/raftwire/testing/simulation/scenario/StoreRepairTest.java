@@ -8,7 +8,6 @@ import io.raftwire.testing.simulation.disk.Disk;
 import io.raftwire.testing.simulation.kernel.RunSettings;
 import io.raftwire.testing.simulation.model.Application;
 import io.raftwire.testing.simulation.model.Cluster;
-import io.raftwire.testing.simulation.model.HostIncarnation;
 import io.raftwire.testing.simulation.model.Machine;
 import io.raftwire.testing.simulation.model.NodeInstance;
 import java.util.List;
@@ -75,12 +74,11 @@ class StoreRepairTest {
                       hosts.cluster,
                       "backup",
                       via ->
-                          ((HostIncarnation) via)
-                              .raft.backup(
-                                  hosts
-                                      .cluster
-                                      .directory(new Disk(hosts.loop))
-                                      .resolveSibling("backup")))
+                          via.backup(
+                              hosts
+                                  .cluster
+                                  .directory(new Disk(hosts.loop))
+                                  .resolveSibling("backup")))
                   .start();
           hosts.cluster.await(() -> "the backup does not complete", backup::isDone);
           hosts.loop.run(hosts.cluster.timeouts(2));

@@ -55,14 +55,18 @@ public final class BackupTask {
   }
 
   /** Writes a member's own backup, and signals on its results thread. */
-  public static Mono<Void> run(HostConfig config, Path file, Flux<AdminEvent> events) {
+  public static Mono<BackupInfo> run(
+      HostConfig config,
+      Path file,
+      Flux<AdminEvent> events,
+      LongConsumer progress,
+      boolean readBack) {
     // No group uses this worker, so a volume that hangs stops neither transfers nor log reads.
     Scheduler io = config.environment().scheduler(Environment.Pool.IO, config.threads());
     LongSupplier ids = () -> config.environment().random().nextLong(1, Long.MAX_VALUE);
     return IsolatedSubscriber.protect(
-        write(events.publishOn(io, 1), file, ids, bytes -> {}, /* readBack= */ false)
+        write(events.publishOn(io, 1), file, ids, progress, readBack)
             .cancelOn(io)
-            .then()
             .publishOn(config.scheduler(Environment.Pool.RESULTS, 0)),
         config.environment());
   }
