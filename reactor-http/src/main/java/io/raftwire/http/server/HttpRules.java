@@ -94,6 +94,11 @@ final class HttpRules {
     if (!encodings.isEmpty() && !endsWithChunked(encodings.get(encodings.size() - 1))) {
       return new Refusal(HttpResponseStatus.BAD_REQUEST, "malformed HTTP request");
     }
+    // RFC 9112, 6.1. An older Netty passes both on, and a body that is longer than announced would
+    // be copied once for each chunk.
+    if (!encodings.isEmpty() && (!http11 || headers.contains(HttpHeaderNames.CONTENT_LENGTH))) {
+      return new Refusal(HttpResponseStatus.BAD_REQUEST, "malformed HTTP request");
+    }
     if (encodings.size() > 1
         || (encodings.size() == 1
             && !HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(encodings.get(0)))) {
