@@ -79,6 +79,9 @@ final class Jackson2 {
             .visibility(PropertyAccessor.FIELD, Visibility.ANY)
             // A client could otherwise commit a command at which a member with Jackson 3 stops.
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            // A time would otherwise be applied in UTC, where it may have another date.
+            .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+            .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
             .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
             .disable(
                 SerializationFeature.FAIL_ON_EMPTY_BEANS,

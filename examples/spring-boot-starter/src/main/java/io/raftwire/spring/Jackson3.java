@@ -11,8 +11,10 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -34,6 +36,7 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
@@ -67,6 +70,8 @@ final class Jackson3 {
             .build();
     // A HashSet of enums would iterate differently on each member.
     var module = new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class);
+    // Only Jackson 3 would decode a map of enums as an EnumMap, which has another order.
+    module.addAbstractTypeMapping(Map.class, LinkedHashMap.class);
     if (use == Use.REQUEST) {
       module.setDeserializerModifier(new Checks());
     }
@@ -81,6 +86,9 @@ final class Jackson3 {
             // A field without a getter would otherwise be left out of the command, unnoticed.
             .changeDefaultVisibility(visible -> visible.withFieldVisibility(Visibility.ANY))
             .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
+            // A time would otherwise be applied in UTC, where it may have another date.
+            .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+            .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
             // Double.toString has changed in Java 19.
             .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
             .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)

@@ -11,6 +11,7 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -23,10 +24,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.PriorityBlockingQueue;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
@@ -43,7 +48,6 @@ final class StateCodec<T> implements Codec<T> {
           EnumSet.class,
           SortedMap.class,
           SortedSet.class,
-          PriorityQueue.class,
           LinkedHashMap.class,
           LinkedHashSet.class);
 
@@ -134,7 +138,7 @@ final class StateCodec<T> implements Codec<T> {
     }
     Class<?> type = value.getClass();
     boolean container = isJdk(type) && (value instanceof Collection || value instanceof Map);
-    if (container
+    if (container && !hasOwnOrder(value)
         ? KINDS.stream().anyMatch(kind -> kind.isInstance(value) && !kind.isInstance(copy))
         : type != copy.getClass()) {
       throw invalid(path, "a " + type.getName() + " would become a " + copy.getClass().getName());
@@ -205,6 +209,14 @@ final class StateCodec<T> implements Codec<T> {
     }
   }
 
+  /** Returns whether a value is a queue that may not be first in, first out. */
+  private static boolean hasOwnOrder(Object value) {
+    return value instanceof Queue
+        && !(value instanceof Deque
+            || value instanceof ConcurrentLinkedQueue
+            || value instanceof LinkedBlockingQueue);
+  }
+
   private static boolean isBounded(Object value) {
     return value instanceof BlockingQueue<?> queue
         && (long) queue.remainingCapacity() + queue.size() < Integer.MAX_VALUE;
@@ -215,6 +227,8 @@ final class StateCodec<T> implements Codec<T> {
       return map.comparator();
     } else if (value instanceof SortedSet<?> set) {
       return set.comparator();
+    } else if (value instanceof PriorityBlockingQueue<?> queue) {
+      return queue.comparator();
     }
     return value instanceof PriorityQueue<?> queue ? queue.comparator() : null;
   }

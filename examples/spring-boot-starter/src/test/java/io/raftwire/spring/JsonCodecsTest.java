@@ -12,6 +12,10 @@ import io.raftwire.raft.client.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.time.DayOfWeek;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -55,6 +59,33 @@ class JsonCodecsTest {
               """);
       assertThat(codec.decode(codec.encode(shape))).isEqualTo(shape);
     }
+  }
+
+  record Booking(OffsetDateTime at, ZonedDateTime zoned, Map<DayOfWeek, Long> hours) {}
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void timesKeepTheirZones(int jackson) throws IOException {
+    String at = "2026-03-01T00:30:00+02:00";
+    String zoned = at + "[Europe/Athens]";
+    Booking booking = new Booking(OffsetDateTime.parse(at), ZonedDateTime.parse(zoned), Map.of());
+    Codec<Booking> codec = codec(jackson, Booking.class);
+
+    assertThat(codec.decode(codec.encode(booking))).isEqualTo(booking);
+    assertThat(codec.encode(booking).toStringUtf8())
+        .isEqualTo("{\"at\":\"%s\",\"hours\":{},\"zoned\":\"%s\"}", at, zoned);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aMapOfEnumsIteratesInTheOrderOfItsBytes(int jackson) throws IOException {
+    ZonedDateTime time = Instant.EPOCH.atZone(ZoneOffset.UTC);
+    Map<DayOfWeek, Long> hours = Map.of(DayOfWeek.MONDAY, 1L, DayOfWeek.FRIDAY, 2L);
+    Codec<Booking> codec = codec(jackson, Booking.class);
+
+    Booking decoded = codec.decode(codec.encode(new Booking(time.toOffsetDateTime(), time, hours)));
+
+    assertThat(decoded.hours().keySet()).containsExactly(DayOfWeek.FRIDAY, DayOfWeek.MONDAY);
   }
 
   static final class Add {

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumMap;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.PriorityBlockingQueue;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -109,6 +111,13 @@ class JsonStateMachineTest {
     assertRefused(() -> new Machine<Collection<Long>>(new HashSet<>()) {}, "state", "HashSet");
     assertRefused(
         () -> new Machine<Set<DayOfWeek>>(EnumSet.noneOf(DayOfWeek.class)) {}, "state", "EnumSet");
+    for (Queue<Long> queue :
+        List.<Queue<Long>>of(
+            new PriorityQueue<>(),
+            new PriorityBlockingQueue<>(),
+            Collections.asLifoQueue(new ArrayDeque<>()))) {
+      assertRefused(() -> new Machine<Queue<Long>>(queue) {}, "state", "would become");
+    }
   }
 
   @Test
