@@ -4,6 +4,8 @@ package io.raftwire.http.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufHolder;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFutureListener;
@@ -419,10 +421,20 @@ public final class AcceptedConnection {
         passes = checkContent(content);
       }
       if (passes && checkPipelined(message)) {
-        ctx.fireChannelRead(message);
+        ctx.fireChannelRead(pendingResponses > 1 ? detach(message) : message);
       } else {
         ReferenceCountUtil.release(message);
       }
+    }
+
+    // A queued part of one byte would keep its whole read buffer, of which nothing is charged.
+    private static Object detach(Object message) {
+      if (!(message instanceof HttpContent part) || !part.content().isReadable()) {
+        return message;
+      }
+      HttpContent copy = part.replace(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(part.content())));
+      part.release();
+      return copy;
     }
 
     /** A client can make the socket, TLS and the codec fail. An {@link Error} is not its fault. */

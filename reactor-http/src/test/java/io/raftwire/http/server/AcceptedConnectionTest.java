@@ -4,6 +4,7 @@ package io.raftwire.http.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -13,6 +14,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
@@ -104,6 +106,30 @@ class AcceptedConnectionTest {
     assertThat(channel.isOpen()).isTrue();
     advanceTime(TICK);
     assertThat(channel.isOpen()).isFalse();
+  }
+
+  @Test
+  void aPipelinedBodyDoesNotKeepTheBufferThatItWasReadInto() {
+    List<Object> queued = new ArrayList<>();
+    channel.pipeline().removeLast();
+    channel
+        .pipeline()
+        .addLast(
+            new ChannelInboundHandlerAdapter() {
+              @Override
+              public void channelRead(ChannelHandlerContext ctx, Object message) {
+                queued.add(message);
+              }
+            });
+    receive(COMPLETE_REQUEST + POST);
+    ByteBuf read = Unpooled.buffer(1 << 16).writeByte('x');
+
+    channel.writeInbound(read);
+
+    assertThat(read.refCnt()).isZero();
+    HttpContent part = (HttpContent) queued.get(queued.size() - 1);
+    assertThat(part.content().toString(StandardCharsets.US_ASCII)).isEqualTo("x");
+    queued.forEach(ReferenceCountUtil::release);
   }
 
   @Test
