@@ -175,18 +175,14 @@ final class HostLink implements LinkPeer.Link {
         kind,
         path,
         member,
-        url -> client(url, kind, backlog),
+        url -> client(url, kind),
+        backlog::isFull,
         loops,
         channel -> new IncomingFrames(kind, channel, backlog),
         cause -> worker.execute(() -> failed(cause)));
   }
 
-  private HttpClient client(PeerUrl url, PeerChannel kind, InboundFrames.Backlog backlog) {
-    // The first bytes of a stream are always read, so repeated dials could fill the heap.
-    if (backlog.isFull()) {
-      throw new IllegalStateException("the frames of the previous stream are waiting for demand");
-    }
-
+  private HttpClient client(PeerUrl url, PeerChannel kind) {
     HttpClient client = clients.dedicated(url, kind);
     // A host that has no use for the link does not advertise its URLs. If it did, two hosts could
     // keep a link only because each is dialled by the other.

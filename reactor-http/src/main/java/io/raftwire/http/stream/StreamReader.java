@@ -18,6 +18,7 @@ import io.raftwire.http.exchange.PeerHeaders;
 import io.raftwire.http.inbound.Inbox;
 import io.raftwire.http.member.RemoteMember;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -40,6 +41,7 @@ public final class StreamReader {
   private final String path;
   private final RemoteMember member;
   private final Function<PeerUrl, HttpClient> clients;
+  private final BooleanSupplier backlogIsFull;
   private final StreamLoops loops;
   private final Function<Channel, IncomingStream> streams;
   private final Consumer<LinkFailure> onDialFailed;
@@ -49,6 +51,7 @@ public final class StreamReader {
    * Creates a reader that does not dial until {@link #start} is called.
    *
    * @param clients creates a client with a dedicated connection; an exception fails the dial
+   * @param backlogIsFull whether too many messages of earlier streams are waiting for demand
    * @param streams creates the handler of each accepted stream, on its event loop
    */
   public StreamReader(
@@ -56,6 +59,7 @@ public final class StreamReader {
       String path,
       RemoteMember member,
       Function<PeerUrl, HttpClient> clients,
+      BooleanSupplier backlogIsFull,
       StreamLoops loops,
       Function<Channel, IncomingStream> streams,
       Consumer<LinkFailure> onDialFailed) {
@@ -63,6 +67,7 @@ public final class StreamReader {
     this.path = path;
     this.member = member;
     this.clients = clients;
+    this.backlogIsFull = backlogIsFull;
     this.loops = loops;
     this.streams = streams;
     this.onDialFailed = onDialFailed;
@@ -77,14 +82,8 @@ public final class StreamReader {
         type.channel(),
         type.path(member.local()),
         member,
-        url -> {
-          // Each stream reads up to its own limit, so repeated dials could fill the heap.
-          if (leftovers.isFull()) {
-            throw new IllegalStateException(
-                "the messages of earlier streams are waiting for demand");
-          }
-          return clients.dedicated(url, type.channel());
-        },
+        url -> clients.dedicated(url, type.channel()),
+        leftovers::isFull,
         loops,
         channel -> new IncomingMessages(type, member, inbox, leftovers, channel),
         member.status()::failed);
@@ -107,6 +106,10 @@ public final class StreamReader {
 
   /** Emits whether a stream was opened, and has closed without a protocol error. */
   private Mono<Boolean> dialAndRead() {
+    // The first bytes of a stream are always read, so repeated dials could fill the heap.
+    if (backlogIsFull.getAsBoolean()) {
+      return Mono.just(false);
+    }
     PeerUrl url = member.urls().pick();
     return redialer
         .firstResponse(
