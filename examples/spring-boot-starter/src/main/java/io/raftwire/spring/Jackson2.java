@@ -19,6 +19,7 @@ import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
@@ -28,12 +29,14 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.type.CollectionType;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.spring.JsonCodecs.Use;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.time.YearMonth;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -66,6 +69,14 @@ final class Jackson2 {
             .build();
     // A HashSet of enums would iterate differently on each member.
     var module = new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class);
+    module.addKeyDeserializer(
+        YearMonth.class,
+        new KeyDeserializer() {
+          @Override
+          public Object deserializeKey(String key, DeserializationContext context) {
+            return JsonCodecs.yearMonth(key);
+          }
+        });
     if (use == Use.REQUEST) {
       module.setDeserializerModifier(new Checks());
     }
@@ -159,6 +170,37 @@ final class Jackson2 {
         }
       }
       return new Checked(bean, fields);
+    }
+
+    @Override
+    public JsonDeserializer<?> modifyCollectionDeserializer(
+        DeserializationConfig config,
+        CollectionType type,
+        BeanDescription description,
+        JsonDeserializer<?> deserializer) {
+      boolean isHashSet = type.hasRawClass(HashSet.class) || type.hasRawClass(LinkedHashSet.class);
+      return isHashSet ? new CheckedSet(deserializer) : deserializer;
+    }
+  }
+
+  /** Reads the elements of a hash set into a list first. */
+  @SuppressWarnings("serial")
+  private static final class CheckedSet extends DelegatingDeserializer {
+    CheckedSet(JsonDeserializer<?> set) {
+      super(set);
+    }
+
+    @Override
+    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> set) {
+      return new CheckedSet(set);
+    }
+
+    @Override
+    public Object deserialize(JsonParser parser, DeserializationContext context)
+        throws IOException {
+      List<Object> elements = new ArrayList<>();
+      super.deserialize(parser, context, elements);
+      return RequestFields.fill(getEmptyValue(context), elements);
     }
   }
 

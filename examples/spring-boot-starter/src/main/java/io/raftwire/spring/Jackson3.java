@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.spring.JsonCodecs.Use;
 import java.lang.reflect.Type;
+import java.time.YearMonth;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -33,6 +34,7 @@ import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.ValueDeserializer;
@@ -45,6 +47,7 @@ import tools.jackson.databind.introspect.AnnotatedParameter;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.type.CollectionType;
 import tools.jackson.databind.util.TokenBuffer;
 
 /** The JSON codecs with Jackson 3. They must accept and write the same as {@link Jackson2}. */
@@ -72,6 +75,14 @@ final class Jackson3 {
     var module = new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class);
     // Only Jackson 3 would decode a map of enums as an EnumMap, which has another order.
     module.addAbstractTypeMapping(Map.class, LinkedHashMap.class);
+    module.addKeyDeserializer(
+        YearMonth.class,
+        new KeyDeserializer() {
+          @Override
+          public Object deserializeKey(String key, DeserializationContext context) {
+            return JsonCodecs.yearMonth(key);
+          }
+        });
     if (use == Use.REQUEST) {
       module.setDeserializerModifier(new Checks());
     }
@@ -167,6 +178,36 @@ final class Jackson3 {
         }
       }
       return new Checked(bean, fields);
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyCollectionDeserializer(
+        DeserializationConfig config,
+        CollectionType type,
+        BeanDescription.Supplier description,
+        ValueDeserializer<?> deserializer) {
+      boolean isHashSet = type.hasRawClass(HashSet.class) || type.hasRawClass(LinkedHashSet.class);
+      return isHashSet ? new CheckedSet(deserializer) : deserializer;
+    }
+  }
+
+  /** Reads the elements of a hash set into a list first. */
+  @SuppressWarnings("serial")
+  private static final class CheckedSet extends DelegatingDeserializer {
+    CheckedSet(ValueDeserializer<?> set) {
+      super(set);
+    }
+
+    @Override
+    protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> set) {
+      return new CheckedSet(set);
+    }
+
+    @Override
+    public Object deserialize(JsonParser parser, DeserializationContext context) {
+      List<Object> elements = new ArrayList<>();
+      super.deserialize(parser, context, elements);
+      return RequestFields.fill(getEmptyValue(context), elements);
     }
   }
 

@@ -6,6 +6,9 @@ import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.time.YearMonth;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -30,6 +33,9 @@ public final class JsonCodecs {
   /** An escaped surrogate, or an escaped backslash, which does not start another escape. */
   private static final Pattern ESCAPE =
       Pattern.compile("\\\\(?:u([dD][89a-fA-F]\\p{XDigit}{2})|\\\\)");
+
+  private static final DateTimeFormatter YEAR_MONTH =
+      DateTimeFormatter.ofPattern("u-MM", Locale.ROOT);
 
   private static final int MAX_AVERAGE_DEPTH = 8;
   private static final int FREE_DEPTH_SUM = 1 << 20;
@@ -67,7 +73,8 @@ public final class JsonCodecs {
    * that is not finite or has more than 1,000 digits before or after its decimal point, and a value
    * that changes when it is written and read back. An integer must have neither a decimal point nor
    * an exponent. Deep nesting takes much memory to decode, so a request of more than 16 KiB may be
-   * refused if its values are, on average, more than eight objects deep.
+   * refused if its values are, on average, more than eight objects deep. A {@code Set} may have
+   * more than 1,024 elements only if they are {@link Comparable} and of one class.
    */
   public static <T> Codec<T> of(Class<T> type) {
     return ofType(type, Use.REQUEST);
@@ -107,6 +114,11 @@ public final class JsonCodecs {
                 escape.group(1) == null
                     ? "$0"
                     : Character.toString(Integer.parseInt(escape.group(1), 16)));
+  }
+
+  /** Parses a map's key. Jackson's parser refuses what it writes for a year of five digits. */
+  static YearMonth yearMonth(String key) {
+    return YearMonth.parse(key, YEAR_MONTH);
   }
 
   /** Adds the checks of a whole request to a codec whose mapper checks each object. */

@@ -43,6 +43,7 @@ import org.springframework.util.ReflectionUtils;
  */
 final class RequestFields {
 
+  private static final int MAX_UNORDERED_ELEMENTS = 1024;
   private static final int MAX_DIGITS = 1000;
 
   private static final Map<Class<?>, Object> EMPTY =
@@ -153,6 +154,30 @@ final class RequestFields {
         && node.getClass().getPackageName().endsWith(".jackson.databind.node")) {
       checkTree(path, node);
     }
+  }
+
+  /** Fills a decoded hash set, unless a client could choose elements that make that quadratic. */
+  @SuppressWarnings("unchecked") // The set is new, and is for these elements.
+  static Object fill(Object set, List<Object> elements) {
+    // A limit of collisions would differ between members, since the hash of an enum does.
+    if (elements.size() > MAX_UNORDERED_ELEMENTS && !isComparable(elements)) {
+      throw invalid(
+          "a set",
+          elements.size() + " elements",
+          "at most " + MAX_UNORDERED_ELEMENTS + ", Comparable ones of one class, or a List");
+    }
+    ((Set<Object>) set).addAll(elements);
+    return set;
+  }
+
+  private static boolean isComparable(List<Object> elements) {
+    List<Class<?>> classes =
+        elements.stream()
+            .filter(Objects::nonNull)
+            .<Class<?>>map(Object::getClass)
+            .distinct()
+            .toList();
+    return classes.size() == 1 && Comparable.class.isAssignableFrom(classes.get(0));
   }
 
   // Either version of JsonNode may be absent, so neither is named.

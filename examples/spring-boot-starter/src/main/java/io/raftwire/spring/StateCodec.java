@@ -32,6 +32,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.PriorityBlockingQueue;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
@@ -50,6 +51,10 @@ final class StateCodec<T> implements Codec<T> {
           SortedSet.class,
           LinkedHashMap.class,
           LinkedHashSet.class);
+
+  // Such a view may hide a sorted collection.
+  private static final Pattern WRAPPER =
+      Pattern.compile("java\\.util\\.Collections\\$(Synchronized|Checked|SetFromMap)");
 
   private static final ClassValue<List<Field>> FIELDS =
       new ClassValue<>() {
@@ -209,8 +214,11 @@ final class StateCodec<T> implements Codec<T> {
     }
   }
 
-  /** Returns whether a value is a queue that may not be first in, first out. */
+  /** Returns whether a collection may keep an order that its interfaces do not show. */
   private static boolean hasOwnOrder(Object value) {
+    if (WRAPPER.matcher(value.getClass().getName()).lookingAt()) {
+      return !(value instanceof List);
+    }
     return value instanceof Queue
         && !(value instanceof Deque
             || value instanceof ConcurrentLinkedQueue

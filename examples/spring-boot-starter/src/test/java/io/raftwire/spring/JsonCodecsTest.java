@@ -3,6 +3,7 @@
 package io.raftwire.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
@@ -14,11 +15,13 @@ import java.lang.reflect.Type;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -86,6 +89,37 @@ class JsonCodecsTest {
     Booking decoded = codec.decode(codec.encode(new Booking(time.toOffsetDateTime(), time, hours)));
 
     assertThat(decoded.hours().keySet()).containsExactly(DayOfWeek.FRIDAY, DayOfWeek.MONDAY);
+  }
+
+  record Ledger(Map<YearMonth, Long> months) {}
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aMonthOfAnyYearCanBeAKey(int jackson) throws IOException {
+    Ledger ledger = new Ledger(Map.of(YearMonth.of(20266, 1), 1L, YearMonth.of(-7, 2), 2L));
+    Codec<Ledger> codec = codec(jackson, Ledger.class);
+
+    assertThat(codec.decode(codec.encode(ledger))).isEqualTo(ledger);
+  }
+
+  record Sets(Set<Point> points, Set<Integer> numbers) {}
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void onlyASetOfComparableElementsMayBeLarge(int jackson) throws IOException {
+    Sets sets = new Sets(new HashSet<>(), new HashSet<>());
+    for (int i = 0; i < 2048; i++) {
+      sets.points().add(new Point(i / 2, 0));
+      sets.numbers().add(i);
+    }
+    Codec<Sets> codec = codec(jackson, Sets.class);
+    assertThat(codec.decode(codec.encode(sets))).isEqualTo(sets);
+
+    sets.points().add(new Point(0, 1));
+
+    assertThatIOException()
+        .isThrownBy(() -> codec.decode(codec.encode(sets)))
+        .withMessageContaining("1025 elements (expected: at most 1024");
   }
 
   static final class Add {

@@ -100,6 +100,8 @@ class JsonStateMachineTest {
   @Test
   void anInitialStateThatWouldLoseItsOrderIsRefused() {
     assertRefused(() -> new Machine<Map<Long, Long>>(new TreeMap<>()) {}, "state", "TreeMap");
+    Map<Long, Long> wrapped = Collections.synchronizedMap(new TreeMap<>());
+    assertRefused(() -> new Machine<Map<Long, Long>>(wrapped) {}, "state", "SynchronizedMap");
     assertRefused(
         () -> new Machine<TreeSet<Long>>(new TreeSet<>(Comparator.<Long>reverseOrder())) {},
         "state",
