@@ -18,6 +18,7 @@ import io.raftwire.http.exchange.UnixSockets;
 import io.raftwire.http.server.AcceptedConnection;
 import io.raftwire.http.server.LingeringClose;
 import io.raftwire.http.server.RequestGuard;
+import io.raftwire.http.server.TlsControlLimit;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.TransportThreads;
 import io.raftwire.internal.linkage.Linkage;
@@ -220,6 +221,7 @@ final class Listeners {
     SslHandler tls = channel.pipeline().get(SslHandler.class);
     if (tls != null) {
       tls.handshakeFuture().addListener(done -> onHandshakeComplete(connection, done.cause()));
+      TlsControlLimit.install(channel, tls);
     }
     accepted.add(channel);
     enforceLimit();

@@ -6,6 +6,7 @@ import static io.raftwire.http.tls.PemDirectory.ca;
 import static io.raftwire.http.tls.PemDirectory.leaf;
 import static io.raftwire.http.tls.PemDirectory.revocationList;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
@@ -40,6 +41,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -310,6 +312,39 @@ class TlsTest {
         RawClient client = RawClient.over(socket)) {
       socket.startHandshake();
       assertThat(client.patience(30_000).isClosed()).isTrue();
+    }
+  }
+
+  @Test
+  void aFloodOfKeyUpdatesClosesTheConnectionButRareOnesDoNot() throws Exception {
+    SSLContext context = SSLContext.getInstance("TLSv1.3");
+    context.init(null, new TrustManager[] {ca.toTrustManager()}, null);
+    // OpenSSL has a limit of its own.
+    PeerTls jdk =
+        PeerTls.of(
+            SslContextBuilder.forServer(member.toKeyManagerFactory())
+                .sslProvider(SslProvider.JDK)
+                .build(),
+            SslContextBuilder.forClient().trustManager(ca.getCertificate()).build());
+    try (Member two = tls(2, jdk, SnapshotStore.refusing());
+        SSLSocket socket =
+            (SSLSocket) context.getSocketFactory().createSocket("localhost", two.port());
+        RawClient client = RawClient.over(socket)) {
+      // Each further handshake of TLS 1.3 is a KeyUpdate that requests one in return.
+      for (int i = 0; i < 40; i++) {
+        socket.startHandshake();
+        client.request("GET", "/raft/probing", Map.of("Host", "a"), new byte[0]);
+        assertThat(client.response().status()).isEqualTo(200);
+      }
+
+      assertThatIOException()
+          .isThrownBy(
+              () -> {
+                for (int i = 0; i < 100; i++) {
+                  socket.startHandshake();
+                }
+                client.request("GET", "/raft/probing", Map.of("Host", "a"), new byte[0]).response();
+              });
     }
   }
 
