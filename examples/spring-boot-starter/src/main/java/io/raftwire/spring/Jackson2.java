@@ -18,6 +18,7 @@ import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.ObjectWriter;
@@ -180,6 +181,25 @@ final class Jackson2 {
         JsonDeserializer<?> deserializer) {
       boolean isHashSet = type.hasRawClass(HashSet.class) || type.hasRawClass(LinkedHashSet.class);
       return isHashSet ? new CheckedSet(deserializer) : deserializer;
+    }
+
+    @Override
+    public KeyDeserializer modifyKeyDeserializer(
+        DeserializationConfig config, JavaType type, KeyDeserializer keys) {
+      // The keys of an untyped map are strings.
+      if (type.isJavaLangObject() || !RequestFields.mayCollide(type.getRawClass())) {
+        return keys;
+      }
+      return new KeyDeserializer() {
+        @Override
+        public Object deserializeKey(String key, DeserializationContext context)
+            throws IOException {
+          int count = context.getAttribute(Checks.class) instanceof Integer before ? before + 1 : 1;
+          RequestFields.checkColliding("request", count, "map keys");
+          context.setAttribute(Checks.class, count);
+          return keys.deserializeKey(key, context);
+        }
+      };
     }
   }
 

@@ -34,6 +34,7 @@ import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectWriter;
@@ -188,6 +189,24 @@ final class Jackson3 {
         ValueDeserializer<?> deserializer) {
       boolean isHashSet = type.hasRawClass(HashSet.class) || type.hasRawClass(LinkedHashSet.class);
       return isHashSet ? new CheckedSet(deserializer) : deserializer;
+    }
+
+    @Override
+    public KeyDeserializer modifyKeyDeserializer(
+        DeserializationConfig config, JavaType type, KeyDeserializer keys) {
+      // The keys of an untyped map are strings.
+      if (type.isJavaLangObject() || !RequestFields.mayCollide(type.getRawClass())) {
+        return keys;
+      }
+      return new KeyDeserializer() {
+        @Override
+        public Object deserializeKey(String key, DeserializationContext context) {
+          int count = context.getAttribute(Checks.class) instanceof Integer before ? before + 1 : 1;
+          RequestFields.checkColliding("request", count, "map keys");
+          context.setAttribute(Checks.class, count);
+          return keys.deserializeKey(key, context);
+        }
+      };
     }
   }
 

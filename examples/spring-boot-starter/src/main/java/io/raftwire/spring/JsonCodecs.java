@@ -74,7 +74,8 @@ public final class JsonCodecs {
    * that changes when it is written and read back. An integer must have neither a decimal point nor
    * an exponent. Deep nesting takes much memory to decode, so a request of more than 16 KiB may be
    * refused if its values are, on average, more than eight objects deep. A {@code Set} may have
-   * more than 1,024 elements only if they are {@link Comparable} and of one class.
+   * more than 1,024 elements, and a request more than 1,024 map keys, only if their class {@code C}
+   * implements {@code Comparable<C>}, is an enum, or is {@code LocalDate}.
    */
   public static <T> Codec<T> of(Class<T> type) {
     return ofType(type, Use.REQUEST);
@@ -133,8 +134,9 @@ public final class JsonCodecs {
           try {
             T value = json.decode(bytes);
             RequestFields.checkValue("request", value, null);
-            checkRoundTrip(json, json.encode(value), bytes);
-            return value;
+            ByteString written = json.encode(value);
+            // The first case is that of the entries that this codec has written.
+            return written.equals(bytes) ? value : readBack(json, written);
           } catch (RuntimeException e) {
             throw new IOException(e.getMessage(), e);
           }
@@ -167,13 +169,13 @@ public final class JsonCodecs {
     }
   }
 
-  private static <T> void checkRoundTrip(Codec<T> json, ByteString written, ByteString received)
-      throws IOException {
+  // A missing JsonNode is null, but a snapshot would restore a NullNode, and so would fail.
+  private static <T> T readBack(Codec<T> json, ByteString written) throws IOException {
     String problem = "the request cannot be written and read back as it is";
     try {
-      // The first case is that of the log's entries, which this codec has written.
-      if (written.equals(received) || written.equals(json.encode(json.decode(written)))) {
-        return;
+      T value = json.decode(written);
+      if (written.equals(json.encode(value))) {
+        return value;
       }
     } catch (IOException | RuntimeException e) {
       throw new IOException(problem + ": " + e.getMessage(), e);

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
+import java.io.File;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedArrayType;
 import java.lang.reflect.AnnotatedParameterizedType;
@@ -19,8 +20,11 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
+import java.lang.reflect.ParameterizedType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.file.Path;
+import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -43,7 +47,7 @@ import org.springframework.util.ReflectionUtils;
  */
 final class RequestFields {
 
-  private static final int MAX_UNORDERED_ELEMENTS = 1024;
+  private static final int MAX_COLLIDING = 1024;
   private static final int MAX_DIGITS = 1000;
 
   private static final Map<Class<?>, Object> EMPTY =
@@ -136,6 +140,11 @@ final class RequestFields {
       }
     } else if (value instanceof Number number) {
       checkNumber(path, number);
+    } else if (value instanceof Path file
+        ? !file.isAbsolute()
+        : value instanceof File old && !old.isAbsolute()) {
+      // JSON would resolve it against each member's working directory.
+      throw invalid(path, "a relative path", "an absolute one, or a field of type String");
     } else if (value instanceof OptionalDouble optional) {
       checkNumber(path, optional.orElse(0));
     } else if (value instanceof Optional<?> optional) {
@@ -159,25 +168,36 @@ final class RequestFields {
   /** Fills a decoded hash set, unless a client could choose elements that make that quadratic. */
   @SuppressWarnings("unchecked") // The set is new, and is for these elements.
   static Object fill(Object set, List<Object> elements) {
-    // A limit of collisions would differ between members, since the hash of an enum does.
-    if (elements.size() > MAX_UNORDERED_ELEMENTS && !isComparable(elements)) {
-      throw invalid(
-          "a set",
-          elements.size() + " elements",
-          "at most " + MAX_UNORDERED_ELEMENTS + ", Comparable ones of one class, or a List");
+    List<?> classes =
+        elements.stream().filter(Objects::nonNull).map(Object::getClass).distinct().toList();
+    if (classes.size() != 1 || mayCollide((Class<?>) classes.get(0))) {
+      checkColliding("a set", elements.size(), "elements");
     }
     ((Set<Object>) set).addAll(elements);
     return set;
   }
 
-  private static boolean isComparable(List<Object> elements) {
-    List<Class<?>> classes =
-        elements.stream()
-            .filter(Objects::nonNull)
-            .<Class<?>>map(Object::getClass)
-            .distinct()
-            .toList();
-    return classes.size() == 1 && Comparable.class.isAssignableFrom(classes.get(0));
+  /** Returns whether a hash map is slow for many keys of a class that have the same hash. */
+  static boolean mayCollide(Class<?> type) {
+    // HashMap sorts them only if their class itself implements Comparable of that class.
+    return !Enum.class.isAssignableFrom(type)
+        && type != LocalDate.class
+        && Stream.of(type.getGenericInterfaces())
+            .noneMatch(
+                one ->
+                    one instanceof ParameterizedType generic
+                        && generic.getRawType() == Comparable.class
+                        && generic.getActualTypeArguments()[0] == type);
+  }
+
+  // A limit of actual collisions would differ between members, since the hash of an enum does.
+  static void checkColliding(String path, int count, String unit) {
+    if (count > MAX_COLLIDING) {
+      throw invalid(
+          path,
+          count + " " + unit,
+          "at most " + MAX_COLLIDING + ", or all of one class C that implements Comparable<C>");
+    }
   }
 
   // Either version of JsonNode may be absent, so neither is named.

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -188,7 +189,7 @@ final class StateCodec<T> implements Codec<T> {
       for (int i = 0; i < Array.getLength(value); i++) {
         compare(element, Array.get(value, i), Array.get(copy, i), copies);
       }
-    } else if (isJdk(type)) {
+    } else if (isJdk(type) || value instanceof Path) {
       // An AtomicLong, for example, has no equals.
       boolean same = value.equals(copy) || value.toString().equals(copy.toString());
       require(same, path, "it would have another value");

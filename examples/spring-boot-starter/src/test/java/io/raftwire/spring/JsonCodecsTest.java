@@ -8,12 +8,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.nio.file.Path;
 import java.time.DayOfWeek;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
@@ -21,6 +24,7 @@ import java.time.ZonedDateTime;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -29,6 +33,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -121,6 +127,52 @@ class JsonCodecsTest {
         .isThrownBy(() -> codec.decode(codec.encode(sets)))
         .withMessageContaining("1025 elements (expected: at most 1024");
   }
+
+  record Times(Set<LocalDateTime> set, Map<LocalDateTime, Long> map) {}
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aClassThatAHashMapCannotCompareIsLimitedAsAnElementAndAsAKey(int jackson)
+      throws IOException {
+    Map<LocalDateTime, Long> map = new HashMap<>();
+    for (long i = 0; i < 1024; i++) {
+      map.put(LocalDateTime.of(2026, 1, 1, 0, 0).plusSeconds(i), i);
+    }
+    Codec<Times> codec = codec(jackson, Times.class);
+    Times largest = new Times(map.keySet(), map);
+    assertThat(codec.decode(codec.encode(largest))).isEqualTo(largest);
+
+    map.put(LocalDateTime.of(2025, 1, 1, 0, 0), 0L);
+
+    for (Times times : List.of(new Times(map.keySet(), Map.of()), new Times(Set.of(), map))) {
+      assertThatIOException()
+          .isThrownBy(() -> codec.decode(codec.encode(times)))
+          .withMessageContaining("(expected: at most 1024");
+    }
+  }
+
+  record Note(@Nullable JsonNode meta) {}
+
+  @Test
+  void aRequestIsAppliedAsASnapshotWouldRestoreIt() throws IOException {
+    Codec<Note> codec = codec(2, Note.class);
+
+    Note note = codec.decode(ByteString.copyFromUtf8("{}"));
+
+    assertThat(codec.decode(codec.encode(note))).isEqualTo(note);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aRelativePathIsRefused(int jackson) {
+    assertThatIOException()
+        .isThrownBy(
+            () ->
+                codec(jackson, Upload.class).decode(ByteString.copyFromUtf8("{\"file\":\"a/b\"}")))
+        .withMessageContaining("Upload.file: a relative path");
+  }
+
+  record Upload(Path file) {}
 
   static final class Add {
     long amount;

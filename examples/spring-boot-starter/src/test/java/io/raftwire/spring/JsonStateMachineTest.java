@@ -171,6 +171,12 @@ class JsonStateMachineTest {
     assertThat(new Machine<Queue<Long>>(new LinkedBlockingQueue<>()) {}.snapshot()).isNotNull();
   }
 
+  @Test
+  void aRelativePathIsRefusedBecauseItWouldBecomeAbsolute() {
+    assertRefused(
+        () -> new Machine<List<Path>>(List.of(Path.of("a"))) {}, "state[]", "another value");
+  }
+
   private static void assertRefused(ThrowingCallable call, String path, String problem) {
     assertThatThrownBy(call)
         .isInstanceOf(RaftwireException.class)
