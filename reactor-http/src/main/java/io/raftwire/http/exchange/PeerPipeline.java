@@ -26,6 +26,7 @@ import reactor.netty.NettyPipeline;
  * Reactor Netty's server        Reactor Netty's client   (server or client, notified of the close)
  * </pre>
  *
+ * An accepted connection also has a handler on each side of TLS, which limit its control records.
  * All methods are called on the connection's event loop.
  */
 public final class PeerPipeline {

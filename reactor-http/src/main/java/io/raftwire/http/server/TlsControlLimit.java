@@ -25,8 +25,8 @@ public final class TlsControlLimit extends ChannelDuplexHandler {
 
   // This covers session tickets, rare key updates and the close_notify.
   private static final int SPARE_RECORDS = 16;
-  // A client may negotiate records that are this small (RFC 6066, 4).
-  private static final int MIN_RECORD_BYTES = 512;
+  // A client may negotiate records of 512 bytes (RFC 6066, 4), and padding takes a part of those.
+  private static final int MIN_RECORD_BYTES = 256;
 
   private long allowedRecords = SPARE_RECORDS;
   private boolean unflushed;
