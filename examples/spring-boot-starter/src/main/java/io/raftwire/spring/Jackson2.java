@@ -37,6 +37,7 @@ import io.raftwire.raft.client.Codec;
 import io.raftwire.spring.JsonCodecs.Use;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.time.Month;
 import java.time.YearMonth;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -70,6 +71,16 @@ final class Jackson2 {
             .build();
     // A HashSet of enums would iterate differently on each member.
     var module = new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class);
+    // As a number, a month would count from 0 with Jackson 2, and from 1 with Jackson 3.
+    module.addDeserializer(
+        Month.class,
+        new JsonDeserializer<Month>() {
+          @Override
+          public Month deserialize(JsonParser parser, DeserializationContext context)
+              throws IOException {
+            return Month.valueOf(parser.getText());
+          }
+        });
     module.addKeyDeserializer(
         YearMonth.class,
         new KeyDeserializer() {
@@ -91,6 +102,8 @@ final class Jackson2 {
             .visibility(PropertyAccessor.FIELD, Visibility.ANY)
             // A client could otherwise commit a command at which a member with Jackson 3 stops.
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            // An ordinal in the log would change its meaning when a release inserts a constant.
+            .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
             // A time would otherwise be applied in UTC, where it may have another date.
             .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
             .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
@@ -137,6 +150,7 @@ final class Jackson2 {
         DeserializationConfig config,
         BeanDescription description,
         JsonDeserializer<?> deserializer) {
+      RequestFields.checkType(description.getBeanClass());
       if (!(deserializer instanceof BeanDeserializerBase bean)) {
         return deserializer;
       }
@@ -186,6 +200,7 @@ final class Jackson2 {
     @Override
     public KeyDeserializer modifyKeyDeserializer(
         DeserializationConfig config, JavaType type, KeyDeserializer keys) {
+      RequestFields.checkType(type.getRawClass());
       // The keys of an untyped map are strings.
       if (type.isJavaLangObject() || !RequestFields.mayCollide(type.getRawClass())) {
         return keys;

@@ -8,6 +8,8 @@ import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.spring.JsonCodecs.Use;
 import java.lang.reflect.Type;
+import java.time.Month;
+import java.time.Year;
 import java.time.YearMonth;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -48,6 +50,7 @@ import tools.jackson.databind.introspect.AnnotatedParameter;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.std.ToStringSerializer;
 import tools.jackson.databind.type.CollectionType;
 import tools.jackson.databind.util.TokenBuffer;
 
@@ -76,6 +79,17 @@ final class Jackson3 {
     var module = new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class);
     // Only Jackson 3 would decode a map of enums as an EnumMap, which has another order.
     module.addAbstractTypeMapping(Map.class, LinkedHashMap.class);
+    // As a number, a month would count from 0 with Jackson 2, and from 1 with Jackson 3.
+    module.addSerializer(Month.class, ToStringSerializer.instance);
+    module.addDeserializer(
+        Month.class,
+        new ValueDeserializer<Month>() {
+          @Override
+          public Month deserialize(JsonParser parser, DeserializationContext context) {
+            return Month.valueOf(parser.getString());
+          }
+        });
+    module.addSerializer(Year.class, ToStringSerializer.instance);
     module.addKeyDeserializer(
         YearMonth.class,
         new KeyDeserializer() {
@@ -98,6 +112,8 @@ final class Jackson3 {
             // A field without a getter would otherwise be left out of the command, unnoticed.
             .changeDefaultVisibility(visible -> visible.withFieldVisibility(Visibility.ANY))
             .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
+            // An ordinal in the log would change its meaning when a release inserts a constant.
+            .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
             // A time would otherwise be applied in UTC, where it may have another date.
             .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
             .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
@@ -145,6 +161,7 @@ final class Jackson3 {
         DeserializationConfig config,
         BeanDescription.Supplier description,
         ValueDeserializer<?> deserializer) {
+      RequestFields.checkType(description.getBeanClass());
       if (!(deserializer instanceof BeanDeserializerBase bean)) {
         return deserializer;
       }
@@ -194,6 +211,7 @@ final class Jackson3 {
     @Override
     public KeyDeserializer modifyKeyDeserializer(
         DeserializationConfig config, JavaType type, KeyDeserializer keys) {
+      RequestFields.checkType(type.getRawClass());
       // The keys of an untyped map are strings.
       if (type.isJavaLangObject() || !RequestFields.mayCollide(type.getRawClass())) {
         return keys;

@@ -23,6 +23,9 @@ import java.lang.reflect.Parameter;
 import java.lang.reflect.ParameterizedType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URL;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -162,6 +165,14 @@ final class RequestFields {
     } else if (value instanceof Iterable<?> node
         && node.getClass().getPackageName().endsWith(".jackson.databind.node")) {
       checkTree(path, node);
+    }
+  }
+
+  /** Refuses a type that looks up a name, which may have another result on each member. */
+  static void checkType(Class<?> type) {
+    if (Stream.of(InetAddress.class, InetSocketAddress.class, URL.class, Class.class)
+        .anyMatch(local -> local.isAssignableFrom(type))) {
+      throw invalid("request", "a " + type.getName(), "a String or a URI, which needs no lookup");
     }
   }
 

@@ -13,11 +13,15 @@ import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.net.InetAddress;
+import java.net.URL;
 import java.nio.file.Path;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDateTime;
+import java.time.Month;
 import java.time.OffsetDateTime;
+import java.time.Year;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
@@ -170,6 +174,44 @@ class JsonCodecsTest {
             () ->
                 codec(jackson, Upload.class).decode(ByteString.copyFromUtf8("{\"file\":\"a/b\"}")))
         .withMessageContaining("Upload.file: a relative path");
+  }
+
+  record Bill(Month month, Year year, DayOfWeek day) {}
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void monthsAndOtherEnumsAreNamesAndNeverNumbers(int jackson) throws IOException {
+    Codec<Bill> codec = codec(jackson, Bill.class);
+    Bill bill = new Bill(Month.MARCH, Year.of(2026), DayOfWeek.MONDAY);
+    String json = "{\"day\":\"MONDAY\",\"month\":\"MARCH\",\"year\":\"2026\"}";
+
+    assertThat(codec.encode(bill).toStringUtf8()).isEqualTo(json);
+    assertThat(codec.decode(ByteString.copyFromUtf8(json))).isEqualTo(bill);
+    for (String name : List.of("\"MARCH\"", "\"MONDAY\"")) {
+      for (String number : List.of("3", "\"3\"")) {
+        assertThatIOException()
+            .isThrownBy(() -> codec.decode(ByteString.copyFromUtf8(json.replace(name, number))));
+      }
+    }
+  }
+
+  record Register(InetAddress address) {}
+
+  record Links(Map<URL, Long> visits) {}
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aTypeThatDependsOnTheMachineIsRefused(int jackson) {
+    Map.of(
+            Register.class,
+            "{\"address\":\"127.0.0.1\"}",
+            Links.class,
+            "{\"visits\":{\"file:/a\":1}}")
+        .forEach(
+            (type, json) ->
+                assertThatIOException()
+                    .isThrownBy(() -> codec(jackson, type).decode(ByteString.copyFromUtf8(json)))
+                    .withMessageContaining("(expected: a String or a URI"));
   }
 
   record Upload(Path file) {}
