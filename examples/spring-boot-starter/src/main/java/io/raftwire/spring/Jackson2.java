@@ -20,9 +20,11 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
@@ -37,8 +39,6 @@ import io.raftwire.raft.client.Codec;
 import io.raftwire.spring.JsonCodecs.Use;
 import java.io.IOException;
 import java.lang.reflect.Type;
-import java.time.Month;
-import java.time.YearMonth;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -71,24 +71,9 @@ final class Jackson2 {
             .build();
     // A HashSet of enums would iterate differently on each member.
     var module = new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class);
-    // As a number, a month would count from 0 with Jackson 2, and from 1 with Jackson 3.
-    module.addDeserializer(
-        Month.class,
-        new JsonDeserializer<Month>() {
-          @Override
-          public Month deserialize(JsonParser parser, DeserializationContext context)
-              throws IOException {
-            return Month.valueOf(parser.getText());
-          }
-        });
-    module.addKeyDeserializer(
-        YearMonth.class,
-        new KeyDeserializer() {
-          @Override
-          public Object deserializeKey(String key, DeserializationContext context) {
-            return JsonCodecs.yearMonth(key);
-          }
-        });
+    for (TextForm<?> form : TextForm.ALL) {
+      add(module, form);
+    }
     if (use == Use.REQUEST) {
       module.setDeserializerModifier(new Checks());
     }
@@ -122,6 +107,47 @@ final class Jackson2 {
                     use == Use.STATE ? writer.writeValueAsBytes(value) : sorted(writer, value)),
             bytes -> reader.readValue(JsonCodecs.text(bytes)));
     return use == Use.REQUEST ? JsonCodecs.strict(codec) : codec;
+  }
+
+  private static <T> void add(SimpleModule module, TextForm<T> form) {
+    module.addSerializer(
+        form.type(),
+        new JsonSerializer<T>() {
+          @Override
+          public void serialize(T value, JsonGenerator out, SerializerProvider context)
+              throws IOException {
+            out.writeString(form.format().apply(value));
+          }
+        });
+    module.addKeySerializer(
+        form.type(),
+        new JsonSerializer<T>() {
+          @Override
+          public void serialize(T key, JsonGenerator out, SerializerProvider context)
+              throws IOException {
+            out.writeFieldName(form.format().apply(key));
+          }
+        });
+    module.addDeserializer(
+        form.type(),
+        new JsonDeserializer<T>() {
+          @Override
+          public T deserialize(JsonParser parser, DeserializationContext context)
+              throws IOException {
+            if (!parser.currentToken().isScalarValue()) {
+              return form.type().cast(context.handleUnexpectedToken(form.type(), parser));
+            }
+            return form.parse().apply(parser.getText());
+          }
+        });
+    module.addKeyDeserializer(
+        form.type(),
+        new KeyDeserializer() {
+          @Override
+          public Object deserializeKey(String key, DeserializationContext context) {
+            return form.parse().apply(key);
+          }
+        });
   }
 
   private static byte[] sorted(ObjectWriter writer, Object value) throws IOException {

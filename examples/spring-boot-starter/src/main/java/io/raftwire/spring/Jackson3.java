@@ -8,9 +8,6 @@ import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.spring.JsonCodecs.Use;
 import java.lang.reflect.Type;
-import java.time.Month;
-import java.time.Year;
-import java.time.YearMonth;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -40,7 +37,9 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
@@ -50,7 +49,6 @@ import tools.jackson.databind.introspect.AnnotatedParameter;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
-import tools.jackson.databind.ser.std.ToStringSerializer;
 import tools.jackson.databind.type.CollectionType;
 import tools.jackson.databind.util.TokenBuffer;
 
@@ -79,25 +77,9 @@ final class Jackson3 {
     var module = new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class);
     // Only Jackson 3 would decode a map of enums as an EnumMap, which has another order.
     module.addAbstractTypeMapping(Map.class, LinkedHashMap.class);
-    // As a number, a month would count from 0 with Jackson 2, and from 1 with Jackson 3.
-    module.addSerializer(Month.class, ToStringSerializer.instance);
-    module.addDeserializer(
-        Month.class,
-        new ValueDeserializer<Month>() {
-          @Override
-          public Month deserialize(JsonParser parser, DeserializationContext context) {
-            return Month.valueOf(parser.getString());
-          }
-        });
-    module.addSerializer(Year.class, ToStringSerializer.instance);
-    module.addKeyDeserializer(
-        YearMonth.class,
-        new KeyDeserializer() {
-          @Override
-          public Object deserializeKey(String key, DeserializationContext context) {
-            return JsonCodecs.yearMonth(key);
-          }
-        });
+    for (TextForm<?> form : TextForm.ALL) {
+      add(module, form);
+    }
     if (use == Use.REQUEST) {
       module.setDeserializerModifier(new Checks());
     }
@@ -132,6 +114,44 @@ final class Jackson3 {
                     use == Use.STATE ? writer.writeValueAsBytes(value) : sorted(writer, value)),
             bytes -> reader.readValue(JsonCodecs.text(bytes)));
     return use == Use.REQUEST ? JsonCodecs.strict(codec) : codec;
+  }
+
+  private static <T> void add(SimpleModule module, TextForm<T> form) {
+    module.addSerializer(
+        form.type(),
+        new ValueSerializer<T>() {
+          @Override
+          public void serialize(T value, JsonGenerator out, SerializationContext context) {
+            out.writeString(form.format().apply(value));
+          }
+        });
+    module.addKeySerializer(
+        form.type(),
+        new ValueSerializer<T>() {
+          @Override
+          public void serialize(T key, JsonGenerator out, SerializationContext context) {
+            out.writeName(form.format().apply(key));
+          }
+        });
+    module.addDeserializer(
+        form.type(),
+        new ValueDeserializer<T>() {
+          @Override
+          public T deserialize(JsonParser parser, DeserializationContext context) {
+            if (!parser.currentToken().isScalarValue()) {
+              return form.type().cast(context.handleUnexpectedToken(form.type(), parser));
+            }
+            return form.parse().apply(parser.getString());
+          }
+        });
+    module.addKeyDeserializer(
+        form.type(),
+        new KeyDeserializer() {
+          @Override
+          public Object deserializeKey(String key, DeserializationContext context) {
+            return form.parse().apply(key);
+          }
+        });
   }
 
   private static byte[] sorted(ObjectWriter writer, Object value) {

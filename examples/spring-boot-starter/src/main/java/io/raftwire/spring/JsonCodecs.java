@@ -6,9 +6,6 @@ import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
-import java.time.YearMonth;
-import java.time.format.DateTimeFormatter;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -34,9 +31,8 @@ public final class JsonCodecs {
   private static final Pattern ESCAPE =
       Pattern.compile("\\\\(?:u([dD][89a-fA-F]\\p{XDigit}{2})|\\\\)");
 
-  private static final DateTimeFormatter YEAR_MONTH =
-      DateTimeFormatter.ofPattern("u-MM", Locale.ROOT);
-
+  private static final int MAX_OBJECTS = 1 << 17;
+  private static final int BYTES_PER_OBJECT = 32;
   private static final int MAX_AVERAGE_DEPTH = 8;
   private static final int FREE_DEPTH_SUM = 1 << 20;
 
@@ -73,9 +69,10 @@ public final class JsonCodecs {
    * that is not finite or has more than 1,000 digits before or after its decimal point, and a value
    * that changes when it is written and read back. An integer must have neither a decimal point nor
    * an exponent. Deep nesting takes much memory to decode, so a request of more than 16 KiB may be
-   * refused if its values are, on average, more than eight objects deep. A {@code Set} may have
-   * more than 1,024 elements, and a request more than 1,024 map keys, only if their class {@code C}
-   * implements {@code Comparable<C>}, is an enum, or is {@code LocalDate}.
+   * refused if its values are, on average, more than eight objects deep. A request may have 131,072
+   * objects, or one for every 32 bytes if that is more. A {@code Set} may have more than 1,024
+   * elements, and a request more than 1,024 map keys, only if their class {@code C} implements
+   * {@code Comparable<C>}, is an enum, or is {@code LocalDate}.
    */
   public static <T> Codec<T> of(Class<T> type) {
     return ofType(type, Use.REQUEST);
@@ -117,11 +114,6 @@ public final class JsonCodecs {
                     : Character.toString(Integer.parseInt(escape.group(1), 16)));
   }
 
-  /** Parses a map's key. Jackson's parser refuses what it writes for a year of five digits. */
-  static YearMonth yearMonth(String key) {
-    return YearMonth.parse(key, YEAR_MONTH);
-  }
-
   /** Adds the checks of a whole request to a codec whose mapper checks each object. */
   static <T> Codec<T> strict(Codec<T> json) {
     return Codec.of(
@@ -130,7 +122,7 @@ public final class JsonCodecs {
           if (!bytes.isValidUtf8()) {
             throw new IOException("invalid bytes (expected: UTF-8)");
           }
-          checkAverageDepth(bytes);
+          checkObjects(bytes);
           try {
             T value = json.decode(bytes);
             RequestFields.checkValue("request", value, null);
@@ -145,9 +137,10 @@ public final class JsonCodecs {
 
   // The decoder of each object copies the tokens in it. A request of 4 MB inside 60 objects would
   // take more than 1 GB of heap.
-  private static void checkAverageDepth(ByteString json) throws IOException {
+  private static void checkObjects(ByteString json) throws IOException {
     long depth = 0;
     long sum = 0;
+    int objects = 0;
     boolean inString = false;
     boolean escaped = false;
     for (ByteString.ByteIterator bytes = json.iterator(); bytes.hasNext(); ) {
@@ -158,9 +151,17 @@ public final class JsonCodecs {
       } else {
         inString = next == '"';
         depth += next == '{' ? 1 : 0;
+        objects += next == '{' ? 1 : 0;
         sum += depth;
         depth -= next == '}' && depth > 0 ? 1 : 0;
       }
+    }
+    // Each {} is written back with all its optional fields, so 4 MB could become hundreds.
+    int maxObjects = Math.max(MAX_OBJECTS, json.size() / BYTES_PER_OBJECT);
+    if (objects > maxObjects) {
+      throw new IOException(
+          "objects: %d (expected: at most %d in a request of %d bytes)"
+              .formatted(objects, maxObjects, json.size()));
     }
     if (sum > FREE_DEPTH_SUM + (long) MAX_AVERAGE_DEPTH * json.size()) {
       throw new IOException(

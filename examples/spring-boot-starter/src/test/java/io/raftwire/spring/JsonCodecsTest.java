@@ -33,6 +33,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -212,6 +213,36 @@ class JsonCodecsTest {
                 assertThatIOException()
                     .isThrownBy(() -> codec(jackson, type).decode(ByteString.copyFromUtf8(json)))
                     .withMessageContaining("(expected: a String or a URI"));
+  }
+
+  record Texts(Locale preferred, Map<Locale, String> texts) {}
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aLocaleIsALanguageTag(int jackson) throws IOException {
+    Locale locale = Locale.forLanguageTag("zh-Hant-TW");
+    Texts texts = new Texts(locale, Map.of(locale, "a"));
+    Codec<Texts> codec = codec(jackson, Texts.class);
+    String json = "{\"preferred\":\"zh-Hant-TW\",\"texts\":{\"zh-Hant-TW\":\"a\"}}";
+
+    assertThat(codec.encode(texts).toStringUtf8()).isEqualTo(json);
+    assertThat(codec.decode(ByteString.copyFromUtf8(json))).isEqualTo(texts);
+    assertThatIOException()
+        .isThrownBy(() -> codec.decode(ByteString.copyFromUtf8(json.replace('-', '_'))));
+  }
+
+  record Patch(Optional<String> name) {}
+
+  record Batch(List<Patch> patches) {}
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aFloodOfEmptyObjectsIsRefused(int jackson) {
+    ByteString json = ByteString.copyFromUtf8("{\"patches\":[" + "{},".repeat(131_071) + "{}]}");
+
+    assertThatIOException()
+        .isThrownBy(() -> codec(jackson, Batch.class).decode(json))
+        .withMessageStartingWith("objects: 131073 (expected: at most 131072");
   }
 
   record Upload(Path file) {}
