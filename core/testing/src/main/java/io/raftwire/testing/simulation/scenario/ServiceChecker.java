@@ -49,6 +49,8 @@ final class ServiceChecker {
   private static final int SPLIT_VOTE = 2;
   // Two are documented. The rest is the age of the leader's report, and the interval of the checks.
   private static final int MAX_LAG = 3;
+  // A leader that reaches no quorum with its entries stays for at least this long.
+  private static final int REPLICATION_STALL = 6;
 
   private static final int MAX_SPLIT_VOTES = 2;
   private static final int STEPS_PER_TIMEOUT = 4;
@@ -133,7 +135,7 @@ final class ServiceChecker {
     }
     loop.run(cluster.timeouts(1) / 2);
     if (!loop.failed() && isUndisturbed()) {
-      checkLeadership(settledTerm);
+      checkLeadership(settledAt, settledTerm);
       checkWrites(settledAt);
       if (term() == settledTerm) {
         voters.forEach(node -> checkReadiness(node, settledAt));
@@ -241,12 +243,14 @@ final class ServiceChecker {
     }
   }
 
-  private void checkLeadership(long settledTerm) {
+  private void checkLeadership(long settledAt, long settledTerm) {
     // Once service is restored, the leadership may still move for the sake of priority or balance.
-    int allowed = prefersOtherLeaders() ? 2 : 1;
+    long allowed = prefersOtherLeaders() ? 2 : 1;
     long changes = group.consensus.ledTerms(settledTerm, term());
     // If no member can serve, the one with the shortest timeout may try again and again.
     boolean hopeless = voters.stream().allMatch(node -> reach(node) <= voterIds.size() / 2);
+    // Each of them also steps down once its replication has stalled, which is documented.
+    allowed += hopeless ? (loop.now() - settledAt) / cluster.timeouts(REPLICATION_STALL) : 0;
     if (changes > allowed && !(hopeless && cluster.settings.mixed)) {
       fail("the leadership flaps: it has changed " + changes + " more times");
     }
