@@ -17,7 +17,21 @@ import java.util.List;
 final class CanonicalJson extends ByteArrayOutputStream {
 
   private final BitSet setStarts = new BitSet();
+  private final long maxBytes;
   private int position;
+
+  CanonicalJson(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  @Override
+  public synchronized void write(byte[] bytes, int offset, int length) {
+    if ((long) count + length > maxBytes) {
+      throw new IllegalArgumentException(
+          "request: too large with all its fields (expected: at most " + maxBytes + " bytes)");
+    }
+    super.write(bytes, offset, length);
+  }
 
   /** Notes that the bracket that was written last opens a set. */
   void markSet() {

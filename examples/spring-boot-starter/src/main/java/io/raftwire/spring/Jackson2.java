@@ -103,10 +103,13 @@ final class Jackson2 {
     Codec<T> codec =
         Codec.of(
             value ->
-                ByteString.copyFrom(
-                    use == Use.STATE ? writer.writeValueAsBytes(value) : sorted(writer, value)),
+                use == Use.STATE
+                    ? ByteString.copyFrom(writer.writeValueAsBytes(value))
+                    : sorted(writer, value, Long.MAX_VALUE),
             bytes -> reader.readValue(JsonCodecs.text(bytes)));
-    return use == Use.REQUEST ? JsonCodecs.strict(codec) : codec;
+    return use == Use.REQUEST
+        ? JsonCodecs.strict(codec, (value, max) -> sorted(writer, value, max))
+        : codec;
   }
 
   private static <T> void add(SimpleModule module, TextForm<T> form) {
@@ -150,8 +153,9 @@ final class Jackson2 {
         });
   }
 
-  private static byte[] sorted(ObjectWriter writer, Object value) throws IOException {
-    CanonicalJson json = new CanonicalJson();
+  private static ByteString sorted(ObjectWriter writer, Object value, long maxBytes)
+      throws IOException {
+    CanonicalJson json = new CanonicalJson(maxBytes);
     try (JsonGenerator generator =
         new JsonGeneratorDelegate(writer.createGenerator(json), false) {
           @Override
@@ -165,7 +169,7 @@ final class Jackson2 {
         }) {
       writer.writeValue(generator, value);
     }
-    return json.sorted();
+    return ByteString.copyFrom(json.sorted());
   }
 
   /** Adds the checks to each class that Jackson decodes by its properties. */

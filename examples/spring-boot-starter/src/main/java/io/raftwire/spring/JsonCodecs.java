@@ -31,6 +31,7 @@ public final class JsonCodecs {
   private static final Pattern ESCAPE =
       Pattern.compile("\\\\(?:u([dD][89a-fA-F]\\p{XDigit}{2})|\\\\)");
 
+  private static final int FREE_GROWTH_BYTES = 4 << 20;
   private static final int MAX_OBJECTS = 1 << 17;
   private static final int BYTES_PER_OBJECT = 32;
   private static final int MAX_AVERAGE_DEPTH = 8;
@@ -114,8 +115,13 @@ public final class JsonCodecs {
                     : Character.toString(Integer.parseInt(escape.group(1), 16)));
   }
 
+  /** Encodes a value, or throws once that takes more than a number of bytes. */
+  interface BoundedEncoder {
+    ByteString encode(Object value, long maxBytes) throws IOException;
+  }
+
   /** Adds the checks of a whole request to a codec whose mapper checks each object. */
-  static <T> Codec<T> strict(Codec<T> json) {
+  static <T> Codec<T> strict(Codec<T> json, BoundedEncoder bounded) {
     return Codec.of(
         json::encode,
         bytes -> {
@@ -126,7 +132,8 @@ public final class JsonCodecs {
           try {
             T value = json.decode(bytes);
             RequestFields.checkValue("request", value, null);
-            ByteString written = json.encode(value);
+            // Each {} is written back with all its optional fields, which could fill the heap.
+            ByteString written = bounded.encode(value, 2L * bytes.size() + FREE_GROWTH_BYTES);
             // The first case is that of the entries that this codec has written.
             return written.equals(bytes) ? value : readBack(json, written);
           } catch (RuntimeException e) {
@@ -156,7 +163,7 @@ public final class JsonCodecs {
         depth -= next == '}' && depth > 0 ? 1 : 0;
       }
     }
-    // Each {} is written back with all its optional fields, so 4 MB could become hundreds.
+    // Three bytes suffice for an object with any number of optional fields.
     int maxObjects = Math.max(MAX_OBJECTS, json.size() / BYTES_PER_OBJECT);
     if (objects > maxObjects) {
       throw new IOException(
@@ -172,6 +179,7 @@ public final class JsonCodecs {
 
   // A missing JsonNode is null, but a snapshot would restore a NullNode, and so would fail.
   private static <T> T readBack(Codec<T> json, ByteString written) throws IOException {
+    checkObjects(written);
     String problem = "the request cannot be written and read back as it is";
     try {
       T value = json.decode(written);

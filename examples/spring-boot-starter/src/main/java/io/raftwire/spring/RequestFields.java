@@ -143,11 +143,6 @@ final class RequestFields {
       }
     } else if (value instanceof Number number) {
       checkNumber(path, number);
-    } else if (value instanceof Path file
-        ? !file.isAbsolute()
-        : value instanceof File old && !old.isAbsolute()) {
-      // JSON would resolve it against each member's working directory.
-      throw invalid(path, "a relative path", "an absolute one, or a field of type String");
     } else if (value instanceof OptionalDouble optional) {
       checkNumber(path, optional.orElse(0));
     } else if (value instanceof Optional<?> optional) {
@@ -170,7 +165,13 @@ final class RequestFields {
 
   /** Refuses a type that looks up a name, which may have another result on each member. */
   static void checkType(Class<?> type) {
-    if (Stream.of(InetAddress.class, InetSocketAddress.class, URL.class, Class.class)
+    if (Stream.of(
+            InetAddress.class,
+            InetSocketAddress.class,
+            URL.class,
+            Class.class,
+            Path.class,
+            File.class)
         .anyMatch(local -> local.isAssignableFrom(type))) {
       throw invalid("request", "a " + type.getName(), "a String or a URI, which needs no lookup");
     }

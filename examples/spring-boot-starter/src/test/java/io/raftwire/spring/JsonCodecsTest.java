@@ -41,6 +41,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each test runs with Jackson 2 and with Jackson 3, and expects the same bytes. */
@@ -167,16 +168,6 @@ class JsonCodecsTest {
     assertThat(codec.decode(codec.encode(note))).isEqualTo(note);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {2, 3})
-  void aRelativePathIsRefused(int jackson) {
-    assertThatIOException()
-        .isThrownBy(
-            () ->
-                codec(jackson, Upload.class).decode(ByteString.copyFromUtf8("{\"file\":\"a/b\"}")))
-        .withMessageContaining("Upload.file: a relative path");
-  }
-
   record Bill(Month month, Year year, DayOfWeek day) {}
 
   @ParameterizedTest
@@ -204,6 +195,8 @@ class JsonCodecsTest {
   @ValueSource(ints = {2, 3})
   void aTypeThatDependsOnTheMachineIsRefused(int jackson) {
     Map.of(
+            Upload.class,
+            "{\"file\":\"/a\"}",
             Register.class,
             "{\"address\":\"127.0.0.1\"}",
             Links.class,
@@ -243,6 +236,26 @@ class JsonCodecsTest {
     assertThatIOException()
         .isThrownBy(() -> codec(jackson, Batch.class).decode(json))
         .withMessageStartingWith("objects: 131073 (expected: at most 131072");
+  }
+
+  record Filter(
+      Optional<String> aFieldWithALongName, @Nullable Filter not, @Nullable List<Filter> all) {}
+
+  @ParameterizedTest
+  @CsvSource({
+    "2, 0, 130000, bytes",
+    "3, 0, 130000, bytes",
+    "2, 50, 10000, average depth",
+    "3, 50, 10000, average depth"
+  })
+  void aRequestThatGrowsMuchWhenItIsWrittenBackIsRefused(
+      int jackson, int depth, int count, String problem) {
+    String all = "{\"all\":[" + "{},".repeat(count) + "{}]}";
+    String json = "{\"not\":".repeat(depth) + all + "}".repeat(depth) + " ".repeat(100_000);
+
+    assertThatIOException()
+        .isThrownBy(() -> codec(jackson, Filter.class).decode(ByteString.copyFromUtf8(json)))
+        .withMessageContaining(problem);
   }
 
   record Upload(Path file) {}
