@@ -30,8 +30,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -144,7 +142,7 @@ final class StateCodec<T> implements Codec<T> {
     }
     Class<?> type = value.getClass();
     boolean container = isJdk(type) && (value instanceof Collection || value instanceof Map);
-    if (container && !hasOwnOrder(value)
+    if (container && !needsSameClass(value)
         ? KINDS.stream().anyMatch(kind -> kind.isInstance(value) && !kind.isInstance(copy))
         : type != copy.getClass()) {
       throw invalid(path, "a " + type.getName() + " would become a " + copy.getClass().getName());
@@ -215,15 +213,12 @@ final class StateCodec<T> implements Codec<T> {
     }
   }
 
-  /** Returns whether a collection may keep an order that its interfaces do not show. */
-  private static boolean hasOwnOrder(Object value) {
-    if (WRAPPER.matcher(value.getClass().getName()).lookingAt()) {
-      return !(value instanceof List);
-    }
-    return value instanceof Queue
-        && !(value instanceof Deque
-            || value instanceof ConcurrentLinkedQueue
-            || value instanceof LinkedBlockingQueue);
+  /** Returns whether a collection may behave in a way that its interfaces do not show. */
+  private static boolean needsSameClass(Object value) {
+    // A concurrent one may be changed during an iteration, and a queue may have any order.
+    return value.getClass().getPackageName().equals("java.util.concurrent")
+        || (value instanceof Queue && !(value instanceof Deque))
+        || (!(value instanceof List) && WRAPPER.matcher(value.getClass().getName()).lookingAt());
   }
 
   private static boolean isBounded(Object value) {

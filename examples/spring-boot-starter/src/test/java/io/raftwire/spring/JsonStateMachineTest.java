@@ -27,9 +27,11 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.PriorityBlockingQueue;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -113,6 +115,11 @@ class JsonStateMachineTest {
     assertRefused(() -> new Machine<Collection<Long>>(new HashSet<>()) {}, "state", "HashSet");
     assertRefused(
         () -> new Machine<Set<DayOfWeek>>(EnumSet.noneOf(DayOfWeek.class)) {}, "state", "EnumSet");
+    // A restored TreeMap would throw where apply removes entries while it iterates.
+    assertRefused(
+        () -> new Machine<SortedMap<Long, Long>>(new ConcurrentSkipListMap<>()) {},
+        "state",
+        "TreeMap");
     for (Queue<Long> queue :
         List.<Queue<Long>>of(
             new PriorityQueue<>(),
@@ -163,12 +170,15 @@ class JsonStateMachineTest {
   @Test
   void anInitialStateThatWouldLoseItsCapacityIsRefused() throws Exception {
     assertRefused(
-        () -> new Machine<Queue<Long>>(new LinkedBlockingQueue<>(9)) {}, "state", "capacity");
+        () -> new Machine<LinkedBlockingQueue<Long>>(new LinkedBlockingQueue<>(9)) {},
+        "state",
+        "capacity");
     assertRefused(
         () -> new Machine<ArrayBlockingQueue<Long>>(new ArrayBlockingQueue<>(1)) {},
         "state",
         "capacity");
-    assertThat(new Machine<Queue<Long>>(new LinkedBlockingQueue<>()) {}.snapshot()).isNotNull();
+    assertThat(new Machine<LinkedBlockingQueue<Long>>(new LinkedBlockingQueue<>()) {}.snapshot())
+        .isNotNull();
   }
 
   @Test
