@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.spring.JsonCodecs.Use;
 import java.lang.reflect.Type;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -186,7 +187,9 @@ final class Jackson3 {
         ValueDeserializer<?> deserializer) {
       RequestFields.checkType(description.getBeanClass());
       if (!(deserializer instanceof BeanDeserializerBase bean)) {
-        return deserializer;
+        return description.getBeanClass() == BigDecimal.class
+            ? new CheckedDecimal(deserializer)
+            : deserializer;
       }
       RequestFields fields = new RequestFields(description.getBeanClass());
       if (description.get().findJsonValueAccessor() != null
@@ -236,18 +239,39 @@ final class Jackson3 {
         DeserializationConfig config, JavaType type, KeyDeserializer keys) {
       RequestFields.checkType(type.getRawClass());
       // The keys of an untyped map are strings.
-      if (type.isJavaLangObject() || !RequestFields.mayCollide(type.getRawClass())) {
+      boolean mayCollide = !type.isJavaLangObject() && RequestFields.mayCollide(type.getRawClass());
+      if (!mayCollide && !type.hasRawClass(BigDecimal.class)) {
         return keys;
       }
       return new KeyDeserializer() {
         @Override
         public Object deserializeKey(String key, DeserializationContext context) {
-          int count = context.getAttribute(Checks.class) instanceof Integer before ? before + 1 : 1;
-          RequestFields.checkColliding("request", count, "map keys");
-          context.setAttribute(Checks.class, count);
-          return keys.deserializeKey(key, context);
+          if (mayCollide) {
+            int count =
+                context.getAttribute(Checks.class) instanceof Integer before ? before + 1 : 1;
+            RequestFields.checkColliding("request", count, "map keys");
+            context.setAttribute(Checks.class, count);
+          }
+          return RequestFields.checkDecimal("a key", keys.deserializeKey(key, context));
         }
       };
+    }
+  }
+
+  @SuppressWarnings("serial")
+  private static final class CheckedDecimal extends DelegatingDeserializer {
+    CheckedDecimal(ValueDeserializer<?> decimal) {
+      super(decimal);
+    }
+
+    @Override
+    protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> decimal) {
+      return new CheckedDecimal(decimal);
+    }
+
+    @Override
+    public Object deserialize(JsonParser parser, DeserializationContext context) {
+      return RequestFields.checkDecimal(parser.currentName(), super.deserialize(parser, context));
     }
   }
 

@@ -177,6 +177,14 @@ final class RequestFields {
     }
   }
 
+  /** Checks a decimal before a constructor or a setter can compute with it for minutes. */
+  static Object checkDecimal(@Nullable String field, Object value) {
+    if (value instanceof BigDecimal decimal) {
+      checkNumber(Objects.requireNonNullElse(field, "a number"), decimal);
+    }
+    return value;
+  }
+
   /** Fills a decoded hash set, unless a client could choose elements that make that quadratic. */
   @SuppressWarnings("unchecked") // The set is new, and is for these elements.
   static Object fill(Object set, List<Object> elements) {

@@ -172,7 +172,7 @@ final class StateCodec<T> implements Codec<T> {
       map.forEach((key, element) -> compare(path + "[]", element, other.get(key), copies));
     } else if (value instanceof Collection<?> all && copy instanceof Collection<?> other) {
       require(all.size() == other.size(), path, "it would have another size");
-      if (copy.getClass() == HashSet.class) {
+      if (isUnordered(copy)) {
         require(other.containsAll(all), path, "it would have other elements");
         compareEqualElements(path, all, other, copies);
       } else {
@@ -219,6 +219,12 @@ final class StateCodec<T> implements Codec<T> {
     return value.getClass().getPackageName().equals("java.util.concurrent")
         || (value instanceof Queue && !(value instanceof Deque))
         || (!(value instanceof List) && WRAPPER.matcher(value.getClass().getName()).lookingAt());
+  }
+
+  // Set.copyOf, as in a record's constructor, may give an equal set another order.
+  private static boolean isUnordered(Object copy) {
+    return copy.getClass() == HashSet.class
+        || copy.getClass().getName().startsWith("java.util.ImmutableCollections$Set");
   }
 
   private static boolean isBounded(Object value) {

@@ -13,6 +13,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.math.BigDecimal;
 import java.net.InetAddress;
 import java.net.URL;
 import java.nio.file.Path;
@@ -256,6 +257,28 @@ class JsonCodecsTest {
     assertThatIOException()
         .isThrownBy(() -> codec(jackson, Filter.class).decode(ByteString.copyFromUtf8(json)))
         .withMessageContaining(problem);
+  }
+
+  record Pay(BigDecimal amount, Map<BigDecimal, String> parts) {
+    Pay {
+      // Arithmetic on such a number would take minutes.
+      if (amount.scale() < 0 || parts.keySet().stream().anyMatch(part -> part.scale() < 0)) {
+        throw new IllegalStateException("constructed");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aHugeNumberIsRefusedBeforeAConstructorGetsIt(int jackson) {
+    for (String json :
+        List.of(
+            "{\"amount\":1e300000000,\"parts\":{}}",
+            "{\"amount\":1,\"parts\":{\"1e300000000\":\"\"}}")) {
+      assertThatIOException()
+          .isThrownBy(() -> codec(jackson, Pay.class).decode(ByteString.copyFromUtf8(json)))
+          .withMessageContaining("digits");
+    }
   }
 
   record Upload(Path file) {}

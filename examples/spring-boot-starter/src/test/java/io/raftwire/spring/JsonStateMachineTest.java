@@ -187,6 +187,21 @@ class JsonStateMachineTest {
         () -> new Machine<List<Path>>(List.of(Path.of("a"))) {}, "state[]", "another value");
   }
 
+  record User(boolean swapped, Set<String> roles) {
+    User {
+      List<String> two = List.copyOf(roles);
+      roles = Set.of(two.get(swapped ? 1 : 0), two.get(swapped ? 0 : 1));
+    }
+  }
+
+  // Half of all JVMs iterate such a set in reverse, so one of the two users changes its order.
+  @Test
+  void anImmutableSetMayBeRestoredInAnotherOrder() throws Exception {
+    List<User> users = List.of(new User(false, Set.of("a", "b")), new User(true, Set.of("a", "b")));
+
+    assertThat(new Machine<List<User>>(users) {}.snapshot()).isNotNull();
+  }
+
   private static void assertRefused(ThrowingCallable call, String path, String problem) {
     assertThatThrownBy(call)
         .isInstanceOf(RaftwireException.class)

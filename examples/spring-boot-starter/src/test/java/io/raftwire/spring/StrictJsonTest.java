@@ -156,10 +156,10 @@ class StrictJsonTest {
         row(box(Double.class), "{'value':1e999}", "Box.value: Infinity (expected: a finite"),
         row(box(float[].class), "{'value':[1e99]}", "finite"),
         row(box(Map.class, Double.class, Long.class), "{'value':{'NaN':1}}", "finite"),
-        row(box(BigDecimal.class), "{'value':1e999999999}", "Box.value: too many digits"),
-        row(box(BigDecimal.class), "{'value':'1e-999999999'}", "Box.value: too many digits"),
+        row(box(BigDecimal.class), "{'value':1e999999999}", "value: too many digits"),
+        row(box(BigDecimal.class), "{'value':'1e-999999999'}", "value: too many digits"),
         row(box(BigInteger.class), "{'value':1e9999}", "1e9999"),
-        row(Money.class, "1e999999999", "Money.amount: too many digits"),
+        row(Money.class, "1e999999999", "a number: too many digits"),
         row(Escaped.class, "{'text':'&'}", "read back"),
         row(Chain.class, chain(65), "nesting depth"),
         row(box(Object.class), nested(20, "0,".repeat(50_000) + "0"), "average depth"));
