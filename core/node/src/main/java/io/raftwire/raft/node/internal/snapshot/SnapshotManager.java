@@ -118,6 +118,7 @@ public final class SnapshotManager {
   // does. The copy of a store is deleted once it has none.
   private int users;
   private boolean deletingCopy;
+  private int pendingDeletions;
   // The snapshots that the last deletion has spared for transfers.
   private Set<Long> spared = Set.of();
 
@@ -348,6 +349,11 @@ public final class SnapshotManager {
       return;
     }
     if (possible && (isDue() || needsData)) {
+      // A third snapshot of one group could fill a volume on which the planner has reserved two.
+      if (pendingDeletions > 0 && isVolumeTight()) {
+        releaseTakePermit();
+        return;
+      }
       takePermit = takePermit != null ? takePermit : requestPermit();
       if (takePermit.isGranted()) {
         take(needsData || !applier.isDurable(), takePermit);
@@ -605,6 +611,7 @@ public final class SnapshotManager {
     }
     // The directory compares unsigned indexes.
     long before = Math.max(0, needed);
+    pendingDeletions++;
     node.scheduler(Environment.Pool.IO)
         .schedule(
             () -> {
@@ -619,7 +626,13 @@ public final class SnapshotManager {
                 raftThread.execute(
                     () -> log.warn("{}: old snapshots were not deleted: {}", node, e.toString()));
               }
+              raftThread.execute(this::unusedDeleted);
             });
+  }
+
+  private void unusedDeleted() {
+    pendingDeletions--;
+    serve();
   }
 
   // ---- sending

@@ -389,6 +389,24 @@ class SnapshotManagerTest {
 
   @ParameterizedTest(name = "{0} bytes too large")
   @CsvSource({"0, true", "1, false"})
+  void onATightVolumeASnapshotWaitsForTheDeletionOfOlderOnes(long excess, boolean atOnce)
+      throws IOException {
+    start(false);
+    host.setFreeBytes(host.writer.volume().requiredBytes() + 4 * MB);
+    dispatch(20);
+    host.held.add(Pool.IO);
+    dispatch(40);
+    host.groups.setSize(0, new ReplicaSize(MB + excess, 0));
+
+    dispatch(60);
+    assertThat(directory.hasData(60)).isEqualTo(atOnce);
+
+    resume();
+    assertThat(files()).isEqualTo("60.snap");
+  }
+
+  @ParameterizedTest(name = "{0} bytes too large")
+  @CsvSource({"0, true", "1, false"})
   void snapshotsAreWrittenOneAtATimeUnlessTwiceTheirNumberFits(long excess, boolean concurrent)
       throws IOException {
     start(false);
