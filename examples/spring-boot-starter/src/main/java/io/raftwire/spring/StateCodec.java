@@ -29,6 +29,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.Spliterator;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.regex.Pattern;
@@ -221,10 +222,11 @@ final class StateCodec<T> implements Codec<T> {
         || (!(value instanceof List) && WRAPPER.matcher(value.getClass().getName()).lookingAt());
   }
 
-  // Set.copyOf, as in a record's constructor, may give an equal set another order.
+  // A HashSet or Set.copyOf, as in a record's constructor, may give an equal set another order.
   private static boolean isUnordered(Object copy) {
-    return copy.getClass() == HashSet.class
-        || copy.getClass().getName().startsWith("java.util.ImmutableCollections$Set");
+    return copy instanceof Set<?> set
+        && isJdk(set.getClass())
+        && !set.spliterator().hasCharacteristics(Spliterator.ORDERED);
   }
 
   private static boolean isBounded(Object value) {

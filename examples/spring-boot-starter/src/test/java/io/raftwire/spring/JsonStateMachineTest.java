@@ -202,6 +202,23 @@ class JsonStateMachineTest {
     assertThat(new Machine<List<User>>(users) {}.snapshot()).isNotNull();
   }
 
+  record Tags(Set<String> tags) {
+    Tags {
+      tags = Collections.unmodifiableSet(new HashSet<>(tags));
+    }
+  }
+
+  // A hash table keeps elements with equal hashes in a tree, whose root depends on their order.
+  @Test
+  void aWrappedHashSetMayBeRestoredInAnotherOrder() throws Exception {
+    Set<String> tags = new TreeSet<>();
+    for (int i = 0; i < 18; i++) {
+      tags.add(Integer.toBinaryString(32 + i).replace("0", "Aa").replace("1", "BB"));
+    }
+
+    assertThat(new Machine<Tags>(new Tags(tags)) {}.snapshot()).isNotNull();
+  }
+
   private static void assertRefused(ThrowingCallable call, String path, String problem) {
     assertThatThrownBy(call)
         .isInstanceOf(RaftwireException.class)
