@@ -349,14 +349,16 @@ public final class SnapshotManager {
       return;
     }
     if (possible && (isDue() || needsData)) {
-      // A third snapshot of one group could fill a volume on which the planner has reserved two.
-      if (pendingDeletions > 0 && isVolumeTight()) {
-        releaseTakePermit();
+      boolean withData = needsData || !applier.isDurable();
+      takePermit = takePermit != null ? takePermit : requestPermit();
+      if (!takePermit.isGranted()) {
         return;
       }
-      takePermit = takePermit != null ? takePermit : requestPermit();
-      if (takePermit.isGranted()) {
-        take(needsData || !applier.isDurable(), takePermit);
+      // A third snapshot of one group could fill a volume on which the planner has reserved two.
+      if (withData && pendingDeletions > 0 && isVolumeTight()) {
+        releaseTakePermit();
+      } else {
+        take(withData, takePermit);
       }
       return;
     }

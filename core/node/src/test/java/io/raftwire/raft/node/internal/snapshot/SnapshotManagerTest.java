@@ -405,6 +405,34 @@ class SnapshotManagerTest {
     assertThat(files()).isEqualTo("60.snap");
   }
 
+  @Test
+  void aCheckpointDoesNotWaitForADeletion() throws IOException {
+    start(true);
+    host.held.add(Pool.IO);
+    dispatch(20);
+    host.groups.setSize(0, new ReplicaSize(100 * MB, 0));
+
+    dispatch(40);
+
+    assertThat(directory.indexes()).contains(40L);
+  }
+
+  @Test
+  void aGroupKeepsItsPlaceInTheQueueForPermitsDuringADeletion() throws IOException {
+    start(false);
+    host.groups.setSize(0, new ReplicaSize(100 * MB, 0));
+    Permits.Permit first = writePermits.requestExclusive(false, () -> {});
+    dispatch(20);
+    writePermits.requestExclusive(false, () -> {});
+
+    manager.sent(2, false);
+    host.run();
+    first.release();
+    host.run();
+
+    assertThat(files()).isEqualTo("20.snap");
+  }
+
   @ParameterizedTest(name = "{0} bytes too large")
   @CsvSource({"0, true", "1, false"})
   void snapshotsAreWrittenOneAtATimeUnlessTwiceTheirNumberFits(long excess, boolean concurrent)
