@@ -311,6 +311,10 @@ final class Jackson2 {
     @Override
     public Object deserialize(JsonParser parser, DeserializationContext context)
         throws IOException {
+      // Jackson may pass a decimal to a constructor without its deserializer.
+      if (parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
+        RequestFields.checkDecimal(parser.currentName(), new BigDecimal(parser.getText()));
+      }
       // After a type id, the parser is already inside the object.
       boolean isObject =
           parser.hasToken(JsonToken.START_OBJECT)

@@ -311,6 +311,10 @@ final class Jackson3 {
 
     @Override
     public Object deserialize(JsonParser parser, DeserializationContext context) {
+      // Jackson may pass a decimal to a constructor without its deserializer.
+      if (parser.hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
+        RequestFields.checkDecimal(parser.currentName(), new BigDecimal(parser.getString()));
+      }
       // After a type id, the parser is already inside the object.
       boolean isObject =
           parser.hasToken(JsonToken.START_OBJECT)

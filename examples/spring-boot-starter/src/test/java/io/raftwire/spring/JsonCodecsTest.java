@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.Codec;
@@ -279,6 +280,27 @@ class JsonCodecsTest {
           .isThrownBy(() -> codec(jackson, Pay.class).decode(ByteString.copyFromUtf8(json)))
           .withMessageContaining("digits");
     }
+  }
+
+  record Money(@JsonValue BigDecimal amount) {
+    Money {
+      if (amount.scale() < 0) {
+        throw new IllegalStateException("constructed");
+      }
+    }
+  }
+
+  record Price(Money money) {}
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aHugeNumberIsRefusedBeforeTheConstructorOfANestedValueGetsIt(int jackson) {
+    assertThatIOException()
+        .isThrownBy(
+            () ->
+                codec(jackson, Price.class)
+                    .decode(ByteString.copyFromUtf8("{\"money\":1e300000000}")))
+        .withMessageContaining("money: too many digits");
   }
 
   record Upload(Path file) {}
