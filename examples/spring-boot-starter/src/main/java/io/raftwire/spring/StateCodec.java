@@ -143,7 +143,8 @@ final class StateCodec<T> implements Codec<T> {
     }
     Class<?> type = value.getClass();
     boolean container = isJdk(type) && (value instanceof Collection || value instanceof Map);
-    if (container && !needsSameClass(value)
+    boolean mayChangeClass = container && !needsSameClass(value);
+    if (mayChangeClass
         ? KINDS.stream().anyMatch(kind -> kind.isInstance(value) && !kind.isInstance(copy))
         : type != copy.getClass()) {
       throw invalid(path, "a " + type.getName() + " would become a " + copy.getClass().getName());
