@@ -23,7 +23,8 @@ import org.springframework.util.ClassUtils;
  * <p><b>Equal values have equal bytes on every JVM,</b> so a request that is repeated on another
  * member is the same command. The members of every JSON object and the elements of every {@link
  * Set} are sorted by their bytes. A decoded {@code Set} or {@code Map} iterates in that order, so
- * use a {@code List} where the order matters.
+ * use a {@code List} where the order matters. Jackson 2 and 3 write different bytes for a {@code
+ * Date} and a {@code Calendar}, so prefer {@code java.time} if members may differ in that version.
  */
 public final class JsonCodecs {
 
@@ -74,6 +75,11 @@ public final class JsonCodecs {
    * objects, or one for every 32 bytes if that is more. A {@code Set} may have more than 1,024
    * elements, and a request more than 1,024 map keys, only if their class {@code C} implements
    * {@code Comparable<C>}, is an enum, or is {@code LocalDate}.
+   *
+   * <p>A request is refused if it grows to more than twice its size plus 4 MiB when it is written
+   * with all its optional fields. So is a value that each member would look up: an {@code
+   * InetAddress}, an {@code InetSocketAddress}, a {@code URL}, a {@code Class}, a {@code Path} or a
+   * {@code File}.
    */
   public static <T> Codec<T> of(Class<T> type) {
     return ofType(type, Use.REQUEST);
