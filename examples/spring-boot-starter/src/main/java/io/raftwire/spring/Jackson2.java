@@ -173,6 +173,16 @@ final class Jackson2 {
     return ByteString.copyFrom(json.sorted());
   }
 
+  /** Returns the limits of the request that is being decoded. */
+  private static HashLimits limits(DeserializationContext context) {
+    if (context.getAttribute(HashLimits.class) instanceof HashLimits limits) {
+      return limits;
+    }
+    HashLimits limits = new HashLimits();
+    context.setAttribute(HashLimits.class, limits);
+    return limits;
+  }
+
   /** Adds the checks to each class that Jackson decodes by its properties. */
   @SuppressWarnings("serial")
   private static final class Checks extends BeanDeserializerModifier {
@@ -235,7 +245,7 @@ final class Jackson2 {
         DeserializationConfig config, JavaType type, KeyDeserializer keys) {
       RequestFields.checkType(type.getRawClass());
       // The keys of an untyped map are strings.
-      boolean mayCollide = !type.isJavaLangObject() && RequestFields.mayCollide(type.getRawClass());
+      boolean mayCollide = !type.isJavaLangObject() && HashLimits.mayCollide(type.getRawClass());
       if (!mayCollide && !type.hasRawClass(BigDecimal.class)) {
         return keys;
       }
@@ -244,10 +254,7 @@ final class Jackson2 {
         public Object deserializeKey(String key, DeserializationContext context)
             throws IOException {
           if (mayCollide) {
-            int count =
-                context.getAttribute(Checks.class) instanceof Integer before ? before + 1 : 1;
-            RequestFields.checkColliding("request", count, "map keys");
-            context.setAttribute(Checks.class, count);
+            limits(context).addKey();
           }
           return RequestFields.checkDecimal("a key", keys.deserializeKey(key, context));
         }
@@ -288,9 +295,18 @@ final class Jackson2 {
     @Override
     public Object deserialize(JsonParser parser, DeserializationContext context)
         throws IOException {
+      TokenBuffer copy = context.bufferAsCopyOfValue(parser);
+      long tokens = 0;
+      for (JsonParser counted = copy.asParser(parser); counted.nextToken() != null; ) {
+        tokens++;
+      }
+      HashLimits limits = limits(context);
+      long before = limits.comparisons();
       List<Object> elements = new ArrayList<>();
-      super.deserialize(parser, context, elements);
-      return RequestFields.fill(getEmptyValue(context), elements);
+      JsonParser replay = copy.asParser(parser);
+      replay.nextToken();
+      super.deserialize(replay, context, elements);
+      return limits.fill(getEmptyValue(context), elements, tokens, before);
     }
   }
 

@@ -74,7 +74,9 @@ public final class JsonCodecs {
    * refused if its values are, on average, more than eight objects deep. A request may have 131,072
    * objects, or one for every 32 bytes if that is more. A {@code Set} may have more than 1,024
    * elements, and a request more than 1,024 map keys, only if their class {@code C} implements
-   * {@code Comparable<C>}, is an enum, or is {@code LocalDate}.
+   * {@code Comparable<C>}, is an enum, or is {@code LocalDate}. Any other {@code Set} counts as its
+   * size times the sum of its JSON tokens and the counts of the sets inside it. The sets of a
+   * request may count 2<sup>27</sup> in total.
    *
    * <p>A request is refused if it grows to more than twice its size plus 4 MiB when it is written
    * with all its optional fields. So is a value that each member would look up: an {@code

@@ -20,14 +20,12 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
-import java.lang.reflect.ParameterizedType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URL;
 import java.nio.file.Path;
-import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -50,7 +48,6 @@ import org.springframework.util.ReflectionUtils;
  */
 final class RequestFields {
 
-  private static final int MAX_COLLIDING = 1024;
   private static final int MAX_DIGITS = 1000;
 
   private static final Map<Class<?>, Object> EMPTY =
@@ -183,41 +180,6 @@ final class RequestFields {
       checkNumber(Objects.requireNonNullElse(field, "a number"), decimal);
     }
     return value;
-  }
-
-  /** Fills a decoded hash set, unless a client could choose elements that make that quadratic. */
-  @SuppressWarnings("unchecked") // The set is new, and is for these elements.
-  static Object fill(Object set, List<Object> elements) {
-    List<?> classes =
-        elements.stream().filter(Objects::nonNull).map(Object::getClass).distinct().toList();
-    if (classes.size() != 1 || mayCollide((Class<?>) classes.get(0))) {
-      checkColliding("a set", elements.size(), "elements");
-    }
-    ((Set<Object>) set).addAll(elements);
-    return set;
-  }
-
-  /** Returns whether a hash map is slow for many keys of a class that have the same hash. */
-  static boolean mayCollide(Class<?> type) {
-    // HashMap sorts them only if their class itself implements Comparable of that class.
-    return !Enum.class.isAssignableFrom(type)
-        && type != LocalDate.class
-        && Stream.of(type.getGenericInterfaces())
-            .noneMatch(
-                one ->
-                    one instanceof ParameterizedType generic
-                        && generic.getRawType() == Comparable.class
-                        && generic.getActualTypeArguments()[0] == type);
-  }
-
-  // A limit of actual collisions would differ between members, since the hash of an enum does.
-  static void checkColliding(String path, int count, String unit) {
-    if (count > MAX_COLLIDING) {
-      throw invalid(
-          path,
-          count + " " + unit,
-          "at most " + MAX_COLLIDING + ", or all of one class C that implements Comparable<C>");
-    }
   }
 
   // Either version of JsonNode may be absent, so neither is named.

@@ -27,6 +27,7 @@ import java.time.Year;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -134,6 +135,46 @@ class JsonCodecsTest {
     assertThatIOException()
         .isThrownBy(() -> codec.decode(codec.encode(sets)))
         .withMessageContaining("1025 elements (expected: at most 1024");
+  }
+
+  record Outline(Set<Point> points, List<Integer> colors) {}
+
+  record Drawing(Set<Outline> set, List<Outline> list) {}
+
+  @ParameterizedTest
+  @CsvSource(
+      textBlock =
+          """
+          # in a set, outlines, points, colors, accepted
+          true,  40,  40,   0,   true
+          true,  100, 100,  0,   false
+          true,  512, 0,    400, true
+          true,  512, 0,    600, false
+          false, 20,  1024, 0,   true
+          false, 22,  1024, 0,   false
+          """)
+  void theSetsOfARequestHaveOneLimitOfComparisons(
+      boolean inSet, int outlines, int points, int colors, boolean accepted) throws IOException {
+    Drawing drawing = new Drawing(new HashSet<>(), new ArrayList<>());
+    for (int i = 0; i < outlines; i++) {
+      Outline outline = new Outline(new HashSet<>(), Collections.nCopies(colors, i));
+      for (int x = 0; x < points; x++) {
+        outline.points().add(new Point(i, x));
+      }
+      (inSet ? drawing.set() : drawing.list()).add(outline);
+    }
+
+    for (int jackson : List.of(2, 3)) {
+      Codec<Drawing> codec = codec(jackson, Drawing.class);
+      ByteString json = codec.encode(drawing);
+      if (accepted) {
+        assertThat(codec.decode(json)).isEqualTo(drawing);
+      } else {
+        assertThatIOException()
+            .isThrownBy(() -> codec.decode(json))
+            .withMessageContaining("comparisons (expected: at most 134217728");
+      }
+    }
   }
 
   record Times(Set<LocalDateTime> set, Map<LocalDateTime, Long> map) {}
