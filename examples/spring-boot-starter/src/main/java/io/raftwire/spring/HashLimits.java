@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.spring;
 
+import com.google.protobuf.ByteString;
+import io.raftwire.raft.client.Codec;
+import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.time.LocalDate;
 import java.util.List;
@@ -16,60 +19,92 @@ import java.util.stream.Stream;
  */
 final class HashLimits {
 
-  private static final int MAX_COLLIDING = 1024;
-  private static final int MAX_COMPARISONS = 1 << 27;
+  private static final int MAX_KEYS = 1024;
 
+  /** A set of n elements compares each of its bytes up to n times. */
+  private static final int MAX_COMPARED_BYTES = 1 << 29;
+
+  // An attribute of Jackson's context would be lost where a deserializer calls the mapper.
+  private static final ThreadLocal<HashLimits> CURRENT = new ThreadLocal<>();
+
+  private final int requestBytes;
   private int keys;
-  private long comparisons;
+
+  /** The max product of the sizes of nested sets, within the set that is being decoded. */
+  private long product = 1;
+
+  private HashLimits(int requestBytes) {
+    this.requestBytes = requestBytes;
+  }
+
+  /** Decodes JSON within the limits of a request that a client has sent in a number of bytes. */
+  static <T> T decode(Codec<T> codec, ByteString json, int requestBytes) throws IOException {
+    HashLimits outer = CURRENT.get();
+    CURRENT.set(new HashLimits(requestBytes));
+    try {
+      return codec.decode(json);
+    } finally {
+      CURRENT.set(outer);
+    }
+  }
+
+  /** Returns the limits of the request that this thread decodes. */
+  static HashLimits current() {
+    return Objects.requireNonNull(CURRENT.get());
+  }
 
   /** Returns whether a hash map is slow for many keys of a class that have the same hash. */
   static boolean mayCollide(Class<?> type) {
     // HashMap sorts them only if their class itself implements Comparable of that class.
-    return !Enum.class.isAssignableFrom(type)
-        && type != LocalDate.class
-        && Stream.of(type.getGenericInterfaces())
-            .noneMatch(
-                one ->
-                    one instanceof ParameterizedType generic
-                        && generic.getRawType() == Comparable.class
-                        && generic.getActualTypeArguments()[0] == type);
+    // An application's compareTo may return 0 for unequal keys, which HashMap then scans.
+    boolean sorted =
+        type.getName().startsWith("java.")
+            && Stream.of(type.getGenericInterfaces())
+                .anyMatch(
+                    one ->
+                        one instanceof ParameterizedType generic
+                            && generic.getRawType() == Comparable.class
+                            && generic.getActualTypeArguments()[0] == type);
+    return !sorted && !Enum.class.isAssignableFrom(type) && type != LocalDate.class;
   }
 
   /** Counts a map key that may collide. */
   void addKey() {
-    check("request", ++keys, "map keys", MAX_COLLIDING);
+    if (++keys > MAX_KEYS) {
+      throw invalid("request: " + keys + " map keys", MAX_KEYS + "");
+    }
   }
 
-  /** Returns the max comparisons of JSON tokens that the sets have taken so far. */
-  long comparisons() {
-    return comparisons;
+  /** Begins to decode the elements of a hash set, and returns an argument for {@link #fill}. */
+  long beginSet() {
+    long outer = product;
+    product = 1;
+    return outer;
   }
 
-  /**
-   * Fills a new hash set, unless that could take too long.
-   *
-   * @param tokens the set's JSON tokens
-   * @param before the value of {@link #comparisons} before the elements were decoded
-   */
+  /** Fills a new hash set, unless that could take too long. */
   @SuppressWarnings("unchecked") // The set is new, and is for these elements.
-  Object fill(Object set, List<Object> elements, long tokens, long before) {
+  Object fill(Object set, List<Object> elements, long outer) {
     List<?> classes =
         elements.stream().filter(Objects::nonNull).map(Object::getClass).distinct().toList();
     if (classes.size() != 1 || mayCollide((Class<?>) classes.get(0))) {
-      check("a set", elements.size(), "elements", MAX_COLLIDING);
       // Each comparison of two elements repeats the comparisons of the sets inside them.
-      comparisons = before + elements.size() * (tokens + comparisons - before);
-      check("the sets of the request", comparisons, "comparisons", MAX_COMPARISONS);
+      product *= elements.size();
+      int max = MAX_COMPARED_BYTES / requestBytes;
+      if (product > max) {
+        throw invalid(
+            "a set's size, times that of the sets inside it: " + product,
+            max + " in a request of " + requestBytes + " bytes");
+      }
     }
+    product = Math.max(product, outer);
     ((Set<Object>) set).addAll(elements);
     return set;
   }
 
-  private static void check(String path, long count, String unit, int max) {
-    if (count > max) {
-      throw new IllegalArgumentException(
-          "%s: %d %s (expected: at most %d, or all of one class C that implements Comparable<C>)"
-              .formatted(path, count, unit, max));
-    }
+  private static IllegalArgumentException invalid(String problem, String max) {
+    return new IllegalArgumentException(
+        "%s (expected: at most %s, or a type such as String, Long or an enum)"
+            .formatted(problem, max));
   }
 }

@@ -173,16 +173,6 @@ final class Jackson2 {
     return ByteString.copyFrom(json.sorted());
   }
 
-  /** Returns the limits of the request that is being decoded. */
-  private static HashLimits limits(DeserializationContext context) {
-    if (context.getAttribute(HashLimits.class) instanceof HashLimits limits) {
-      return limits;
-    }
-    HashLimits limits = new HashLimits();
-    context.setAttribute(HashLimits.class, limits);
-    return limits;
-  }
-
   /** Adds the checks to each class that Jackson decodes by its properties. */
   @SuppressWarnings("serial")
   private static final class Checks extends BeanDeserializerModifier {
@@ -254,7 +244,7 @@ final class Jackson2 {
         public Object deserializeKey(String key, DeserializationContext context)
             throws IOException {
           if (mayCollide) {
-            limits(context).addKey();
+            HashLimits.current().addKey();
           }
           return RequestFields.checkDecimal("a key", keys.deserializeKey(key, context));
         }
@@ -295,18 +285,10 @@ final class Jackson2 {
     @Override
     public Object deserialize(JsonParser parser, DeserializationContext context)
         throws IOException {
-      TokenBuffer copy = context.bufferAsCopyOfValue(parser);
-      long tokens = 0;
-      for (JsonParser counted = copy.asParser(parser); counted.nextToken() != null; ) {
-        tokens++;
-      }
-      HashLimits limits = limits(context);
-      long before = limits.comparisons();
       List<Object> elements = new ArrayList<>();
-      JsonParser replay = copy.asParser(parser);
-      replay.nextToken();
-      super.deserialize(replay, context, elements);
-      return limits.fill(getEmptyValue(context), elements, tokens, before);
+      long outer = HashLimits.current().beginSet();
+      super.deserialize(parser, context, elements);
+      return HashLimits.current().fill(getEmptyValue(context), elements, outer);
     }
   }
 

@@ -177,16 +177,6 @@ final class Jackson3 {
     return ByteString.copyFrom(json.sorted());
   }
 
-  /** Returns the limits of the request that is being decoded. */
-  private static HashLimits limits(DeserializationContext context) {
-    if (context.getAttribute(HashLimits.class) instanceof HashLimits limits) {
-      return limits;
-    }
-    HashLimits limits = new HashLimits();
-    context.setAttribute(HashLimits.class, limits);
-    return limits;
-  }
-
   /** Adds the checks to each class that Jackson decodes by its properties. */
   @SuppressWarnings("serial")
   private static final class Checks extends ValueDeserializerModifier {
@@ -257,7 +247,7 @@ final class Jackson3 {
         @Override
         public Object deserializeKey(String key, DeserializationContext context) {
           if (mayCollide) {
-            limits(context).addKey();
+            HashLimits.current().addKey();
           }
           return RequestFields.checkDecimal("a key", keys.deserializeKey(key, context));
         }
@@ -296,16 +286,10 @@ final class Jackson3 {
 
     @Override
     public Object deserialize(JsonParser parser, DeserializationContext context) {
-      TokenBuffer copy = context.bufferAsCopyOfValue(parser);
-      long tokens = 0;
-      for (JsonParser counted = copy.asParser(context); counted.nextToken() != null; ) {
-        tokens++;
-      }
-      HashLimits limits = limits(context);
-      long before = limits.comparisons();
       List<Object> elements = new ArrayList<>();
-      super.deserialize(copy.asParserOnFirstToken(context, parser), context, elements);
-      return limits.fill(getEmptyValue(context), elements, tokens, before);
+      long outer = HashLimits.current().beginSet();
+      super.deserialize(parser, context, elements);
+      return HashLimits.current().fill(getEmptyValue(context), elements, outer);
     }
   }
 

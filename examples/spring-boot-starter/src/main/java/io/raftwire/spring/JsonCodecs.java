@@ -72,11 +72,12 @@ public final class JsonCodecs {
    * that changes when it is written and read back. An integer must have neither a decimal point nor
    * an exponent. Deep nesting takes much memory to decode, so a request of more than 16 KiB may be
    * refused if its values are, on average, more than eight objects deep. A request may have 131,072
-   * objects, or one for every 32 bytes if that is more. A {@code Set} may have more than 1,024
-   * elements, and a request more than 1,024 map keys, only if their class {@code C} implements
-   * {@code Comparable<C>}, is an enum, or is {@code LocalDate}. Any other {@code Set} counts as its
-   * size times the sum of its JSON tokens and the counts of the sets inside it. The sets of a
-   * request may count 2<sup>27</sup> in total.
+   * objects, or one for every 32 bytes if that is more.
+   *
+   * <p>The size of a {@code Set}, times that of the largest set inside its elements, times the
+   * request's bytes, may be up to 2<sup>29</sup>. A request may have 1,024 map keys. Neither limit
+   * applies to an enum, to {@code LocalDate}, or to a class {@code C} of the JDK that implements
+   * {@code Comparable<C>}, such as {@code String}.
    *
    * <p>A request is refused if it grows to more than twice its size plus 4 MiB when it is written
    * with all its optional fields. So is a value that each member would look up: an {@code
@@ -138,12 +139,12 @@ public final class JsonCodecs {
           }
           checkObjects(bytes);
           try {
-            T value = json.decode(bytes);
+            T value = HashLimits.decode(json, bytes, bytes.size());
             RequestFields.checkValue("request", value, null);
             // Each {} is written back with all its optional fields, which could fill the heap.
             ByteString written = bounded.encode(value, 2L * bytes.size() + FREE_GROWTH_BYTES);
             // The first case is that of the entries that this codec has written.
-            return written.equals(bytes) ? value : readBack(json, written);
+            return written.equals(bytes) ? value : readBack(json, written, bytes.size());
           } catch (RuntimeException e) {
             throw new IOException(e.getMessage(), e);
           }
@@ -186,11 +187,13 @@ public final class JsonCodecs {
   }
 
   // A missing JsonNode is null, but a snapshot would restore a NullNode, and so would fail.
-  private static <T> T readBack(Codec<T> json, ByteString written) throws IOException {
+  private static <T> T readBack(Codec<T> json, ByteString written, int requestBytes)
+      throws IOException {
     checkObjects(written);
     String problem = "the request cannot be written and read back as it is";
     try {
-      T value = json.decode(written);
+      // With the written size, a new optional field could make a committed command fail.
+      T value = HashLimits.decode(json, written, requestBytes);
       if (written.equals(json.encode(value))) {
         return value;
       }

@@ -40,6 +40,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -123,18 +124,51 @@ class JsonCodecsTest {
   @ValueSource(ints = {2, 3})
   void onlyASetOfComparableElementsMayBeLarge(int jackson) throws IOException {
     Sets sets = new Sets(new HashSet<>(), new HashSet<>());
-    for (int i = 0; i < 2048; i++) {
-      sets.points().add(new Point(i / 2, 0));
+    for (int i = 0; i < 16_384; i++) {
+      sets.points().add(new Point(i / 16, 0));
       sets.numbers().add(i);
     }
     Codec<Sets> codec = codec(jackson, Sets.class);
     assertThat(codec.decode(codec.encode(sets))).isEqualTo(sets);
 
-    sets.points().add(new Point(0, 1));
+    sets.numbers().forEach(i -> sets.points().add(new Point(i, 0)));
 
     assertThatIOException()
         .isThrownBy(() -> codec.decode(codec.encode(sets)))
-        .withMessageContaining("1025 elements (expected: at most 1024");
+        .withMessageContaining("the sets inside it: 16384 (expected: at most");
+  }
+
+  record Task(int priority, int id, Optional<String> addedInALaterRelease)
+      implements Comparable<Task> {
+    @Override
+    public int compareTo(Task other) {
+      return Integer.compare(priority, other.priority);
+    }
+  }
+
+  record Tasks(Set<Task> all) {}
+
+  private static ByteString tasks(int count) {
+    return ByteString.copyFromUtf8(
+        IntStream.range(0, count)
+            .mapToObj("{\"id\":%d,\"priority\":0}"::formatted)
+            .collect(Collectors.joining(",", "{\"all\":[", "]}")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void anApplicationsOrderDoesNotLiftTheLimit(int jackson) {
+    assertThatIOException()
+        .isThrownBy(() -> codec(jackson, Tasks.class).decode(tasks(5000)))
+        .withMessageContaining("the sets inside it: 5000 (expected: at most");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void anOptionalFieldThatACommandLacksDoesNotCountForItsSets(int jackson) throws IOException {
+    Codec<Tasks> codec = codec(jackson, Tasks.class);
+
+    assertThat(codec.decode(tasks(4500)).all()).hasSize(4500);
   }
 
   record Outline(Set<Point> points, List<Integer> colors) {}
@@ -146,14 +180,14 @@ class JsonCodecsTest {
       textBlock =
           """
           # in a set, outlines, points, colors, accepted
-          true,  40,  40,   0,   true
+          true,  60,  60,   0,   true
           true,  100, 100,  0,   false
           true,  512, 0,    400, true
           true,  512, 0,    600, false
-          false, 20,  1024, 0,   true
-          false, 22,  1024, 0,   false
+          false, 28,  1024, 0,   true
+          false, 36,  1024, 0,   false
           """)
-  void theSetsOfARequestHaveOneLimitOfComparisons(
+  void theSizesOfNestedSetsMultiplyWithThatOfTheRequest(
       boolean inSet, int outlines, int points, int colors, boolean accepted) throws IOException {
     Drawing drawing = new Drawing(new HashSet<>(), new ArrayList<>());
     for (int i = 0; i < outlines; i++) {
@@ -172,7 +206,7 @@ class JsonCodecsTest {
       } else {
         assertThatIOException()
             .isThrownBy(() -> codec.decode(json))
-            .withMessageContaining("comparisons (expected: at most 134217728");
+            .withMessageContaining("in a request of " + json.size() + " bytes");
       }
     }
   }
@@ -193,11 +227,14 @@ class JsonCodecsTest {
 
     map.put(LocalDateTime.of(2025, 1, 1, 0, 0), 0L);
 
-    for (Times times : List.of(new Times(map.keySet(), Map.of()), new Times(Set.of(), map))) {
-      assertThatIOException()
-          .isThrownBy(() -> codec.decode(codec.encode(times)))
-          .withMessageContaining("(expected: at most 1024");
-    }
+    assertThatIOException()
+        .isThrownBy(() -> codec.decode(codec.encode(new Times(Set.of(), map))))
+        .withMessageContaining("1025 map keys (expected: at most 1024");
+    Set<LocalDateTime> set = new HashSet<>();
+    IntStream.range(0, 6000).forEach(i -> set.add(LocalDateTime.of(i, 1, 1, 0, 0)));
+    assertThatIOException()
+        .isThrownBy(() -> codec.decode(codec.encode(new Times(set, Map.of()))))
+        .withMessageContaining("the sets inside it: 6000 (expected: at most");
   }
 
   record Note(@Nullable JsonNode meta) {}
