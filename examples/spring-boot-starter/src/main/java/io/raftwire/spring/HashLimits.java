@@ -5,6 +5,7 @@ package io.raftwire.spring;
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.Codec;
 import java.io.IOException;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.time.LocalDate;
 import java.util.List;
@@ -55,10 +56,12 @@ final class HashLimits {
 
   /** Returns whether a hash map is slow for many keys of a class that have the same hash. */
   static boolean mayCollide(Class<?> type) {
-    // HashMap sorts them only if their class itself implements Comparable of that class.
+    // HashMap sorts them only if their class itself implements Comparable of that class,
+    // which the subclass of an abstract Calendar does not.
     // An application's compareTo may return 0 for unequal keys, which HashMap then scans.
     boolean sorted =
         type.getName().startsWith("java.")
+            && !Modifier.isAbstract(type.getModifiers())
             && Stream.of(type.getGenericInterfaces())
                 .anyMatch(
                     one ->

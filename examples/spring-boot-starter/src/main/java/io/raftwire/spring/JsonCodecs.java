@@ -76,8 +76,8 @@ public final class JsonCodecs {
    *
    * <p>The size of a {@code Set}, times that of the largest set inside its elements, times the
    * request's bytes, may be up to 2<sup>29</sup>. A request may have 1,024 map keys. Neither limit
-   * applies to an enum, to {@code LocalDate}, or to a class {@code C} of the JDK that implements
-   * {@code Comparable<C>}, such as {@code String}.
+   * applies to an enum, to {@code LocalDate}, or to a concrete class {@code C} of the JDK that
+   * implements {@code Comparable<C>}, such as {@code String}.
    *
    * <p>A request is refused if it grows to more than twice its size plus 4 MiB when it is written
    * with all its optional fields. So is a value that each member would look up: an {@code

@@ -28,6 +28,7 @@ import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Calendar;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -235,6 +236,21 @@ class JsonCodecsTest {
     assertThatIOException()
         .isThrownBy(() -> codec.decode(codec.encode(new Times(set, Map.of()))))
         .withMessageContaining("the sets inside it: 6000 (expected: at most");
+  }
+
+  record Diary(Map<Calendar, Long> days) {}
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void keysOfAnAbstractClassAreLimited(int jackson) {
+    String json =
+        IntStream.range(0, 1025)
+            .mapToObj("\"%04d-01-01T00:00:00Z\":0"::formatted)
+            .collect(Collectors.joining(",", "{\"days\":{", "}}"));
+
+    assertThatIOException()
+        .isThrownBy(() -> codec(jackson, Diary.class).decode(ByteString.copyFromUtf8(json)))
+        .withMessageContaining("1025 map keys");
   }
 
   record Note(@Nullable JsonNode meta) {}
