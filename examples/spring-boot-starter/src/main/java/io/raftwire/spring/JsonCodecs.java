@@ -43,10 +43,11 @@ public final class JsonCodecs {
     /** A command or a query, which an untrusted client may have written. */
     REQUEST(64),
     /** What the application has written itself. */
-    RESULT(1000),
+    RESULT(128),
     /** Like a result, but not sorted, which would lose the order of a LinkedHashMap. */
-    STATE(1000);
+    STATE(128);
 
+    // Jackson recurses. With 1,000 levels, a restore can overflow the stack on every replica.
     final int maxDepth;
 
     Use(int maxDepth) {

@@ -41,8 +41,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -251,6 +253,32 @@ class JsonCodecsTest {
     assertThatIOException()
         .isThrownBy(() -> codec(jackson, Diary.class).decode(ByteString.copyFromUtf8(json)))
         .withMessageContaining("1025 map keys");
+  }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+  @JsonSubTypes(@JsonSubTypes.Type(Link.class))
+  sealed interface Chain {}
+
+  record Link(Optional<Chain> next) implements Chain {}
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void theDeepestStateFitsIntoHalfOfAThreadsStack(int jackson) throws Exception {
+    JsonCodecs.Use use = JsonCodecs.Use.STATE;
+    Codec<Chain> codec =
+        jackson == 2 ? Jackson2.codec(Chain.class, use) : Jackson3.codec(Chain.class, use);
+    Chain deepest =
+        Stream.iterate(new Link(Optional.empty()), next -> new Link(Optional.of(next)))
+            .skip(use.maxDepth - 1)
+            .findFirst()
+            .orElseThrow();
+    var restore = new FutureTask<>(() -> codec.decode(codec.encode(deepest)));
+
+    new Thread(null, restore, "small-stack", 512 << 10).start();
+
+    assertThat(restore.get()).isInstanceOf(Link.class);
+    assertThatThrownBy(() -> codec.encode(new Link(Optional.of(deepest))))
+        .hasMessageContaining("nesting depth");
   }
 
   record Note(@Nullable JsonNode meta) {}
