@@ -183,8 +183,8 @@ final class Jackson2 {
         JsonDeserializer<?> deserializer) {
       RequestFields.checkType(description.getBeanClass());
       if (!(deserializer instanceof BeanDeserializerBase bean)) {
-        return description.getBeanClass() == BigDecimal.class
-            ? new CheckedDecimal(deserializer)
+        return RequestFields.isParsed(description.getBeanClass())
+            ? new CheckedScalar(deserializer)
             : deserializer;
       }
       RequestFields fields = new RequestFields(description.getBeanClass());
@@ -253,19 +253,22 @@ final class Jackson2 {
   }
 
   @SuppressWarnings("serial")
-  private static final class CheckedDecimal extends DelegatingDeserializer {
-    CheckedDecimal(JsonDeserializer<?> decimal) {
-      super(decimal);
+  private static final class CheckedScalar extends DelegatingDeserializer {
+    CheckedScalar(JsonDeserializer<?> scalar) {
+      super(scalar);
     }
 
     @Override
-    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> decimal) {
-      return new CheckedDecimal(decimal);
+    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> scalar) {
+      return new CheckedScalar(scalar);
     }
 
     @Override
     public Object deserialize(JsonParser parser, DeserializationContext context)
         throws IOException {
+      if (parser.hasToken(JsonToken.VALUE_STRING)) {
+        RequestFields.checkText(parser.currentName(), parser.getTextLength());
+      }
       return RequestFields.checkDecimal(parser.currentName(), super.deserialize(parser, context));
     }
   }

@@ -46,6 +46,7 @@ import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.deser.std.StdDeserializer;
 import tools.jackson.databind.introspect.AnnotatedParameter;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.json.JsonMapper;
@@ -139,7 +140,7 @@ final class Jackson3 {
         });
     module.addDeserializer(
         form.type(),
-        new ValueDeserializer<T>() {
+        new StdDeserializer<T>(form.type()) {
           @Override
           public T deserialize(JsonParser parser, DeserializationContext context) {
             if (!parser.currentToken().isScalarValue()) {
@@ -187,8 +188,8 @@ final class Jackson3 {
         ValueDeserializer<?> deserializer) {
       RequestFields.checkType(description.getBeanClass());
       if (!(deserializer instanceof BeanDeserializerBase bean)) {
-        return description.getBeanClass() == BigDecimal.class
-            ? new CheckedDecimal(deserializer)
+        return RequestFields.isParsed(description.getBeanClass())
+            ? new CheckedScalar(deserializer)
             : deserializer;
       }
       RequestFields fields = new RequestFields(description.getBeanClass());
@@ -256,18 +257,21 @@ final class Jackson3 {
   }
 
   @SuppressWarnings("serial")
-  private static final class CheckedDecimal extends DelegatingDeserializer {
-    CheckedDecimal(ValueDeserializer<?> decimal) {
-      super(decimal);
+  private static final class CheckedScalar extends DelegatingDeserializer {
+    CheckedScalar(ValueDeserializer<?> scalar) {
+      super(scalar);
     }
 
     @Override
-    protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> decimal) {
-      return new CheckedDecimal(decimal);
+    protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> scalar) {
+      return new CheckedScalar(scalar);
     }
 
     @Override
     public Object deserialize(JsonParser parser, DeserializationContext context) {
+      if (parser.hasToken(JsonToken.VALUE_STRING)) {
+        RequestFields.checkText(parser.currentName(), parser.getStringLength());
+      }
       return RequestFields.checkDecimal(parser.currentName(), super.deserialize(parser, context));
     }
   }

@@ -81,9 +81,9 @@ public final class JsonCodecs {
    * implements {@code Comparable<C>}, such as {@code String}.
    *
    * <p>A request is refused if it grows to more than twice its size plus 4 MiB when it is written
-   * with all its optional fields. So is a value that each member would look up: an {@code
-   * InetAddress}, an {@code InetSocketAddress}, a {@code URL}, a {@code Class}, a {@code Path} or a
-   * {@code File}.
+   * with all its optional fields. So is a type of the JDK that is not a plain value, such as an
+   * {@code InetAddress}, a {@code URL}, a {@code Class}, a {@code Path} or a {@code Pattern}, and a
+   * time or a decimal whose text has more than 1,000 characters.
    */
   public static <T> Codec<T> of(Class<T> type) {
     return ofType(type, Use.REQUEST);

@@ -8,7 +8,6 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
-import java.io.File;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedArrayType;
 import java.lang.reflect.AnnotatedParameterizedType;
@@ -22,10 +21,8 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.URL;
-import java.nio.file.Path;
+import java.net.URI;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -49,6 +46,15 @@ import org.springframework.util.ReflectionUtils;
 final class RequestFields {
 
   private static final int MAX_DIGITS = 1000;
+
+  private static final Set<String> VALUE_PACKAGES =
+      Set.of(
+          "java.lang",
+          "java.math",
+          "java.sql",
+          "java.time",
+          "java.util",
+          "java.util.concurrent.atomic");
 
   private static final Map<Class<?>, Object> EMPTY =
       Map.of(
@@ -160,17 +166,40 @@ final class RequestFields {
     }
   }
 
-  /** Refuses a type that looks up a name, which may have another result on each member. */
+  /**
+   * Refuses the JDK's types that are not plain values. An {@code InetAddress} may have another
+   * value on each member, and a {@code Pattern} may take an hour to compile.
+   */
   static void checkType(Class<?> type) {
-    if (Stream.of(
-            InetAddress.class,
-            InetSocketAddress.class,
-            URL.class,
-            Class.class,
-            Path.class,
-            File.class)
-        .anyMatch(local -> local.isAssignableFrom(type))) {
-      throw invalid("request", "a " + type.getName(), "a String or a URI, which needs no lookup");
+    boolean isPlain =
+        VALUE_PACKAGES.contains(type.getPackageName())
+            ? Stream.of(Class.class, ThreadGroup.class, Throwable.class)
+                .noneMatch(other -> other.isAssignableFrom(type))
+            : type.isEnum() || type == URI.class || type == ByteBuffer.class || !isOfJdk(type);
+    if (!isPlain) {
+      throw invalid("request", "a " + type.getName(), "a plain value, such as a String or a URI");
+    }
+  }
+
+  private static boolean isOfJdk(Class<?> type) {
+    return type.getClassLoader() == null
+        || type.getClassLoader().equals(ClassLoader.getPlatformClassLoader());
+  }
+
+  /** Returns whether a type is parsed from a text, in a time that may be more than linear. */
+  static boolean isParsed(Class<?> type) {
+    return VALUE_PACKAGES.contains(type.getPackageName())
+        && !type.getPackageName().equals("java.lang")
+        && !EMPTY.containsKey(type);
+  }
+
+  /** Checks a text before it is parsed. Jackson 2 takes seconds for a timestamp of 4 MB. */
+  static void checkText(@Nullable String field, int length) {
+    if (length > MAX_DIGITS) {
+      throw invalid(
+          Objects.requireNonNullElse(field, "a value"),
+          length + " characters",
+          "at most " + MAX_DIGITS);
     }
   }
 

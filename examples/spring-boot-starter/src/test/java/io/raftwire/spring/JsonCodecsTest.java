@@ -15,8 +15,10 @@ import io.raftwire.raft.client.Codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.URL;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.DayOfWeek;
 import java.time.Instant;
@@ -42,9 +44,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.xml.datatype.XMLGregorianCalendar;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -281,6 +285,34 @@ class JsonCodecsTest {
         .hasMessageContaining("nesting depth");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      classes = {
+        Pattern.class,
+        Charset.class,
+        XMLGregorianCalendar.class,
+        ThreadGroup.class,
+        RuntimeException.class
+      })
+  void aTypeOfTheJdkIsRefusedUnlessItIsListed(Class<?> type) {
+    for (int jackson : List.of(2, 3)) {
+      assertThatThrownBy(() -> codec(jackson, type).decode(ByteString.copyFromUtf8("\"a\"")))
+          .hasStackTraceContaining("request: a " + type.getName() + " (expected: ");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Instant.class, ZonedDateTime.class, BigInteger.class, Locale.class})
+  void aLongTextIsRefusedBeforeItIsParsed(Class<?> type) {
+    ByteString json = ByteString.copyFromUtf8("\"1." + "1".repeat(999) + "\"");
+
+    for (int jackson : List.of(2, 3)) {
+      assertThatIOException()
+          .isThrownBy(() -> codec(jackson, type).decode(json))
+          .withMessageContaining("1001 characters (expected: at most 1000");
+    }
+  }
+
   record Note(@Nullable JsonNode meta) {}
 
   @Test
@@ -329,7 +361,7 @@ class JsonCodecsTest {
             (type, json) ->
                 assertThatIOException()
                     .isThrownBy(() -> codec(jackson, type).decode(ByteString.copyFromUtf8(json)))
-                    .withMessageContaining("(expected: a String or a URI"));
+                    .withMessageContaining("(expected: a plain value"));
   }
 
   record Texts(Locale preferred, Map<Locale, String> texts) {}
