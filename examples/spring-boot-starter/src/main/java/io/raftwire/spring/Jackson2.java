@@ -236,7 +236,8 @@ final class Jackson2 {
       RequestFields.checkType(type.getRawClass());
       // The keys of an untyped map are strings.
       boolean mayCollide = !type.isJavaLangObject() && HashLimits.mayCollide(type.getRawClass());
-      if (!mayCollide && !type.hasRawClass(BigDecimal.class)) {
+      boolean isParsed = RequestFields.isParsed(type.getRawClass());
+      if (!mayCollide && !isParsed) {
         return keys;
       }
       return new KeyDeserializer() {
@@ -245,6 +246,9 @@ final class Jackson2 {
             throws IOException {
           if (mayCollide) {
             HashLimits.current().addKey();
+          }
+          if (isParsed) {
+            RequestFields.checkText("a key", key.length());
           }
           return RequestFields.checkDecimal("a key", keys.deserializeKey(key, context));
         }

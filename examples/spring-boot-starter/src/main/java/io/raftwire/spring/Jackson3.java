@@ -241,7 +241,8 @@ final class Jackson3 {
       RequestFields.checkType(type.getRawClass());
       // The keys of an untyped map are strings.
       boolean mayCollide = !type.isJavaLangObject() && HashLimits.mayCollide(type.getRawClass());
-      if (!mayCollide && !type.hasRawClass(BigDecimal.class)) {
+      boolean isParsed = RequestFields.isParsed(type.getRawClass());
+      if (!mayCollide && !isParsed) {
         return keys;
       }
       return new KeyDeserializer() {
@@ -249,6 +250,9 @@ final class Jackson3 {
         public Object deserializeKey(String key, DeserializationContext context) {
           if (mayCollide) {
             HashLimits.current().addKey();
+          }
+          if (isParsed) {
+            RequestFields.checkText("a key", key.length());
           }
           return RequestFields.checkDecimal("a key", keys.deserializeKey(key, context));
         }

@@ -168,7 +168,7 @@ final class RequestFields {
 
   /**
    * Refuses the JDK's types that are not plain values. An {@code InetAddress} may have another
-   * value on each member, and a {@code Pattern} may take an hour to compile.
+   * value on each member, and a {@code Pattern} may take quadratic time to compile.
    */
   static void checkType(Class<?> type) {
     boolean isPlain =
@@ -193,7 +193,9 @@ final class RequestFields {
         && !EMPTY.containsKey(type);
   }
 
-  /** Checks a text before it is parsed. Jackson 2 takes seconds for a timestamp of 4 MB. */
+  /**
+   * Checks a text before it is parsed. Jackson 2 does not limit the digits of a quoted timestamp.
+   */
   static void checkText(@Nullable String field, int length) {
     if (length > MAX_DIGITS) {
       throw invalid(

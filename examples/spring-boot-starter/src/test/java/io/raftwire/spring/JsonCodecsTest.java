@@ -313,6 +313,18 @@ class JsonCodecsTest {
     }
   }
 
+  record Factors(Map<BigInteger, Long> powers) {}
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aLongKeyIsRefusedBeforeItIsParsed(int jackson) {
+    ByteString json = ByteString.copyFromUtf8("{\"powers\":{\"" + "1".repeat(1001) + "\":0}}");
+
+    assertThatIOException()
+        .isThrownBy(() -> codec(jackson, Factors.class).decode(json))
+        .withMessageContaining("a key: 1001 characters (expected: at most 1000");
+  }
+
   record Note(@Nullable JsonNode meta) {}
 
   @Test
