@@ -131,8 +131,8 @@ final class SignalDrills {
             && voters.values().stream().allMatch(count -> count > 2)
             && loop.chance(0.7);
     for (Machine host : loop.shuffled(cluster.hosts)) {
-      Map<Long, Long> committed = new LinkedHashMap<>();
-      raft(host).replicas().forEach((id, node) -> committed.put(id, node.status().commitIndex()));
+      Map<Long, NodeStatus> before = new LinkedHashMap<>();
+      raft(host).replicas().forEach((id, node) -> before.put(id, node.status()));
       if (replaces) {
         host.loseDisk();
       } else {
@@ -142,21 +142,26 @@ final class SignalDrills {
       if (loop.failed()) {
         return;
       }
-      committed.forEach((id, index) -> requireVoter(host, id, index));
+      before.forEach((id, status) -> requireVoter(host, id, status));
     }
   }
 
-  private void requireVoter(Machine host, long group, long index) {
-    RaftNode<?, ?, ?> node = raft(host).replica(group).orElse(null);
-    NodeStatus status = node == null ? null : node.status();
-    if (node == null
-        || status == null
-        || status.appliedIndex() < index
-        || !status.members().voters().contains(node.id())) {
+  private void requireVoter(Machine host, long group, NodeStatus before) {
+    long index = before.commitIndex();
+    long caughtUp = cluster.up().stream().filter(one -> votes(one.host, group, index)).count();
+    // The planner moves a replica that is slow to catch up, so another host may vote in its place.
+    if (!votes(host, group, index) && caughtUp < before.members().voters().size()) {
       loop.violation(
           "host %s is ready before it votes in group %s and has applied index %s: %s"
-              .formatted(host.id, group, index, status));
+              .formatted(host.id, group, index, raft(host).replica(group).map(RaftNode::status)));
     }
+  }
+
+  private static boolean votes(Machine host, long group, long index) {
+    RaftNode<?, ?, ?> node = raft(host).replica(group).orElse(null);
+    return node != null
+        && node.status().appliedIndex() >= index
+        && node.status().members().voters().contains(node.id());
   }
 
   private void awaitReady(Machine host) {
