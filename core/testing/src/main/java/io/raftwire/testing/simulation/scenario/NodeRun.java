@@ -170,8 +170,12 @@ final class NodeRun {
   /** Heals a majority of the latest configuration, and of any that a healthy member still has. */
   private void healMajority() {
     healMajority(group.consensus.latest());
-    if (!group.canAdmit(List.copyOf(healthy))) {
+    if (!canAdmit()) {
       group.initialMembers.keySet().forEach(id -> heal(cluster.host(id)));
+    }
+    // If the founders have been removed, a voter that has never joined needs a leader to do so.
+    if (!canAdmit()) {
+      group.voters().forEach(id -> heal(cluster.host(id)));
     }
     for (MemberId id : List.copyOf(healthy)) {
       NodeInstance current = group.node(cluster.host(id));
@@ -179,6 +183,10 @@ final class NodeRun {
         healMajority(current.raft().status().members());
       }
     }
+  }
+
+  private boolean canAdmit() {
+    return group.canAdmit(healthy.stream().filter(id -> !cluster.host(id).retired).toList());
   }
 
   // A joint configuration also needs a majority of its former voters.
