@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class SmallVolumes {
   private static final int KIB = 1024;
+  private static final List<String> BALLAST = List.of(Incarnation.DIRECTORY, "raft.ballast");
   private static final int MAX_PADDING = 1000;
   private static final int MAX_ROUNDS = 400;
   // Longer than most commands of a built-in state machine, without their padding.
@@ -45,7 +46,9 @@ final class SmallVolumes {
     Runnable limit =
         () -> {
           for (Machine host : cluster.hosts) {
-            if (host.disk.capacity == Disk.UNLIMITED) {
+            // A member that has just measured an unlimited volume would fill it with its ballast.
+            boolean starting = host.current != null && host.disk.used(BALLAST) == 0;
+            if (host.disk.capacity == Disk.UNLIMITED && !starting) {
               resize(loop, host, loop.between(unit, 3 * unit));
             }
           }
