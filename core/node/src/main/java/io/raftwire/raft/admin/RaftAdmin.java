@@ -96,8 +96,8 @@ public interface RaftAdmin {
   Mono<GroupStatus> members();
 
   /**
-   * Returns the {@link #members}, and also asks each of them for its own state, for up to 3
-   * seconds.
+   * Returns the {@link #members}, and also asks each of them for its own state. A member has a
+   * fifth of the timeout to respond, or 3 seconds if that is more.
    */
   Mono<GroupStatus> status();
 

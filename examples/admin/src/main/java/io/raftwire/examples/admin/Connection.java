@@ -40,7 +40,8 @@ final class Connection {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      description = "For each response (default: ${DEFAULT-VALUE}).")
+      description =
+          "For each response (default: ${DEFAULT-VALUE}). Raise it if running members appear to be down.")
   int timeoutSeconds = 15;
 
   /** Returns the node or host, for a command that is not about one group. */

@@ -5,10 +5,15 @@ package io.raftwire.examples.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
+import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
+import io.raftwire.RaftTransport;
 import io.raftwire.RaftwireException;
+import io.raftwire.TransportFactory;
 import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.raft.admin.GroupStatus;
 import io.raftwire.raft.admin.RaftAdmin;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.BackupInfo;
@@ -27,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
@@ -76,6 +82,33 @@ class AdminStreamTest {
       downloads.forEach(download -> download.resume.complete(null));
       downloads.forEach(download -> assertThat(download.result).succeedsWithin(Lab.PATIENCE));
       lab.ok("backup", "@1", root.resolve("c"));
+    }
+  }
+
+  @Test
+  void aLongerTimeoutLetsTheStatusWaitForASlowMember(@TempDir Path root) throws Exception {
+    try (Lab lab = new Lab(root, false)) {
+      lab.cluster(0, 1, 2);
+      TransportFactory http = RaftHttpTransport.factory();
+      PeerUrls first = PeerUrls.of(lab.url(1));
+      TransportFactory slow =
+          new TransportFactory() {
+            @Override
+            public RaftTransport create(Context context) {
+              return http.create(context);
+            }
+
+            @Override
+            public Flux<ByteString> request(PeerUrl url, ByteString request) {
+              Duration delay = Duration.ofSeconds(first.urls().contains(url) ? 0 : 4);
+              return http.request(url, request).delaySubscription(delay);
+            }
+          };
+
+      GroupStatus status =
+          RaftAdmin.connect(slow, first, Duration.ofMinutes(5)).flatMap(RaftAdmin::status).block();
+
+      assertThat(status.members()).hasSize(2).allMatch(member -> member.own().isPresent());
     }
   }
 

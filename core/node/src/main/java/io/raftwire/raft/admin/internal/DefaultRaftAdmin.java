@@ -52,7 +52,7 @@ import reactor.core.publisher.Mono;
 /** Builds each admin request, and sends it to a remote member or to a host in this process. */
 public final class DefaultRaftAdmin implements RaftAdmin {
 
-  private static final Duration MAX_PROBE_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration MIN_PROBE_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final AdminCalls calls;
@@ -216,7 +216,14 @@ public final class DefaultRaftAdmin implements RaftAdmin {
                 found.getValue().getGroups(0).getMember() == member.id().value()
                     && found.getValue().getGroups(0).getClusterId() == status.cluster().value())
         .onErrorComplete()
-        .take(MAX_PROBE_TIMEOUT, calls.timers());
+        .take(probeTimeout(), calls.timers());
+  }
+
+  // With the whole timeout, each status would be slow while a member hangs. With a fixed time, a
+  // slow caller would always see healthy members as down.
+  private Duration probeTimeout() {
+    Duration share = calls.timeout().dividedBy(5);
+    return share.compareTo(MIN_PROBE_TIMEOUT) > 0 ? share : MIN_PROBE_TIMEOUT;
   }
 
   @Override
