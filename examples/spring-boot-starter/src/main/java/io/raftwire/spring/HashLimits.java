@@ -60,7 +60,7 @@ final class HashLimits {
     // which the subclass of an abstract Calendar does not.
     // An application's compareTo may return 0 for unequal keys, which HashMap then scans.
     boolean sorted =
-        type.getName().startsWith("java.")
+        JsonCodecs.isOfJdk(type)
             && !Modifier.isAbstract(type.getModifiers())
             && Stream.of(type.getGenericInterfaces())
                 .anyMatch(

@@ -75,10 +75,10 @@ public final class JsonCodecs {
    * refused if its values are, on average, more than eight objects deep. A request may have 131,072
    * objects, or one for every 32 bytes if that is more.
    *
-   * <p>The size of a {@code Set}, times that of the largest set inside its elements, times the
-   * request's bytes, may be up to 2<sup>29</sup>. A request may have 1,024 map keys. Neither limit
-   * applies to an enum, to {@code LocalDate}, or to a concrete class {@code C} of the JDK that
-   * implements {@code Comparable<C>}, such as {@code String}.
+   * <p>The size of a {@code Set} times the request's bytes may be up to 2<sup>29</sup>. Where sets
+   * are nested, their sizes multiply over all levels. A request may have 1,024 map keys. Neither
+   * limit applies to an enum, to {@code LocalDate}, or to a concrete class {@code C} of the JDK
+   * that implements {@code Comparable<C>}, such as {@code String}.
    *
    * <p>A request is refused if it grows to more than twice its size plus 4 MiB when it is written
    * with all its optional fields. So is a type of the JDK that is not a plain value, such as an
@@ -92,7 +92,7 @@ public final class JsonCodecs {
   /**
    * Returns the thread-safe codec of a result or a snapshot, which the application writes itself.
    * It writes the same JSON as {@link #of}, but reads nulls, and names, strings and numbers of any
-   * length. Do not use it for what a client sends.
+   * length. A value may have 128 levels of nesting. Do not use it for what a client sends.
    */
   public static <T> Codec<T> lenient(Class<T> type) {
     return ofType(type, Use.RESULT);
@@ -109,6 +109,12 @@ public final class JsonCodecs {
     throw new InvalidSetupException(
         "There is no codec for " + type.getTypeName() + ", and Jackson is not on the class path.",
         "Add spring-boot-starter-json, or define a bean Codec<" + type.getTypeName() + ">.");
+  }
+
+  /** Returns whether a class is a part of the JDK, in a package such as java.util or javax.xml. */
+  static boolean isOfJdk(Class<?> type) {
+    return type.getClassLoader() == null
+        || type.getClassLoader().equals(ClassLoader.getPlatformClassLoader());
   }
 
   /**

@@ -20,7 +20,8 @@ import org.springframework.core.ResolvableType;
  * checks the state's declared types and its initial value. Each snapshot is decoded and compared
  * with the state, field by field, and fails if they differ. So that a test shows such a value, the
  * comparison also runs after the first, second, fourth, eighth and so on batch of commands, and
- * logs an error. Transient fields are not part of the state.
+ * logs an error. Transient fields are not part of the state. A state may have 128 levels of
+ * nesting.
  *
  * @param <C> the command type
  * @param <R> the result type

@@ -42,6 +42,9 @@ import org.springframework.util.ReflectionUtils;
 /**
  * Checks the fields of one class in a request, for both versions of Jackson. The JSON shows what is
  * missing. Only the decoded object shows all nulls, since Jackson also makes one of {@code ""}.
+ *
+ * <p>The static methods check what may occur in any field: a type of the JDK, the length of a text
+ * that is parsed, and the digits of a number.
  */
 final class RequestFields {
 
@@ -175,15 +178,13 @@ final class RequestFields {
         VALUE_PACKAGES.contains(type.getPackageName())
             ? Stream.of(Class.class, ThreadGroup.class, Throwable.class)
                 .noneMatch(other -> other.isAssignableFrom(type))
-            : type.isEnum() || type == URI.class || type == ByteBuffer.class || !isOfJdk(type);
+            : type.isEnum()
+                || type == URI.class
+                || type == ByteBuffer.class
+                || !JsonCodecs.isOfJdk(type);
     if (!isPlain) {
       throw invalid("request", "a " + type.getName(), "a plain value, such as a String or a URI");
     }
-  }
-
-  private static boolean isOfJdk(Class<?> type) {
-    return type.getClassLoader() == null
-        || type.getClassLoader().equals(ClassLoader.getPlatformClassLoader());
   }
 
   /** Returns whether a type is parsed from a text, in a time that may be more than linear. */

@@ -66,7 +66,7 @@ final class StateCodec<T> implements Codec<T> {
               fields::add,
               field ->
                   (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
-                      && !isJdk(field.getDeclaringClass())
+                      && !JsonCodecs.isOfJdk(field.getDeclaringClass())
                       && field.trySetAccessible());
           return List.copyOf(fields);
         }
@@ -105,7 +105,7 @@ final class StateCodec<T> implements Codec<T> {
       throw invalid(path, "its type is " + type + " (expected: a specific type)");
     } else if (raw.isArray()) {
       checkType(path + "[]", type.getComponentType(), seen);
-    } else if (isJdk(raw)) {
+    } else if (JsonCodecs.isOfJdk(raw)) {
       Stream.of(type.getGenerics()).forEach(element -> checkType(path + "[]", element, seen));
     } else if (!raw.isEnum() && seen.add(type.toString())) {
       try {
@@ -142,7 +142,8 @@ final class StateCodec<T> implements Codec<T> {
       return;
     }
     Class<?> type = value.getClass();
-    boolean container = isJdk(type) && (value instanceof Collection || value instanceof Map);
+    boolean container =
+        JsonCodecs.isOfJdk(type) && (value instanceof Collection || value instanceof Map);
     boolean mayChangeClass = container && !needsSameClass(value);
     if (mayChangeClass
         ? KINDS.stream().anyMatch(kind -> kind.isInstance(value) && !kind.isInstance(copy))
@@ -189,7 +190,7 @@ final class StateCodec<T> implements Codec<T> {
       for (int i = 0; i < Array.getLength(value); i++) {
         compare(element, Array.get(value, i), Array.get(copy, i), copies);
       }
-    } else if (isJdk(type) || value instanceof Path) {
+    } else if (JsonCodecs.isOfJdk(type) || value instanceof Path) {
       // An AtomicLong, for example, has no equals.
       boolean same = value.equals(copy) || value.toString().equals(copy.toString());
       require(same, path, "it would have another value");
@@ -226,7 +227,7 @@ final class StateCodec<T> implements Codec<T> {
   // A HashSet or Set.copyOf, as in a record's constructor, may give an equal set another order.
   private static boolean isUnordered(Object copy) {
     return copy instanceof Set<?> set
-        && isJdk(set.getClass())
+        && JsonCodecs.isOfJdk(set.getClass())
         && !set.spliterator().hasCharacteristics(Spliterator.ORDERED);
   }
 
@@ -244,10 +245,6 @@ final class StateCodec<T> implements Codec<T> {
       return queue.comparator();
     }
     return value instanceof PriorityQueue<?> queue ? queue.comparator() : null;
-  }
-
-  private static boolean isJdk(Class<?> type) {
-    return type.getPackageName().startsWith("java.");
   }
 
   private static void require(boolean condition, String path, String problem) {

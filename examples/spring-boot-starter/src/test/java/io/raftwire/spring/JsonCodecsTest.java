@@ -129,7 +129,7 @@ class JsonCodecsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {2, 3})
-  void onlyASetOfComparableElementsMayBeLarge(int jackson) throws IOException {
+  void aSetOfIntegersMayBeLargerThanASetOfRecords(int jackson) throws IOException {
     Sets sets = new Sets(new HashSet<>(), new HashSet<>());
     for (int i = 0; i < 16_384; i++) {
       sets.points().add(new Point(i / 16, 0));
