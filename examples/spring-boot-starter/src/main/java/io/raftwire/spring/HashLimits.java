@@ -22,8 +22,11 @@ final class HashLimits {
 
   private static final int MAX_KEYS = 1024;
 
-  /** A set of n elements compares each of its bytes up to n times. */
-  private static final int MAX_COMPARED_BYTES = 1 << 29;
+  /**
+   * A set of n elements compares each of its bytes up to n times. At this limit, the worst set
+   * takes about as long to decode as an ordinary request of 4 MiB, or less.
+   */
+  private static final int MAX_COMPARED_BYTES = 1 << 27;
 
   // An attribute of Jackson's context would be lost where a deserializer calls the mapper.
   private static final ThreadLocal<HashLimits> CURRENT = new ThreadLocal<>();

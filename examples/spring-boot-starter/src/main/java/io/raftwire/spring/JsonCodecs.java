@@ -75,7 +75,7 @@ public final class JsonCodecs {
    * refused if its values are, on average, more than eight objects deep. A request may have 131,072
    * objects, or one for every 32 bytes if that is more.
    *
-   * <p>The size of a {@code Set} times the request's bytes may be up to 2<sup>29</sup>. Where sets
+   * <p>The size of a {@code Set} times the request's bytes may be up to 2<sup>27</sup>. Where sets
    * are nested, their sizes multiply over all levels. A request may have 1,024 map keys. Neither
    * limit applies to an enum, to {@code LocalDate}, or to a concrete class {@code C} of the JDK
    * that implements {@code Comparable<C>}, such as {@code String}.

@@ -175,7 +175,7 @@ class JsonCodecsTest {
   void anOptionalFieldThatACommandLacksDoesNotCountForItsSets(int jackson) throws IOException {
     Codec<Tasks> codec = codec(jackson, Tasks.class);
 
-    assertThat(codec.decode(tasks(4500)).all()).hasSize(4500);
+    assertThat(codec.decode(tasks(2200)).all()).hasSize(2200);
   }
 
   record Outline(Set<Point> points, List<Integer> colors) {}
@@ -187,12 +187,12 @@ class JsonCodecsTest {
       textBlock =
           """
           # in a set, outlines, points, colors, accepted
-          true,  60,  60,   0,   true
-          true,  100, 100,  0,   false
-          true,  512, 0,    400, true
-          true,  512, 0,    600, false
-          false, 28,  1024, 0,   true
-          false, 36,  1024, 0,   false
+          true,  45,  45,   0,   true
+          true,  60,  60,   0,   false
+          true,  512, 0,    100, true
+          true,  512, 0,    150, false
+          false, 7,   1024, 0,   true
+          false, 9,   1024, 0,   false
           """)
   void theSizesOfNestedSetsMultiplyWithThatOfTheRequest(
       boolean inSet, int outlines, int points, int colors, boolean accepted) throws IOException {
