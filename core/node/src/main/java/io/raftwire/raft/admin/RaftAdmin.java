@@ -97,7 +97,7 @@ public interface RaftAdmin {
 
   /**
    * Returns the {@link #members}, and also asks each of them for its own state. A member has a
-   * fifth of the timeout to respond, or 3 seconds if that is more.
+   * fifth of the timeout to respond, but at least 3 seconds unless the timeout is shorter.
    */
   Mono<GroupStatus> status();
 
