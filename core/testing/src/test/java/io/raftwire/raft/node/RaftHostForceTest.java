@@ -185,7 +185,7 @@ class RaftHostForceTest extends HostFixture {
     Map<Long, String> results = get(admin(3).forceGroups());
 
     assertThat(results).containsOnlyKeys(0L, 1L, 3L).containsEntry(0L, "").containsEntry(1L, "");
-    assertThat(results.get(3L)).contains("no replica has survived");
+    assertThat(results.get(3L)).contains("no replica has survived", "its hosts [5, 6, 7] are lost");
     assertThat(read(2, 0)).isEqualTo(101);
     assertThat(read(1, 1)).isEqualTo(101);
     assertThat(cluster(2)).isEqualTo(untouched);

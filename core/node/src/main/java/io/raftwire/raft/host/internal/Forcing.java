@@ -108,7 +108,8 @@ public record Forcing(
             .setEnded(group.getClusterId());
     return Mono.justOrEmpty(found.best())
         .flatMap(best -> run(best, task).thenReturn(""))
-        .switchIfEmpty(hostsWithData(group.getGroup()).collectList().map(Forcing::remedy));
+        .switchIfEmpty(
+            hostsWithData(group.getGroup()).collectList().map(hosts -> remedy(group, hosts)));
   }
 
   // Also those that have no place in the group: a replaced replica may not be set aside yet.
@@ -120,9 +121,13 @@ public record Forcing(
   }
 
   // A replica that cannot be forced may still be the only copy, which "group delete" would destroy.
-  private static String remedy(List<MemberId> hosts) {
+  // A partition also makes hosts look lost, so the operator needs to know which ones to check.
+  private static String remedy(GroupRecord group, List<MemberId> hosts) {
+    List<MemberId> places =
+        GroupRecords.members(group).map(GroupRecords::hostOf).distinct().sorted().toList();
     return hosts.isEmpty()
-        ? "no replica has survived on a running host, unless an older one is in a host's directory \"ended\"; if the others are lost for good, run \"group delete\", and then \"group restore\" with the same ids if there is a backup"
+        ? "no replica has survived on a running host, unless an older one is in a host's directory \"ended\"; if \"status\" shows the group as stopped, and the replicas on its hosts %s are lost for good, run \"group delete\", and then \"group restore\" with the same ids if there is a backup"
+            .formatted(places)
         : "replicas have survived on the hosts %s, but are being forced, or are no longer members; try again, and copy those directories before you delete the group"
             .formatted(hosts);
   }
