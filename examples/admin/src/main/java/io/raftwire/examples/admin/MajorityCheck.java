@@ -7,6 +7,7 @@ import io.raftwire.MemberId;
 import io.raftwire.RaftwireException;
 import io.raftwire.TransportFactory;
 import io.raftwire.raft.admin.GroupStatus;
+import io.raftwire.raft.admin.GroupStatus.MemberDetail;
 import io.raftwire.raft.admin.Inspection.StoredReplica;
 import io.raftwire.raft.admin.RaftAdmin;
 import io.raftwire.raft.node.Member;
@@ -16,7 +17,9 @@ import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import reactor.core.Exceptions;
@@ -32,19 +35,35 @@ record MajorityCheck(TransportFactory transport, Terminal terminal) {
    * Asks the members at their stored URLs, and blocks until each has responded or is unreachable.
    *
    * @param lost the members that the operator declares lost, whose errors are ignored
-   * @throws RaftwireException if a member knows a leader, or responds with anything but its status
+   * @throws RaftwireException if a member knows a leader, a majority is running, or a member
+   *     responds with anything but its status
    */
   void requireLost(StoredReplica replica, Set<MemberId> lost) {
-    GroupStatus led =
+    List<GroupStatus> running =
         Flux.fromIterable(replica.members().all().values())
             .flatMap(member -> status(member, replica.cluster(), lost.contains(member.id())))
-            .filter(one -> one.leader().isPresent())
-            .blockFirst();
-    if (led != null) {
+            .filter(GroupStatus::running)
+            .takeUntil(one -> one.leader().isPresent())
+            .toStream()
+            .toList();
+    Optional<MemberId> leader = running.stream().flatMap(one -> one.leader().stream()).findAny();
+    // A majority in an election has all acknowledged writes, and the force would end it.
+    if (leader.isPresent() || isMajority(running)) {
       throw new RaftwireException(
-          "a majority of cluster %s is running, with the leader %s (expected: that it is lost for good; to replace this member, start it with an empty directory; to run a copy beside it, repeat this with --copy on a copy of the directory)"
-              .formatted(replica.cluster(), led.leader().orElseThrow()));
+          "a majority of cluster %s is running, %s (expected: that it is lost for good; to replace this member, start it with an empty directory; to run a copy beside it, repeat this with --copy on a copy of the directory)"
+              .formatted(
+                  replica.cluster(),
+                  leader.map(id -> "with the leader " + id).orElse("without a leader")));
     }
+  }
+
+  /** Returns whether the responders are a majority of the voters that any of them knows. */
+  private static boolean isMajority(List<GroupStatus> running) {
+    List<MemberId> responders = running.stream().map(GroupStatus::responder).toList();
+    return running.stream()
+        .map(one -> one.members().stream().filter(Verdict::votes).map(MemberDetail::id).toList())
+        .anyMatch(
+            voters -> 2 * voters.stream().filter(responders::contains).count() > voters.size());
   }
 
   private Mono<GroupStatus> status(Member member, ClusterId cluster, boolean declaredLost) {

@@ -14,6 +14,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
+import io.raftwire.TransportFactory;
+import io.raftwire.faults.FaultyTransport;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.admin.RaftAdmin;
 import io.raftwire.raft.client.RequestException;
@@ -175,6 +177,32 @@ class AdminNodeTest {
       Lab.Result forced = lab.run("", "force-new-cluster", directory, ended, "-y", "--lost=2,3");
       assertThat(forced.code()).as("%s", forced).isZero();
       assertThat(forced.err()).contains("counted as lost", lab.url(1));
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aForceIsRefusedWhileAMajorityRunsWithoutALeader(@TempDir Path root) throws Exception {
+    try (Lab lab = new Lab(root, false)) {
+      List<RaftNode<Long, Long, Lab.Sum>> nodes = lab.cluster(0, 1, 2, 3);
+      String ended = "--cluster=" + lab.admin(1).cluster();
+      nodes.get(0).stop().then(nodes.get(2).stop()).block(Lab.PATIENCE);
+      Lab.await(() -> nodes.get(1).status().leader().isEmpty());
+      TransportFactory partitioned =
+          context -> {
+            var transport = FaultyTransport.over(RaftHttpTransport.factory().create(context));
+            transport.partition(MemberId.of(2));
+            return transport;
+          };
+      RaftNode<Long, Long, Lab.Sum> third =
+          lab.start(lab.node(3, 0).initialMembers(lab.members(1, 2, 3)).transport(partitioned));
+      Lab.await(() -> lab.run("", "member", "list", "@3").out().contains(lab.url(2)));
+
+      assertThat(lab.fails(1, "force-new-cluster", lab.directory(1), ended, "-y"))
+          .contains("is running, without a leader");
+
+      third.stop().block(Lab.PATIENCE);
+      lab.ok("force-new-cluster", lab.directory(1), ended, "-y");
     }
   }
 
