@@ -16,6 +16,7 @@
     <module>bom</module>
     <module>transport</module>
     <module>raft</module>
+    <module>storage</module>
     <module>client</module>
     <module>node</module>
     <module>testing</module>

@@ -19,11 +19,18 @@
   <dependencies>
     <dependency>
       <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-raft</artifactId>
+      <artifactId>raftwire-storage</artifactId>
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
       <artifactId>raftwire-client</artifactId>
+    </dependency>
+
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-storage</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 
@@ -81,14 +88,11 @@
                 <param>io.raftwire.raft.node.internal.snapshot.SnapshotManager*</param>
                 <param>io.raftwire.raft.node.internal.startup.Recovery*</param>
                 <param>io.raftwire.raft.node.internal.time.*</param>
-                <param>io.raftwire.raft.storage.wal.SegmentWriter</param>
-                <param>io.raftwire.raft.storage.wal.WriteAheadLog*</param>
               </targetClasses>
               <targetTests>
                 <param>io.raftwire.raft.admin.*</param>
                 <param>io.raftwire.raft.host.internal.placement.*</param>
                 <param>io.raftwire.raft.node.internal.*</param>
-                <param>io.raftwire.raft.storage.*</param>
               </targetTests>
             </configuration>
           </plugin>

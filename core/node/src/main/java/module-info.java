@@ -13,6 +13,7 @@ module io.raftwire.node {
   requires transitive io.raftwire.transport;
   requires static transitive org.jspecify;
   requires io.netty.common;
+  requires io.raftwire.storage;
   requires jdk.unsupported;
   requires org.slf4j;
 

@@ -24,9 +24,11 @@ module io.raftwire.transport {
       io.raftwire.http,
       io.raftwire.metrics,
       io.raftwire.node,
+      io.raftwire.storage,
       io.raftwire.testing;
   exports io.raftwire.internal.file to
-      io.raftwire.node;
+      io.raftwire.node,
+      io.raftwire.storage;
   exports io.raftwire.internal.linkage to
       io.raftwire.http,
       io.raftwire.metrics,

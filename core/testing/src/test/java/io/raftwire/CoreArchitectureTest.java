@@ -168,7 +168,7 @@ class CoreArchitectureTest {
     assertDependencies(
         "io.raftwire.raft.storage",
         Map.of(
-            "", Set.of("file", "identity", "snapshot", "wal"),
+            "directory", Set.of("file", "identity", "snapshot", "wal"),
             "wal", Set.of("file", "identity"),
             "snapshot", Set.of("file"),
             "identity", Set.of("file"),
@@ -215,15 +215,6 @@ class CoreArchitectureTest {
         .dependOnClassesThat(
             resideInAnyPackage("io.raftwire.raft..", "io.raftwire.raftpb")
                 .and(not(resideInAPackage(CLIENT))))
-        .check(CLASSES);
-  }
-
-  @Test
-  void storageDoesNotDependOnTheNode() {
-    noClasses()
-        .that(resideInAPackage(STORAGE))
-        .should()
-        .dependOnClassesThat(resideInAPackage(NODE))
         .check(CLASSES);
   }
 

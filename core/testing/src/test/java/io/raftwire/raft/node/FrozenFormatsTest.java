@@ -42,7 +42,7 @@ import io.raftwire.raft.node.internal.proto.NodeProto;
 import io.raftwire.raft.node.internal.proto.Notice;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
 import io.raftwire.raft.node.internal.runtime.PeerMessages;
-import io.raftwire.raft.storage.DataDirectory;
+import io.raftwire.raft.storage.directory.DataDirectory;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
 import io.raftwire.raft.storage.wal.GroupLog;
 import io.raftwire.raftpb.ConfChange;

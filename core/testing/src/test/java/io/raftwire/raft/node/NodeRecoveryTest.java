@@ -11,7 +11,7 @@ import io.raftwire.raft.node.internal.membership.MemberChanges;
 import io.raftwire.raft.node.internal.membership.NativeMemberFormat;
 import io.raftwire.raft.node.internal.startup.Recovery;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
-import io.raftwire.raft.storage.DataDirectory;
+import io.raftwire.raft.storage.directory.DataDirectory;
 import io.raftwire.raft.storage.wal.GroupLog;
 import io.raftwire.raftpb.ConfChangeV2;
 import io.raftwire.raftpb.Entry;

@@ -18,7 +18,7 @@ import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.AdminResponseEnvelope;
 import io.raftwire.raft.node.internal.proto.StoredGroup;
-import io.raftwire.raft.storage.DataDirectory;
+import io.raftwire.raft.storage.directory.DataDirectory;
 import io.raftwire.raft.storage.identity.Identity;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -38,7 +38,7 @@ import io.raftwire.raft.node.internal.runtime.LogWriter;
 import io.raftwire.raft.node.internal.startup.Recovery;
 import io.raftwire.raft.node.internal.time.ClockWatch;
 import io.raftwire.raft.node.spi.Environment;
-import io.raftwire.raft.storage.DataDirectory;
+import io.raftwire.raft.storage.directory.DataDirectory;
 import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.identity.Identity;
 import io.raftwire.raft.storage.wal.GroupLog;

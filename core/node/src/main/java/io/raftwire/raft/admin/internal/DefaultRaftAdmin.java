@@ -27,7 +27,7 @@ import io.raftwire.raft.node.internal.proto.ClusterView;
 import io.raftwire.raft.node.internal.proto.GroupReport;
 import io.raftwire.raft.node.internal.proto.MoveReport;
 import io.raftwire.raft.node.internal.proto.Places;
-import io.raftwire.raft.storage.DataDirectory;
+import io.raftwire.raft.storage.directory.DataDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -25,7 +25,7 @@ import io.raftwire.raft.node.internal.startup.LocalIdentity;
 import io.raftwire.raft.node.internal.startup.Recovery;
 import io.raftwire.raft.node.internal.startup.Restore;
 import io.raftwire.raft.node.spi.Environment;
-import io.raftwire.raft.storage.DataDirectory;
+import io.raftwire.raft.storage.directory.DataDirectory;
 import io.raftwire.raft.storage.identity.Identity;
 import io.raftwire.raft.storage.identity.Owner;
 import io.raftwire.raft.storage.snapshot.BackupFile;

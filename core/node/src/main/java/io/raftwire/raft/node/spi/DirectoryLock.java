@@ -5,7 +5,7 @@ package io.raftwire.raft.node.spi;
 import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
-import io.raftwire.raft.storage.DataDirectory;
+import io.raftwire.raft.storage.directory.DataDirectory;
 import io.raftwire.raft.storage.identity.Identity;
 import io.raftwire.raft.storage.identity.IdentityFile;
 import io.raftwire.raft.storage.identity.LockFile;

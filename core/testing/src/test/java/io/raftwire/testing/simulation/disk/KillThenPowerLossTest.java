@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.internal.file.DurableFiles;
-import io.raftwire.raft.storage.DataDirectory;
+import io.raftwire.raft.storage.directory.DataDirectory;
 import io.raftwire.raft.storage.identity.Identity;
 import io.raftwire.raft.storage.identity.Owner;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;

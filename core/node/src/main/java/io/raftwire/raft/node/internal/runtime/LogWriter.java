@@ -10,7 +10,7 @@ import io.raftwire.raft.node.internal.concurrent.Termination;
 import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.spi.DirectoryLock;
 import io.raftwire.raft.node.spi.Environment;
-import io.raftwire.raft.storage.DataDirectory;
+import io.raftwire.raft.storage.directory.DataDirectory;
 import io.raftwire.raft.storage.wal.WriteAheadLog;
 import java.io.IOException;
 import java.time.Duration;

@@ -23,7 +23,7 @@ import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.startup.Recovery;
 import io.raftwire.raft.node.internal.transport.MemberTransport;
-import io.raftwire.raft.storage.DataDirectory;
+import io.raftwire.raft.storage.directory.DataDirectory;
 import io.raftwire.raft.storage.identity.Identity;
 import io.raftwire.raft.storage.identity.Owner;
 import java.io.IOException;

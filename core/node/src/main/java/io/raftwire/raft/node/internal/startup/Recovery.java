@@ -18,7 +18,7 @@ import io.raftwire.raft.node.internal.proto.EndedClusters;
 import io.raftwire.raft.node.internal.proto.StoredGroup;
 import io.raftwire.raft.node.internal.runtime.LogWriter;
 import io.raftwire.raft.node.spi.MemberFormat;
-import io.raftwire.raft.storage.DataDirectory;
+import io.raftwire.raft.storage.directory.DataDirectory;
 import io.raftwire.raft.storage.identity.Identity;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
 import io.raftwire.raft.storage.wal.GroupLog;

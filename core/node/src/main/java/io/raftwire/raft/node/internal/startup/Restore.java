@@ -12,7 +12,7 @@ import io.raftwire.raft.node.internal.membership.NativeMemberFormat;
 import io.raftwire.raft.node.internal.membership.Origin;
 import io.raftwire.raft.node.internal.proto.StoredGroup;
 import io.raftwire.raft.node.internal.runtime.LogWriter;
-import io.raftwire.raft.storage.DataDirectory;
+import io.raftwire.raft.storage.directory.DataDirectory;
 import io.raftwire.raft.storage.identity.Identity;
 import io.raftwire.raft.storage.snapshot.BackupFile;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;

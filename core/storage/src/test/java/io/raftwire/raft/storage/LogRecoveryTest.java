@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.internal.file.DurableFiles;
+import io.raftwire.raft.storage.directory.DataDirectory;
 import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.identity.Owner;
 import io.raftwire.raft.storage.wal.GroupLog;

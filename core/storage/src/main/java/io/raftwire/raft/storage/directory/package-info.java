@@ -6,8 +6,8 @@
  * the {@link java.nio.file.Path} that the caller supplies, so any file system will do, including a
  * simulated one.
  *
- * <p>{@code DataDirectory} is thread-safe and joins the sub-packages, which depend on each other in
- * one direction: {@code wal} on {@code identity}, and these two and {@code snapshot} on {@code
+ * <p>{@code DataDirectory} is thread-safe and joins the other packages, which depend on each other
+ * in one direction: {@code wal} on {@code identity}, and these two and {@code snapshot} on {@code
  * file}.
  *
  * <p>The formats are frozen: every later version reads the files of release 0.1.0, which {@code
@@ -23,6 +23,6 @@
  * </ul>
  */
 @NullMarked
-package io.raftwire.raft.storage;
+package io.raftwire.raft.storage.directory;
 
 import org.jspecify.annotations.NullMarked;

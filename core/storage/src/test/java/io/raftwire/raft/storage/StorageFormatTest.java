@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.raft.storage.directory.DataDirectory;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory.Encoding;
 import io.raftwire.raft.storage.wal.GroupLog;

@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftwire.raft.CompactedException;
+import io.raftwire.raft.storage.directory.DataDirectory;
 import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.wal.GroupLog;
 import io.raftwire.raftpb.Entry;

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.MemoryStorage;
+import io.raftwire.raft.storage.directory.DataDirectory;
 import io.raftwire.raft.storage.wal.GroupLog;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.HardState;

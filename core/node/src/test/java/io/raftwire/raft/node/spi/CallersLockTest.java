@@ -1,14 +1,15 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.raft.storage;
+package io.raftwire.raft.node.spi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
-import io.raftwire.raft.node.spi.DirectoryLock;
 import io.raftwire.raft.node.spi.DirectoryLock.Ownership;
+import io.raftwire.raft.storage.directory.DataDirectory;
+import io.raftwire.raft.storage.identity.Owner;
 import io.raftwire.raft.storage.wal.GroupLog;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.HardState;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** A directory that its application has locked. */
 class CallersLockTest {
 
+  private static final Owner OWNER = new Owner(Owner.Kind.HOST, MemberId.of(1), ClusterId.of(2), 3);
+
   @TempDir private Path path;
 
   @Test
@@ -31,16 +34,14 @@ class CallersLockTest {
     try (DirectoryLock lock = DirectoryLock.tryAcquire(path)) {
       assertThat(lock.owner()).isNull();
       DataDirectory directory = DataDirectory.open(path, lock.borrow(), 1024, 0);
-      directory.claim(Fixtures.OWNER);
+      directory.claim(OWNER);
       assertThatIOException()
           .isThrownBy(() -> DataDirectory.open(path, lock.borrow(), 1024, 0))
           .withMessageContaining("is in use");
       directory.close(true);
 
       assertThat(lock.owner())
-          .isEqualTo(
-              new Ownership(
-                  Fixtures.OWNER.id(), Fixtures.OWNER.cluster(), Fixtures.OWNER.directoryId()));
+          .isEqualTo(new Ownership(OWNER.id(), OWNER.cluster(), OWNER.directoryId()));
       assertThat(DirectoryLock.tryAcquire(path)).isNull();
       DataDirectory.open(path, lock.borrow(), 1024, 0).close(true);
     }

@@ -14,6 +14,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.internal.file.DurableFiles;
+import io.raftwire.raft.storage.directory.DataDirectory;
+import io.raftwire.raft.storage.directory.DirectoryReader;
 import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.identity.Identity;
 import io.raftwire.raft.storage.identity.IdentityFile;

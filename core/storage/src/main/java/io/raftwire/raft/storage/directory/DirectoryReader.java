@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.raft.storage;
+package io.raftwire.raft.storage.directory;
 
 import io.raftwire.raft.storage.file.CorruptedDataException;
 import io.raftwire.raft.storage.identity.IdentityFile;

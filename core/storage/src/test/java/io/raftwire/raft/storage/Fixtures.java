@@ -10,6 +10,7 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.LogStorage;
+import io.raftwire.raft.storage.directory.DataDirectory;
 import io.raftwire.raft.storage.identity.Identity;
 import io.raftwire.raft.storage.identity.Owner;
 import io.raftwire.raftpb.ConfState;

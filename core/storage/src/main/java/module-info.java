@@ -1,0 +1,23 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+import org.jspecify.annotations.NullMarked;
+
+/** A write-ahead log for Raft. */
+@NullMarked
+@SuppressWarnings("module") // The module that it exports to is compiled later.
+module io.raftwire.storage {
+  requires transitive io.raftwire.raft;
+  requires static transitive org.jspecify;
+  requires io.netty.common;
+
+  exports io.raftwire.raft.storage.directory to
+      io.raftwire.node;
+  exports io.raftwire.raft.storage.file to
+      io.raftwire.node;
+  exports io.raftwire.raft.storage.identity to
+      io.raftwire.node;
+  exports io.raftwire.raft.storage.snapshot to
+      io.raftwire.node;
+  exports io.raftwire.raft.storage.wal to
+      io.raftwire.node;
+}
