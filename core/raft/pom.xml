@@ -9,19 +9,39 @@
   </parent>
   <artifactId>raftwire-raft</artifactId>
   <name>Raftwire Raft</name>
-  <description>etcd's Raft algorithm, without clock, threads or I/O</description>
+  <description>etcd's Raft algorithm, and a reactive driver for it</description>
 
   <properties>
     <release.skip>false</release.skip>
     <forkCount>1</forkCount>
-    <!-- The algorithm has no threads that BlockHound could watch. -->
-    <test.agent />
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.raftwire</groupId>
       <artifactId>raftwire-transport</artifactId>
+    </dependency>
+
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-transport</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.reactivestreams</groupId>
+      <artifactId>reactive-streams-tck</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.testng</groupId>
+      <artifactId>testng</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.support</groupId>
+      <artifactId>testng-engine</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

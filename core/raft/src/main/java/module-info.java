@@ -2,11 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import org.jspecify.annotations.NullMarked;
 
-/** etcd's Raft algorithm, without clock, threads or I/O; see {@link io.raftwire.raft}. */
+/**
+ * etcd's Raft algorithm in {@link io.raftwire.raft}, and its reactive driver in {@link
+ * io.raftwire.raft.driver}.
+ */
 @NullMarked
 module io.raftwire.raft {
   requires transitive io.raftwire.transport;
   requires static transitive org.jspecify;
 
   exports io.raftwire.raft;
+  exports io.raftwire.raft.driver;
 }

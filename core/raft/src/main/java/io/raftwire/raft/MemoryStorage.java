@@ -67,6 +67,17 @@ public final class MemoryStorage implements LogStorage {
     return Optional.of(snapshot);
   }
 
+  /** Saves the snapshot, the entries and the hard state of a {@link Ready}. */
+  public synchronized void save(Ready ready) {
+    if (ready.snapshot() != null) {
+      applySnapshot(ready.snapshot());
+    }
+    append(ready.entries());
+    if (ready.hardState() != null) {
+      hardState = ready.hardState();
+    }
+  }
+
   /** Saves the hard state. */
   public synchronized void setHardState(HardState state) {
     hardState = state;

@@ -1,0 +1,40 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.driver;
+
+import io.raftwire.RaftwireException;
+
+/**
+ * Signals that Raft has dropped a proposal or a read (etcd: {@code ErrProposalDropped}). The
+ * request never takes effect, so it is safe to repeat it.
+ */
+public final class RequestDroppedException extends RaftwireException {
+
+  /** The reason why a request was dropped. */
+  public enum Reason {
+    /** This member knows no leader, or has lost the one that was to confirm a read. */
+    NO_LEADER,
+    /** This member is transferring its leadership. */
+    LEADER_TRANSFER,
+    /** This leader is no longer a member. */
+    REMOVED,
+    /** This leader has reached {@link io.raftwire.raft.RaftConfig#maxUncommittedBytes()}. */
+    UNCOMMITTED_LIMIT,
+    /** This leader may have an earlier configuration change that it has not applied yet. */
+    CONF_CHANGE_PENDING
+  }
+
+  private static final long serialVersionUID = 1L;
+
+  private final Reason reason;
+
+  RequestDroppedException(Reason reason) {
+    super("Raft dropped the request: " + reason);
+    this.reason = reason;
+  }
+
+  /** Returns the reason why the request was dropped. */
+  public Reason reason() {
+    return reason;
+  }
+}

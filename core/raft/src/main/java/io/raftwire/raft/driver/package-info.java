@@ -1,0 +1,10 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * {@link io.raftwire.raft.driver.RaftDriver} gives the algorithm a clock, a thread and a {@code
+ * Flux<Ready>}.
+ */
+@NullMarked
+package io.raftwire.raft.driver;
+
+import org.jspecify.annotations.NullMarked;
