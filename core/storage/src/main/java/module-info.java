@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import org.jspecify.annotations.NullMarked;
 
-/** A write-ahead log for Raft. */
+/** A write-ahead log for Raft; see {@link io.raftwire.raft.storage.DiskStorage}. */
 @NullMarked
 @SuppressWarnings("module") // The module that it exports to is compiled later.
 module io.raftwire.storage {
@@ -10,6 +10,7 @@ module io.raftwire.storage {
   requires static transitive org.jspecify;
   requires io.netty.common;
 
+  exports io.raftwire.raft.storage;
   exports io.raftwire.raft.storage.directory to
       io.raftwire.node;
   exports io.raftwire.raft.storage.file to

@@ -32,6 +32,7 @@ import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.node.internal.runtime.SystemEnvironment;
+import io.raftwire.raft.storage.DiskStorage;
 import io.raftwire.testing.MemoryNetwork;
 import io.raftwire.testing.Simulation;
 import io.raftwire.testing.TestCluster;
@@ -168,6 +169,7 @@ class CoreArchitectureTest {
     assertDependencies(
         "io.raftwire.raft.storage",
         Map.of(
+            "", Set.of("directory", "identity", "wal"),
             "directory", Set.of("file", "identity", "snapshot", "wal"),
             "wal", Set.of("file", "identity"),
             "snapshot", Set.of("file"),
@@ -248,6 +250,9 @@ class CoreArchitectureTest {
         // It is a client, which runs outside of any node.
         .and()
         .haveNameNotMatching(ADMIN + ".internal.DefaultRaftAdmin")
+        // No node uses it.
+        .and()
+        .doNotBelongToAnyOf(DiskStorage.class)
         // It only interrupts a running writer, which no other task of a simulation can meet.
         .and()
         .doNotHaveSimpleName("InterruptibleWriter")
@@ -343,7 +348,9 @@ class CoreArchitectureTest {
     assertThat(exportsOf(RaftTransport.class))
         .containsExactlyInAnyOrder(
             "io.raftwire", "io.raftwire.group", "io.raftwire.multiplex", "io.raftwire.raftpb");
-    assertThat(exportsOf(RawNode.class)).containsExactly("io.raftwire.raft");
+    assertThat(exportsOf(RawNode.class))
+        .containsExactlyInAnyOrder("io.raftwire.raft", "io.raftwire.raft.driver");
+    assertThat(exportsOf(DiskStorage.class)).containsExactly("io.raftwire.raft.storage");
     assertThat(exportsOf(RaftNodeBuilder.class))
         .containsExactlyInAnyOrder(
             "io.raftwire.raft.node", "io.raftwire.raft.host", ADMIN, "io.raftwire.raft.node.spi");

@@ -444,6 +444,11 @@ public final class RaftFiles {
   }
 
   private static Inspection describe(Path directory, DirectoryReader reader) throws IOException {
+    Optional<Owner> owner = Optional.ofNullable(reader.owner());
+    if (owner.filter(one -> one.kind() == Owner.Kind.APPLICATION).isPresent()) {
+      throw new IOException(
+          directory + " belongs to a DiskStorage (expected: the directory of a node or host)");
+    }
     List<Inspection.StoredReplica> groups = new ArrayList<>();
     for (long group : reader.log().groups()) {
       GroupLog log = reader.log().group(group);
@@ -461,7 +466,6 @@ public final class RaftFiles {
               reader.snapshots(group).indexes(),
               members(log)));
     }
-    Optional<Owner> owner = Optional.ofNullable(reader.owner());
     return new Inspection(
         owner
             .map(one -> one.kind() == Owner.Kind.NODE ? Inspection.Kind.NODE : Inspection.Kind.HOST)

@@ -15,6 +15,7 @@ import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.raft.RawNode;
 import io.raftwire.raft.node.RaftNode;
+import io.raftwire.raft.storage.DiskStorage;
 import io.raftwire.testing.TestCluster;
 import java.io.IOException;
 import java.lang.module.ModuleFinder;
@@ -32,13 +33,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Rules that span modules. They are here because this module depends on all six libraries. */
+/** Rules that span modules. They are here because this module depends on the libraries. */
 class ProjectArchitectureTest {
 
   private static final List<ModuleReference> LIBRARIES =
       Stream.of(
               RaftTransport.class,
               RawNode.class,
+              DiskStorage.class,
               RaftNode.class,
               TestCluster.class,
               RaftHttpTransport.class,
@@ -107,7 +109,9 @@ class ProjectArchitectureTest {
     Set<String> hidden = new HashSet<>();
     for (ModuleReference library : LIBRARIES) {
       hidden.addAll(library.descriptor().packages());
-      library.descriptor().exports().forEach(exported -> hidden.remove(exported.source()));
+      library.descriptor().exports().stream()
+          .filter(exported -> !exported.isQualified())
+          .forEach(exported -> hidden.remove(exported.source()));
     }
     assertThat(hidden).contains("io.raftwire.raft.storage.wal", "io.raftwire.http.codec");
     return hidden;

@@ -251,6 +251,8 @@ public final class DataDirectory {
       stored = identity == null ? stored : identity.member();
       found = "member " + stored + " of cluster " + cluster;
       stored = cluster.value() == 0 ? id : stored;
+    } else if (owner.kind() == Owner.Kind.APPLICATION) {
+      found = "the DiskStorage of member " + stored;
     }
     if (owner.kind() != kind || (id.value() != 0 && !stored.equals(id))) {
       String noun = kind == Owner.Kind.NODE ? "member" : "host";

@@ -12,13 +12,15 @@ import io.raftwire.raft.storage.file.Envelope;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The file {@code raft.identity}, an {@link Envelope}. Thread-safe.
  *
  * <pre>
- * kind (4; 0 for a node, 1 for a host)  id (8)  cluster (8)  directory id (8)
+ * kind (4; 0 for a node, 1 for a host, 2 for an application)
+ * id (8)  cluster (8)  directory id (8)
  * first segment (4)  last segment (4)  offset (4)  checksum (4)
  * promise in nanoseconds (8; omitted if it is 0)
  * </pre>
@@ -28,6 +30,8 @@ public final class IdentityFile {
   public static final String NAME = "raft.identity";
 
   private static final int BYTES = 44;
+  private static final List<Owner.Kind> KINDS =
+      List.of(Owner.Kind.NODE, Owner.Kind.HOST, Owner.Kind.APPLICATION);
 
   private final Path file;
   private volatile @Nullable Owner owner;
@@ -44,10 +48,10 @@ public final class IdentityFile {
       throw new CorruptedDataException(file, "unexpected length " + in.remaining());
     }
     int code = in.getInt();
-    if (code != 0 && code != 1) {
-      throw new IOException(file + ": kind of owner: " + code + " (expected: 0 or 1)");
+    if (code < 0 || code >= KINDS.size()) {
+      throw new IOException(file + ": kind of owner: " + code + " (expected: 0 to 2)");
     }
-    Owner.Kind kind = code == 0 ? Owner.Kind.NODE : Owner.Kind.HOST;
+    Owner.Kind kind = KINDS.get(code);
     Owner read =
         new Owner(kind, MemberId.of(in.getLong()), ClusterId.of(in.getLong()), in.getLong());
     extent = new LogExtent(read.directoryId(), in.getInt(), in.getInt(), in.getInt(), in.getInt());
@@ -85,7 +89,7 @@ public final class IdentityFile {
 
   public synchronized void write(Owner of, LogExtent log) throws IOException {
     ByteBuffer out = Envelope.IDENTITY.allocate(promiseNanos == 0 ? BYTES : BYTES + Long.BYTES);
-    out.putInt(of.kind() == Owner.Kind.NODE ? 0 : 1);
+    out.putInt(KINDS.indexOf(of.kind()));
     out.putLong(of.id().value()).putLong(of.cluster().value()).putLong(of.directoryId());
     out.putInt(log.firstSegment()).putInt(log.lastSegment());
     out.putInt(log.offset()).putInt(log.checksum());

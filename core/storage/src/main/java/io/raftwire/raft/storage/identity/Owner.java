@@ -20,6 +20,8 @@ public record Owner(Kind kind, MemberId id, ClusterId cluster, long directoryId)
     /** A single node, in {@code DataDirectory#DEFAULT_GROUP}. */
     NODE,
     /** A host of many groups. */
-    HOST
+    HOST,
+    /** An application's own Raft loop, on a {@code DiskStorage}. */
+    APPLICATION
   }
 }
