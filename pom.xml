@@ -64,6 +64,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
+    <jackson3.version>3.1.8</jackson3.version>
     <logback.version>1.6.6</logback.version>
     <sqlite-jdbc.version>3.54.1.0</sqlite-jdbc.version>
     <bcrypt.version>0.10.2</bcrypt.version>

@@ -14,6 +14,7 @@
 
   <modules>
     <module>transport</module>
+    <module>raftexample</module>
     <module>counter</module>
     <module>admin</module>
     <module>bench</module>

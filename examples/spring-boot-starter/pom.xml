@@ -19,7 +19,6 @@
     <spring-boot.version>3.5.16</spring-boot.version>
     <!-- Spring Boot's, which the parent's version would otherwise replace in the tests. -->
     <logback.version>1.5.34</logback.version>
-    <jackson3.version>3.1.8</jackson3.version>
     <forkCount>1</forkCount>
   </properties>
 

@@ -17,14 +17,19 @@ import io.raftwire.multiplex.MultiplexTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftGroup;
+import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.host.RaftHostBuilder;
 import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.SimpleStateMachine;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.raft.storage.DiskStorage;
+import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.Snapshot;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -43,6 +48,8 @@ abstract class Fixture {
   RaftTransport transport;
   Flux<Message> outgoing;
   Engine engine;
+  RaftDriver raft;
+  DiskStorage storage;
   MultiplexTransport.Context hostContext;
   MemberId otherHostId;
   PeerUrls urls;
@@ -68,6 +75,10 @@ abstract class Fixture {
 
   EtcdCluster cluster;
   ByteString key;
+
+  Mono<Void> apply(Snapshot snapshot, List<Entry> entries) {
+    return Mono.empty();
+  }
 
   /** A user's command that only the application itself may propose. */
   record Credit(String account, long amount) {}

@@ -1,0 +1,136 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.raftexample;
+
+import static io.raftwire.raftpb.ConfChangeType.ConfChangeAddNode;
+import static io.raftwire.raftpb.ConfChangeType.ConfChangeRemoveNode;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.PeerUrl;
+import io.raftwire.raft.driver.RaftDriver;
+import io.raftwire.raft.driver.RequestDroppedException;
+import io.raftwire.raftpb.ConfChange;
+import io.raftwire.raftpb.ConfChangeType;
+import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.netty.http.server.HttpServerRequest;
+import reactor.netty.http.server.HttpServerResponse;
+import reactor.util.retry.Retry;
+
+/**
+ * The clients' API (Go: {@code httpapi.go}). Unlike Go's, it acknowledges a write only after
+ * applying it, and its reads are linearizable.
+ */
+record HttpApi(RaftDriver raft, RaftLoop loop, KeyValueStore store) {
+
+  private record Response(int status, String body) {}
+
+  private static final Response DONE = new Response(204, "");
+  private static final Response NOT_FOUND = new Response(404, "Failed to GET\n");
+  private static final Response TIMED_OUT = new Response(503, "timeout; the outcome is unknown\n");
+
+  private static final int MAX_BODY_BYTES = 16 << 20;
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  // A dropped request has had no effect. After any other failure, a retry could apply it twice.
+  private static final Retry WHILE_DROPPED =
+      Retry.fixedDelay(Long.MAX_VALUE, Duration.ofMillis(50))
+          .filter(RequestDroppedException.class::isInstance);
+
+  Mono<Void> handle(HttpServerRequest request, HttpServerResponse out) {
+    out.header("Allow", "PUT, GET, POST, DELETE");
+    return body(request)
+        .flatMap(
+            body ->
+                route(request, body)
+                    .retryWhen(WHILE_DROPPED)
+                    .timeout(TIMEOUT, Mono.just(TIMED_OUT)))
+        .onErrorResume(IllegalArgumentException.class, e -> error(400, e.getMessage()))
+        .onErrorResume(e -> error(503, e.getMessage()))
+        .flatMap(r -> out.status(r.status()).sendString(Mono.just(r.body()), UTF_8).then());
+  }
+
+  private Mono<Response> route(HttpServerRequest request, String body) {
+    // Netty returns each byte of the path as one character.
+    String path = text("path", ByteString.copyFrom(request.uri(), ISO_8859_1));
+    require(path.startsWith("/"), "path: %s (expected: a leading slash)", path);
+    return switch (request.method().name()) {
+      case "PUT" -> put(new Put(path, body).encode());
+      case "GET" -> get(path);
+      case "POST" -> change(ConfChangeAddNode, memberId(path), peerUrl(body));
+      case "DELETE" -> change(ConfChangeRemoveNode, memberId(path), "");
+      default -> error(405, "Method not allowed");
+    };
+  }
+
+  private Mono<Response> put(ByteString data) {
+    return loop.whenApplied(data).and(raft.propose(data)).thenReturn(DONE);
+  }
+
+  private Mono<Response> get(String key) {
+    return raft.readIndex()
+        .map(index -> store.get(key).map(value -> new Response(200, value)).orElse(NOT_FOUND));
+  }
+
+  private Mono<Response> change(ConfChangeType type, long id, String url) {
+    ConfChange change =
+        ConfChange.newBuilder()
+            .setId(ThreadLocalRandom.current().nextLong())
+            .setType(type)
+            .setNodeId(id)
+            .setContext(ByteString.copyFromUtf8(url))
+            .build();
+    // A Go member panics at the removal of a member that it does not know.
+    boolean removes = type == ConfChangeRemoveNode;
+    String message = "id: %s (expected: " + (removes ? "one" : "none") + " of the members %s)";
+    return raft.readIndex()
+        .then(raft.status())
+        .map(status -> status.members().getVotersList())
+        .doOnNext(voters -> require(voters.contains(id) == removes, message, id, voters))
+        .then(loop.whenApplied(change.toByteString()).and(raft.proposeConfChange(change)))
+        .thenReturn(DONE);
+  }
+
+  private static long memberId(String path) {
+    String id = path.substring(1);
+    require(id.matches("[1-9]\\d{0,17}"), "id: %s (expected: a positive decimal number)", id);
+    return Long.parseLong(id);
+  }
+
+  private static String peerUrl(String body) {
+    PeerUrl url = PeerUrl.parse(body.strip());
+    require(!url.secure() && url.port() != 0, "peer URL: %s (expected: http://host:port)", url);
+    return url.toString();
+  }
+
+  private static Mono<String> body(HttpServerRequest request) {
+    String tooLarge = "the body is too large (expected: at most %s bytes)";
+    return request
+        .receive()
+        .map(buffer -> ByteString.copyFrom(buffer.nioBuffer()))
+        .scan(ByteString::concat)
+        .doOnNext(body -> require(body.size() <= MAX_BODY_BYTES, tooLarge, MAX_BODY_BYTES))
+        .last(ByteString.EMPTY)
+        .map(body -> text("body", body));
+  }
+
+  // The JSON of a snapshot would replace any other bytes.
+  private static String text(String name, ByteString bytes) {
+    require(bytes.isValidUtf8(), "the %s is binary (expected: UTF-8)", name);
+    return bytes.toStringUtf8();
+  }
+
+  private static Mono<Response> error(int status, @Nullable String message) {
+    return Mono.just(new Response(status, message + "\n"));
+  }
+
+  static void require(boolean condition, String message, Object... values) {
+    if (!condition) {
+      throw new IllegalArgumentException(message.formatted(values));
+    }
+  }
+}

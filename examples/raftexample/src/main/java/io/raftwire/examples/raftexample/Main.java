@@ -1,0 +1,131 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.raftexample;
+
+import static io.raftwire.examples.raftexample.HttpApi.require;
+import static java.util.Objects.requireNonNull;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.raftwire.ClusterId;
+import io.raftwire.MemberId;
+import io.raftwire.PeerUrl;
+import io.raftwire.PeerUrls;
+import io.raftwire.RaftTransport;
+import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.metrics.MicrometerRecorder;
+import io.raftwire.metrics.dashboard.RaftwireDashboard;
+import io.raftwire.raft.RaftConfig;
+import io.raftwire.raft.RaftEvent;
+import io.raftwire.raft.driver.RaftDriver;
+import io.raftwire.raft.storage.DiskStorage;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.Exceptions;
+import reactor.netty.http.server.HttpServer;
+
+/** Creates the parts of one member, and runs it (Go: {@code main.go}). */
+public final class Main {
+
+  private static final Logger log = LoggerFactory.getLogger(Main.class);
+
+  private static final ClusterId CLUSTER = ClusterId.of(0x1000);
+
+  // A snapshot travels in one message. This is Go's limit.
+  private static final int MAX_MESSAGE_BYTES = 512 << 20;
+
+  private Main() {}
+
+  /** Takes {@code ID PEER_URLS PORT [join]}. Member n has the nth of the comma-separated URLs. */
+  public static void main(String[] args) {
+    try {
+      Arguments member = Arguments.parse(args);
+      Path directory = Path.of("kv-" + member.id().value());
+      DiskStorage storage =
+          requireNonNull(DiskStorage.open(directory, member.id(), CLUSTER).block());
+      MeterRegistry registry = new SimpleMeterRegistry();
+      RaftTransport transport = transport(member, registry);
+      RaftDriver raft = driver(member, storage);
+      KeyValueStore store = new KeyValueStore();
+      RaftLoop loop = new RaftLoop(raft, storage, transport, store);
+
+      HttpApi api = new HttpApi(raft, loop, store);
+      HttpServer.create()
+          .host(member.url().host())
+          .port(member.port())
+          .handle(api::handle)
+          .bindNow();
+      log.info("{}: the dashboard is at {}", member.id(), RaftwireDashboard.of(registry).serve(0));
+      loop.run().then(transport.stop()).then(storage.close()).block();
+      System.exit(0);
+    } catch (RuntimeException e) {
+      log.error("{}", Exceptions.unwrap(e).toString());
+      System.exit(1);
+    }
+  }
+
+  private static RaftTransport transport(Arguments member, MeterRegistry registry) {
+    RaftTransport transport =
+        RaftHttpTransport.create(
+            RaftHttpConfig.builder(member.id(), CLUSTER)
+                .listenUrls(PeerUrls.of(member.url()))
+                .maxMessageBytes(MAX_MESSAGE_BYTES)
+                .recorder(MicrometerRecorder.builder(registry).build())
+                .build());
+    member.peers().forEach((id, url) -> transport.addPeer(id, PeerUrls.of(url)));
+    return transport;
+  }
+
+  private static RaftDriver driver(Arguments member, DiskStorage storage) {
+    RaftDriver.Builder driver =
+        RaftDriver.builder(
+            RaftConfig.builder(member.id().value(), storage, new Random()::nextInt)
+                .maxUncommittedBytes(64 << 20)
+                .maxInflightBytes(16 << 20)
+                .stepDownOnRemoval(true)
+                .listener(event -> logRole(member.id(), event))
+                .build());
+    if (!member.joins() && storage.lastIndex() == 0) {
+      driver.bootstrap(member.cluster());
+    }
+    return driver.build();
+  }
+
+  private static void logRole(MemberId id, RaftEvent event) {
+    if (event instanceof RaftEvent.RoleTaken taken) {
+      log.info("{}: became {} in term {}", id, taken.role(), taken.term());
+    }
+  }
+
+  private record Arguments(
+      MemberId id,
+      PeerUrl url,
+      Map<MemberId, PeerUrl> peers,
+      List<MemberId> cluster,
+      int port,
+      boolean joins) {
+
+    static Arguments parse(String[] args) {
+      String line = String.join(" ", args);
+      require(
+          line.matches("\\d{1,9} \\S+ \\d{1,5}( join)?"),
+          "arguments: %s (expected: ID PEER_URLS PORT [join])",
+          line);
+      Map<MemberId, PeerUrl> peers = new LinkedHashMap<>();
+      for (String url : args[1].split(",", -1)) {
+        peers.put(MemberId.of(peers.size() + 1), PeerUrl.parse(url));
+      }
+      List<MemberId> cluster = List.copyOf(peers.keySet());
+      MemberId id = MemberId.of(Integer.parseInt(args[0]));
+      require(cluster.contains(id), "ID: %s (expected: 1 to %s)", args[0], cluster.size());
+      PeerUrl own = requireNonNull(peers.remove(id));
+      return new Arguments(id, own, peers, cluster, Integer.parseInt(args[2]), args.length > 3);
+    }
+  }
+}
