@@ -229,7 +229,11 @@ public final class RaftHttpTransport implements RaftTransport {
 
   /**
    * Returns the peer endpoints, {@code /raft} and the paths below it, for mounting on an
-   * application's own HTTP/1.1 server. Prefer the transport's listener with {@link #addRoutes}.
+   * application's own server. Prefer the transport's listener with {@link #addRoutes}.
+   *
+   * <p>The server must offer HTTP/1.1. It may also offer HTTP/2, compress responses and write an
+   * access log. {@linkplain #stop Stop} the transport before a graceful shutdown of the server,
+   * which would otherwise wait for the peers' streams until its timeout.
    *
    * <p>On such a server the transport still enforces timeouts on bodies and streams, and verifies
    * the client's certificate and socket address as {@link RaftHttpConfig#tls} requires, so the

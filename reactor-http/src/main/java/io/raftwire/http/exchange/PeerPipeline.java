@@ -4,7 +4,9 @@ package io.raftwire.http.exchange;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.AttributeKey;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -47,7 +49,13 @@ public final class PeerPipeline {
 
   /** Returns whether the connection has an HTTP/1.1 codec. */
   public static boolean isHttp1(Channel channel) {
-    return channel.pipeline().get(NettyPipeline.HttpCodec) != null;
+    return channel.pipeline().get(codecName(channel)) != null;
+  }
+
+  // On a server that also offers h2c, the codec has a generated name instead of Reactor Netty's.
+  private static String codecName(Channel channel) {
+    ChannelHandlerContext server = channel.pipeline().context(HttpServerCodec.class);
+    return server != null ? server.name() : NettyPipeline.HttpCodec;
   }
 
   /** Replaces Reactor Netty's codec, before the connection has read anything. */
@@ -57,13 +65,13 @@ public final class PeerPipeline {
 
   /** Adds the handler that sees decoded requests before the server does. */
   public static void requests(Channel channel, ChannelHandler requests) {
-    channel.pipeline().addAfter(NettyPipeline.HttpCodec, REQUESTS, requests);
+    channel.pipeline().addAfter(codecName(channel), REQUESTS, requests);
   }
 
   /** Adds the handler that delays the close, unless the connection has one or is a stream. */
   public static void lingering(Channel channel, ChannelHandler lingering) {
     if (isHttp1(channel) && channel.pipeline().get(LINGERING) == null) {
-      channel.pipeline().addBefore(NettyPipeline.HttpCodec, LINGERING, lingering);
+      channel.pipeline().addBefore(codecName(channel), LINGERING, lingering);
     }
   }
 
@@ -86,12 +94,13 @@ public final class PeerPipeline {
    */
   public static void stream(Channel channel, ChannelHandler stream) {
     ChannelPipeline pipeline = channel.pipeline();
-    pipeline.addAfter(NettyPipeline.HttpCodec, STREAM, stream);
+    String codec = codecName(channel);
+    pipeline.addAfter(codec, STREAM, stream);
     Supplier<ChannelHandler> compression = channel.attr(COMPRESSION).get();
     if (compression != null) {
       pipeline.addBefore(STREAM, null, compression.get());
     }
-    for (String http : new String[] {REQUESTS, NettyPipeline.HttpCodec}) {
+    for (String http : new String[] {REQUESTS, codec}) {
       if (pipeline.get(http) != null) {
         pipeline.remove(http);
       }

@@ -72,7 +72,8 @@ public final class StreamLoops {
                       // The move is deferred, because the server is still processing the request.
                       channel.eventLoop().execute(() -> move(channel, () -> then.accept(channel)));
                     }));
-    return response.status(HttpResponseStatus.OK).then().then(body);
+    // The body bypasses the server's compressor, which would still declare gzip to a Go peer.
+    return response.compression(false).status(HttpResponseStatus.OK).then().then(body);
   }
 
   /**
@@ -110,10 +111,15 @@ public final class StreamLoops {
     loop.register(channel)
         .addListener(
             registered -> {
-              if (!registered.isSuccess()) {
+              if (registered.isSuccess()) {
+                then.run();
+              } else if (channel.isOpen() && loop != channel.eventLoop()) {
+                // An application's server may use NIO, whose channels an epoll loop refuses.
+                register(channel, channel.eventLoop(), then);
+              } else {
                 channel.close();
+                then.run();
               }
-              then.run();
             });
   }
 
