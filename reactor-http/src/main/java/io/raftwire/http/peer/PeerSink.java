@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 import reactor.core.publisher.Sinks;
@@ -119,7 +118,7 @@ public final class PeerSink {
     return unlessClosed(
         Mono.defer(
             () ->
-                Flux.from(messages)
+                NullErrorGuard.from(messages)
                     .concatMap(new Sender<>(enqueue, lane, type)::send, PREFETCH)
                     .then()),
         () -> new TransportStoppedException("send to peer " + peer));
