@@ -57,6 +57,11 @@ import reactor.core.scheduler.Schedulers;
  * that is not started at its URL, or belongs to another cluster, are lost. Any URL will do. To
  * inject faults, wrap each transport in a {@link FaultyTransport}, as {@link TestCluster} does.
  *
+ * <p><b>Messages have no back-pressure.</b> A peer's sink requests all messages of its publisher at
+ * once, and the receiver queues them without a limit until its subscriber requests them. An
+ * infinite publisher can therefore fill the heap. To test a slow receiver, use the HTTP transport
+ * on loopback.
+ *
  * <pre>{@code
  * MemoryNetwork network = new MemoryNetwork();
  * RaftNode.builder(...).initialMembers("1=http://a:1,2=http://b:1").transport(network)
