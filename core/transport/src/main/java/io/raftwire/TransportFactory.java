@@ -27,6 +27,14 @@ public interface TransportFactory {
   String LONG_RUNNING = "io.raftwire.control.longRunning";
 
   /**
+   * A key in the subscriber's context that names the member that sends a {@link #request}, because
+   * several members may share a factory. The value is that member's {@link Context#urls}. From the
+   * creation of the member's transport until it stops, its recorder counts the request's bytes. A
+   * request without this key counts for no sender.
+   */
+  String SENDER = "io.raftwire.control.sender";
+
+  /**
    * Creates a transport that is not started. The caller starts and stops it.
    *
    * @throws IllegalArgumentException if the transport cannot meet the context's requirements

@@ -158,9 +158,8 @@ class TrueTransportMetersTest {
         TcpProxy toTwo = new TcpProxy();
         TcpProxy control = new TcpProxy()) {
       TransportFactory factory = RaftHttpTransport.factory(config -> config.linkTimeout(WAIT));
-      // A factory's control requests count for the transport that it has created last.
-      RaftTransport receiver = startWith(factory, 2, two, toOne.url());
       RaftTransport sender = startWith(factory, 1, one, toTwo.url());
+      RaftTransport receiver = startWith(factory, 2, two, toOne.url());
       others.add(receiver.inbound().subscribe());
       // Both listen by now. A refused connection would lose bytes that a member has counted.
       toOne.target(PeerUrl.parse(urls.get(0)).port());
@@ -175,6 +174,7 @@ class TrueTransportMetersTest {
           .block(WAIT);
       factory
           .request(PeerUrl.parse(control.url()), ByteString.copyFrom(new byte[5_000]))
+          .contextWrite(context -> context.put(TransportFactory.SENDER, PeerUrls.of(urls.get(0))))
           .blockLast(WAIT);
 
       // The links are idle between two heartbeats or probes, so the counts become exactly equal.

@@ -7,6 +7,7 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrl;
+import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.TransportFactory;
 import io.raftwire.http.config.RaftHttpConfig;
@@ -14,25 +15,31 @@ import io.raftwire.http.control.ControlHandler;
 import io.raftwire.http.control.StandaloneClient;
 import io.raftwire.internal.linkage.Linkage;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
+import reactor.util.context.ContextView;
 
 /** The implementation of {@link RaftHttpTransport#factory(Consumer)}. */
 final class HttpTransportFactory implements TransportFactory {
 
   private final Consumer<RaftHttpConfig.Builder> customizer;
 
+  // The control client of each transport that has not stopped.
+  private final Map<PeerUrls, StandaloneClient> senders = new ConcurrentHashMap<>();
+
   // Has the latest transport's configuration, because only a transport reloads its certificates.
-  private volatile StandaloneClient control;
+  private volatile StandaloneClient unmetered;
 
   HttpTransportFactory(Consumer<RaftHttpConfig.Builder> customizer) {
     this.customizer = customizer;
     // Control requests carry no ids, so these are placeholders.
     RaftHttpConfig.Builder builder = RaftHttpConfig.builder(MemberId.of(1), ClusterId.of(1));
     customizer.accept(builder);
-    this.control = new StandaloneClient(builder.build(), new PeerRecorder() {});
+    this.unmetered = new StandaloneClient(builder.build(), new PeerRecorder() {});
   }
 
   @Override
@@ -42,8 +49,9 @@ final class HttpTransportFactory implements TransportFactory {
     RaftHttpTransport transport =
         new RaftHttpTransport(config, handler == null ? null : new ControlHandler(handler));
     StandaloneClient client = new StandaloneClient(config, transport.unknownPeers());
-    transport.afterStop(client.retain());
-    control = client;
+    senders.put(context.urls(), client);
+    transport.afterStop(client.retain().doFirst(() -> senders.remove(context.urls(), client)));
+    unmetered = new StandaloneClient(config, new PeerRecorder() {});
     return transport;
   }
 
@@ -85,6 +93,11 @@ final class HttpTransportFactory implements TransportFactory {
 
   @Override
   public Flux<ByteString> request(PeerUrl url, ByteString request) {
-    return Linkage.guard(() -> control.request(url, request));
+    return Linkage.guard(
+        () -> Flux.deferContextual(context -> client(context).request(url, request)));
+  }
+
+  private StandaloneClient client(ContextView context) {
+    return context.<PeerUrls>getOrEmpty(SENDER).map(senders::get).orElse(unmetered);
   }
 }

@@ -154,7 +154,7 @@ final class AbusedCluster {
     }
   }
 
-  private static final class Length implements StateMachine<String, Long> {
+  static final class Length implements StateMachine<String, Long> {
     @Override
     public Long apply(String command, StateMachine.Context context) {
       return (long) command.length();

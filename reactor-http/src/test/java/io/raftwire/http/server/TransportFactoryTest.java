@@ -270,7 +270,7 @@ class TransportFactoryTest {
   }
 
   @Test
-  void requestsShareOneThreadAndFewConnectionsUntilTheLastTransportStops() {
+  void requestsShareOneThreadAndFewConnectionsUntilTheSendersTransportStops() {
     AtomicInteger pending = new AtomicInteger();
     Sinks.Empty<Void> respond = Sinks.empty();
     PeerUrl hanging =
@@ -283,16 +283,15 @@ class TransportFactoryTest {
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
     var responses =
         Flux.range(0, 40)
-            .flatMap(i -> plain.request(hanging, PING))
+            .flatMap(i -> ping(healthy, hanging))
             .doOnNext(response -> threads.add(Thread.currentThread()))
             .count()
             .toFuture();
     await().atMost(WAIT).until(() -> pending.get() >= 16);
-    assertThat(plain.request(healthy, PING).single().block(WAIT)).isEqualTo(PING);
+    assertThat(ping(healthy, healthy).single().block(WAIT)).isEqualTo(PING);
     assertThat(pending).hasValue(16);
     Disposable task =
-        plain
-            .request(hanging, PING)
+        ping(healthy, hanging)
             .contextWrite(c -> c.put(TransportFactory.LONG_RUNNING, true))
             .subscribe();
     await().atMost(WAIT).until(() -> pending.get() == 17);
@@ -302,7 +301,7 @@ class TransportFactoryTest {
     assertThat(threads).hasSize(1);
 
     started.get(0).stop().block(WAIT);
-    assertThat(plain.request(healthy, PING).single().block(WAIT)).isEqualTo(PING);
+    assertThat(ping(healthy, healthy).single().block(WAIT)).isEqualTo(PING);
     assertThat(threads).allMatch(Thread::isAlive);
     started.get(1).stop().block(WAIT);
     await().atMost(WAIT).until(() -> threads.stream().noneMatch(Thread::isAlive));
@@ -406,8 +405,7 @@ class TransportFactoryTest {
 
       // The node's operators, which cancel the request once it has completed.
       Mono<ByteString> request =
-          plain
-              .request(PeerUrl.parse(proxy.url()), PING)
+          ping(url, PeerUrl.parse(proxy.url()))
               .materialize()
               .timeout(Duration.ofSeconds(50))
               .<ByteString>dematerialize()
@@ -468,8 +466,8 @@ class TransportFactoryTest {
     TransportFactory other = RaftHttpTransport.factory();
     String url = Ports.freeUrl();
     PeerUrl peer = serve(other, url, this::echo);
-    serve(plain, Ports.freeUrl(), null);
-    assertThat(plain.request(peer, PING).single().block(WAIT)).isEqualTo(PING);
+    PeerUrl sender = serve(plain, Ports.freeUrl(), null);
+    assertThat(ping(sender, peer).single().block(WAIT)).isEqualTo(PING);
 
     started.get(0).stop().block(WAIT);
     serve(other, url, this::echo);
@@ -481,7 +479,7 @@ class TransportFactoryTest {
                 e ->
                     e.getCause() instanceof IOException
                         || e.getCause() instanceof AbortedException);
-    assertThat(plain.request(peer, PING).single().retryWhen(closed).block(WAIT)).isEqualTo(PING);
+    assertThat(ping(sender, peer).single().retryWhen(closed).block(WAIT)).isEqualTo(PING);
   }
 
   @Test
@@ -575,6 +573,12 @@ class TransportFactoryTest {
   private static void assertFails(TransportFactory factory, PeerUrl url, String message) {
     assertThatThrownBy(() -> factory.request(url, PING).single().block(WAIT))
         .hasMessageContainingAll(url.toString(), message);
+  }
+
+  private Flux<ByteString> ping(PeerUrl sender, PeerUrl receiver) {
+    return plain
+        .request(receiver, PING)
+        .contextWrite(c -> c.put(TransportFactory.SENDER, PeerUrls.of(sender)));
   }
 
   private Mono<ByteString> echo(ByteString request) {

@@ -164,6 +164,8 @@ public final class MemberTransport implements HostTransport {
 
   @Override
   public Flux<ByteString> request(PeerUrl url, ByteString request) {
-    return factory.request(url, request);
+    return factory
+        .request(url, request)
+        .contextWrite(context -> context.put(TransportFactory.SENDER, config.urls()));
   }
 }
