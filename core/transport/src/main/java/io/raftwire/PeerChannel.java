@@ -14,7 +14,9 @@ public enum PeerChannel {
   SNAPSHOT("snapshot"),
   /** The probes that measure the round-trip time. */
   PROBE("probe"),
-  /** All other requests, such as those of a joining member, the admin tool and the dashboard. */
+  /** The reports that an open dashboard, or the admin tool's watch, polls from each member. */
+  REPORT("report"),
+  /** All other requests, such as those of a joining member and the admin tool. */
   CONTROL("control"),
   /** The commands, queries and watches that a host passes to another one, and their responses. */
   FORWARD("forward"),

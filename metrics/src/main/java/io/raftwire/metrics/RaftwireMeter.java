@@ -141,6 +141,13 @@ public enum RaftwireMeter implements DocumentedMeter {
       "",
       "1 if the peer is active, otherwise 0; the sum is the number of active peers",
       PEER),
+  /** Whether this member injects a partition from the peer. */
+  PEER_PARTITIONED(
+      "raftwire.peer.partitioned",
+      GAUGE,
+      "",
+      "1 while this member's FaultyTransport cuts either direction of the link, otherwise 0",
+      PEER),
   /** Peer disconnects. */
   PEER_DISCONNECTS(
       "raftwire.peer.disconnects",

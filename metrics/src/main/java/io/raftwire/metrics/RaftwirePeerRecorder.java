@@ -93,7 +93,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
 
   @Override
   public void transferred(PeerChannel channel, Direction direction, long bytes) {
-    link.transferred(direction, bytes);
+    link.transferred(channel, direction, bytes);
     count(
         direction == Direction.SEND
             ? RaftwireMeter.SENT_WIRE_BYTES
@@ -157,6 +157,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
         meters.timer(RaftwireMeter.STREAM_LIFETIME, channel.label(), direction.label());
       }
       meters.gaugeValue(RaftwireMeter.PEER_ACTIVE);
+      meters.gaugeIfKnown(RaftwireMeter.PEER_PARTITIONED, () -> link.isPartitioned() ? 1 : 0);
       meters.timer(RaftwireMeter.PROBE_ROUND_TRIP, PeerChannel.PIPELINE.label());
       meters.counter(RaftwireMeter.PROBE_FAILURES, PeerChannel.PIPELINE.label());
     } else {

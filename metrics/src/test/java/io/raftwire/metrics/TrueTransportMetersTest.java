@@ -359,6 +359,25 @@ class TrueTransportMetersTest {
   }
 
   @Test
+  void reportsHaveTheirOwnChannelOnBothMembers() throws IOException {
+    start(1, one, urls.get(1), config -> {});
+    start(2, two, urls.get(0), config -> {});
+
+    Reports.of(one.registry).cluster();
+
+    String[] channel = {"channel", "report"};
+    eventually(
+        () -> {
+          two.of("raftwire.received.wire.bytes", channel)
+              .isPositive()
+              .isEqualTo(one.value("raftwire.sent.wire.bytes", channel));
+          one.of("raftwire.received.wire.bytes", channel)
+              .isPositive()
+              .isEqualTo(two.value("raftwire.sent.wire.bytes", channel));
+        });
+  }
+
+  @Test
   void theReportOfAnotherClusterIsDropped() throws IOException {
     // The second member waits for a cluster, and the third one belongs to this cluster.
     List<String> clusters = List.of("2", "0", "1");

@@ -38,6 +38,7 @@ final class MeterSampler {
   private static final Set<String> TIMELINE =
       Set.of(
           "raftwire.peer.active",
+          "raftwire.peer.partitioned",
           "raftwire.member.leader",
           "raftwire.member.voter",
           "raftwire.node.term",

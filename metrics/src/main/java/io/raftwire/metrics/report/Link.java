@@ -50,11 +50,13 @@ public final class Link {
   }
 
   /** See {@link PeerRecorder#transferred}. */
-  public synchronized void transferred(Direction direction, long bytes) {
+  public synchronized void transferred(PeerChannel channel, Direction direction, long bytes) {
+    // The polling for these figures would otherwise be most of an idle link's traffic.
+    long counted = channel == PeerChannel.REPORT ? 0 : bytes;
     if (direction == Direction.SEND) {
-      sent += bytes;
+      sent += counted;
     } else {
-      received += bytes;
+      received += counted;
       contactAt = dialledStreams == 0 ? Long.valueOf(nanoTime.getAsLong()) : null;
     }
   }
@@ -109,6 +111,11 @@ public final class Link {
     // it.
     delaysProbes = nanos - minRoundTripNanos >= MAX_DELAY_NANOS && sent - received > probedBalance;
     probedBalance = sent - received;
+  }
+
+  /** Returns whether an injected partition drops the messages of either direction. */
+  public boolean isPartitioned() {
+    return partitioned.test(Direction.SEND) || partitioned.test(Direction.RECEIVE);
   }
 
   Map<String, Object> describe() {

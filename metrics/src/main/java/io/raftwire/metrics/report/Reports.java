@@ -36,9 +36,9 @@ import reactor.core.publisher.Mono;
  *                  "dropsSent": false, "dropsReceived": false}}}
  * </pre>
  *
- * The time is in milliseconds of a monotonic clock, and the byte counts are totals. An unknown
- * value is absent. A link drops messages during an injected partition. A link between hosts that
- * carries no messages has {@code "blocked": true}.
+ * The time is in milliseconds of a monotonic clock, and the byte counts are totals without the
+ * reports themselves. An unknown value is absent. A link drops messages during an injected
+ * partition. A link between hosts that carries no messages has {@code "blocked": true}.
  *
  * <p>A host also names its {@code cluster}, because clusters of hosts may share the transport's id.
  * Its {@code stopped} and {@code atRisk} have the {@code count} and the {@code first} ids of such

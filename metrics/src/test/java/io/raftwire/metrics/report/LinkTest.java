@@ -17,11 +17,20 @@ class LinkTest {
 
   @Test
   void theRefusalsOfAProxyAreNoConnectionFromThePeer() {
-    link.transferred(Direction.RECEIVE, 100);
+    link.transferred(PeerChannel.MESSAGE, Direction.RECEIVE, 100);
     assertThat(stateAfter(0)).isEqualTo("cut");
     link.streamChanged(Direction.SEND, 1);
     assertThat(stateAfter(0)).isEqualTo("one-way");
     assertThat(stateAfter(11_000)).isEqualTo("cut");
+  }
+
+  @Test
+  void aReportDoesNotCountTheBytesOfReports() {
+    for (Direction direction : Direction.values()) {
+      link.transferred(PeerChannel.CONTROL, direction, 7);
+      link.transferred(PeerChannel.REPORT, direction, 1000);
+    }
+    assertThat(link.describe()).containsEntry("sent", 7L).containsEntry("received", 7L);
   }
 
   @Test
@@ -56,7 +65,7 @@ class LinkTest {
     link.streamChanged(Direction.RECEIVE, 1);
     link.probed(Duration.ofMillis(1));
     for (int probe = 0; probe < 100; probe++) {
-      link.transferred(Direction.SEND, 1000);
+      link.transferred(PeerChannel.MESSAGE, Direction.SEND, 1000);
       link.probed(Duration.ofMillis(150));
       assertThat(stateAfter(4000)).isEqualTo(probe < 49 ? "saturated" : "connected");
     }

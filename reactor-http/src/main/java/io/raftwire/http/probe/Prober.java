@@ -95,11 +95,7 @@ public final class Prober {
         .recorder()
         .reachableAt(
             member.urls()::urls,
-            get(
-                Endpoint.REPORT,
-                PeerChannel.CONTROL,
-                TransportRecorder.MAX_REPORT_CHARS,
-                () -> {}));
+            get(Endpoint.REPORT, PeerChannel.REPORT, TransportRecorder.MAX_REPORT_CHARS, () -> {}));
     Duration interval = member.config().linkTimeout().multipliedBy(4).dividedBy(5);
     running.update(
         Flux.interval(interval.dividedBy(8), interval, TransportThreads.TIMER)

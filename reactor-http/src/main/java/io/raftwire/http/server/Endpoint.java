@@ -115,6 +115,7 @@ public enum Endpoint {
       case PIPELINE -> PeerChannel.PIPELINE;
       case SNAPSHOT, GROUP_SNAPSHOT -> PeerChannel.SNAPSHOT;
       case PROBE -> PeerChannel.PROBE;
+      case REPORT -> PeerChannel.REPORT;
       case CLIENT, CLIENT_EXCHANGE -> PeerChannel.CLIENT;
       case FORWARD -> PeerChannel.FORWARD;
       default -> PeerChannel.CONTROL;
