@@ -8,8 +8,14 @@ import {bytes, bytesPerSecond, count, make, rows, seconds, set} from './dom.js';
 const FRESH_MILLIS = 4000;
 const RATE_SAMPLES = 4;
 const MAX_LINKS = 128;
+const MAX_CHANGES = 100;
 const MIN_COLUMN_PIXELS = 76;
 const FLOWING = ['connected', 'saturated'];
+// A peer's gauges, as far as a link in its report shows them.
+const LINK_GAUGES = {
+  'raftwire.peer.active': link => FLOWING.includes(link.state) ? 1 : 0,
+  'raftwire.peer.partitioned': link => link.dropsSent || link.dropsReceived ? 1 : 0,
+};
 const EXPLANATIONS = {
   'connected': 'The sender is connected to the receiver.',
   'saturated': 'The load delays messages by 100 ms or more.',
@@ -24,6 +30,10 @@ const EXPLANATIONS = {
 export class Cluster {
   #recent = new Map();
   #ages = new Map();
+  #links = new Map();
+  #run;
+  /** The changes of the peers' links since the page was opened, in the format of meters.js. */
+  changes = [];
 
   update(list) {
     this.#ages = new Map();
@@ -38,7 +48,24 @@ export class Cluster {
     }
     this.local = list[0]?.id;
     this.reports = [...this.#ages.keys()].map(id => this.report(id)).filter(Boolean);
-    this.ids = [...new Set(this.reports.flatMap(report => [report.id, ...Object.keys(report.links)]))].sort((a, b) => a.length - b.length || a.localeCompare(b, 'en'));
+    this.ids = [...new Set(this.reports.flatMap(report => [report.id, ...Object.keys(report.links)]))];
+  }
+
+  /** Compares the peers' links with their previous reports, and adds the changes at the time of the latest sample. */
+  noteChanges({run, times}) {
+    // After a restart of the process, the earlier times would have the wrong origin.
+    if (run !== this.#run) this.changes = [];
+    this.#run = run;
+    for (const {id, links} of this.reports.filter(report => report.id !== this.local)) {
+      for (const [peer, before] of Object.entries(this.#links.get(id) ?? {})) {
+        for (const [name, read] of Object.entries(LINK_GAUGES)) {
+          const [from, to] = [before, links[peer] ?? before].map(read);
+          if (from !== to) this.changes.push({name, tags: {peer, reporter: id}, time: times.at(-1), from, to});
+        }
+      }
+      this.#links.set(id, links);
+    }
+    this.changes = this.changes.slice(-MAX_CHANGES);
   }
 
   /** Returns a member's report, unless it is too old to be shown as current. */
@@ -119,8 +146,8 @@ function parse(text) {
 }
 
 /** Returns the rows of the table of members: address, role, readiness, lag and free disk space. */
-export function memberRows({cluster, titleOf}) {
-  return cluster.ids.map(id => {
+export function memberRows({cluster, clusterIds, titleOf}) {
+  return clusterIds.map(id => {
     const report = cluster.report(id);
     const own = name => report?.gauges[name];
     const age = cluster.age(id);
@@ -159,9 +186,9 @@ export function matrix() {
   const element = make('div', {}, make('table', {id: 'matrix'}, make('thead', {}, head), body));
   return {
     element,
-    show({cluster, titleOf}) {
-      rows(head, ['', ...cluster.ids], id => id, () => make('th', {scope: 'col'}), (cell, id) => set(cell, id ? `to ${titleOf(id)}` : ''));
-      rows(body, cluster.ids, id => id, () => make('tr'), (row, from) => rows(row, ['', ...cluster.ids], to => to,
+    show({cluster, clusterIds, titleOf}) {
+      rows(head, ['', ...clusterIds], id => id, () => make('th', {scope: 'col'}), (cell, id) => set(cell, id ? `to ${titleOf(id)}` : ''));
+      rows(body, clusterIds, id => id, () => make('tr'), (row, from) => rows(row, ['', ...clusterIds], to => to,
         to => to ? make('td', {}, make('b'), make('span')) : make('th', {scope: 'row'}),
         (cell, to) => {
           if (!to) return set(cell, `from ${titleOf(from)}`);
@@ -175,7 +202,7 @@ export function matrix() {
           set(cell.firstChild, flows ? bytesPerSecond(link.rate) : state);
           set(cell.lastChild, !flows ? '' : [state === 'saturated' && state, seconds(link.rtt), link.saved > 0 && `${bytes(link.saved)} saved`].filter(Boolean).join(', '));
         }));
-      element.classList.toggle('wrapped', element.clientWidth < MIN_COLUMN_PIXELS * (cluster.ids.length + 1));
+      element.classList.toggle('wrapped', element.clientWidth < MIN_COLUMN_PIXELS * (clusterIds.length + 1));
     },
   };
 }

@@ -17,9 +17,13 @@ const DROPPED = 'raftwire.dropped.messages';
 const REQUESTS = 'raftwire.client.requests';
 const COMMITTED = 'etcd.server.proposals.committed';
 const CHANNELS = ['msgapp', 'message', 'pipeline', 'snapshot', 'probe', 'control', 'forward', 'client'];
+// The polling of dashboards would be most of an idle member's traffic, and would hide a partition.
+const POLLING = 'report';
+const SERVICE = {channel: channel => channel !== POLLING};
 const NON_PEERS = {unknown: 'others', clients: 'clients'};
 
 const url = file => new URL(file, import.meta.url);
+const {compare} = new Intl.Collator('en', {numeric: true});
 
 // ---- building blocks ----------------------------------------------------------------------------------------------
 
@@ -38,6 +42,7 @@ const grid = (kind, ...parts) => group(make('div', {class: 'grid ' + kind}), par
 const card = (title, ...parts) => group(make('div', {class: 'card'}, make('h3', {}, title)), parts);
 const section = (title, visible, ...parts) => group(make('section', {}, make('h2', {}, title)), parts, visible);
 const only = (visible, part) => group(make('div', {class: 'contents'}), [part], visible);
+const note = (id, text) => group(make('p', {id, class: 'muted'}, text), []);
 
 /** A number with a line of detail. `read` returns {value, detail, tone, exact}. */
 function tile(id, title, read) {
@@ -95,7 +100,13 @@ function viewOf(data, cluster, settings, extension) {
   const ids = [...new Set([...data.series.values(), ...data.changes].map(one => one.tags.peer))];
   const isDistinct = id => !ids.some(other => other !== id && other?.startsWith(id.slice(0, 6)));
   const nameOf = id => extension.nameOf?.(id) ?? (id?.length > 8 && isDistinct(id) ? id.slice(0, 6) : id ?? 'all');
-  const members = meters.groups(['raftwire.member.voter'], ['peer']).map(({peer}) => peer);
+  // A member without a name sorts by its hexadecimal id, after those with one.
+  function byName(a = '', b = '') {
+    const [one, other] = [a, b].map(id => extension.nameOf?.(id));
+    return (one && other ? compare(one, other) : !one - !other) || a.length - b.length || a.localeCompare(b, 'en');
+  }
+  const byPeer = (a, b) => (a.peer in NON_PEERS) - (b.peer in NON_PEERS) || byName(a.peer, b.peer);
+  const members = meters.groups(['raftwire.member.voter'], ['peer']).map(({peer}) => peer).sort(byName);
   const having = name => members.find(peer => meters.now(name, {peer}) === 1);
   const [local, leader] = [having('raftwire.member.local'), having('raftwire.member.leader')];
   const isHost = meters.now('raftwire.host.groups') !== null;
@@ -117,6 +128,7 @@ function viewOf(data, cluster, settings, extension) {
 
   const links = meters.groups([SENT, RECEIVED], ['source', 'peer'])
     .filter(filter => !NON_PEERS[filter.peer] || meters.now(RECEIVED, filter) > 0)
+    .sort((a, b) => compare(a.source, b.source) || byPeer(a, b))
     .map((filter, color) => ({
       filter,
       color,
@@ -124,7 +136,8 @@ function viewOf(data, cluster, settings, extension) {
       state: NON_PEERS[filter.peer] ? 'not a peer' : stateOf(filter),
     }));
   return {
-    meters, cluster, nameOf, titleOf, members, local, leader, links, stateOf, isHost,
+    meters, cluster, nameOf, titleOf, members, local, leader, links, stateOf, isHost, byPeer,
+    clusterIds: [...cluster.ids].sort(byName),
     isNode: !isHost && meters.now('raftwire.node.ready') !== null,
     split: settings.split,
     times: data.times.map(time => (data.origin + time) / 1000),
@@ -147,12 +160,13 @@ const plural = (number, one, many = one + 's') => `${count(number)} ${number ===
 
 function traffic() {
   const total = name => ({meters}) => ({
-    value: bytesPerSecond(meters.rate(name)),
-    detail: `${bytes(meters.now(name))} in total` + (name === SENT && meters.now(SAVED) > 0 ? `, ${bytes(meters.now(SAVED))} saved` : ''),
-    exact: `${count(meters.now(name))} bytes in total`,
+    value: bytesPerSecond(meters.rate(name, SERVICE)),
+    detail: `${bytes(meters.now(name, SERVICE))} in total` + (name === SENT && meters.now(SAVED) > 0 ? `, ${bytes(meters.now(SAVED))} saved` : ''),
+    exact: `${count(meters.now(name, SERVICE))} bytes in total`,
   });
-  const rates = name => view => split(view, filter => view.meters.rates(name, filter));
+  const rates = name => view => split(view, filter => view.meters.rates(name, {...SERVICE, ...filter})).filter(recorded);
   return section('Traffic', undefined,
+    note('polling', `The figures, charts and matrix leave out the dashboard's own polling. The table of links includes it, as the channel “${POLLING}”.`),
     grid('tiles',
       tile('sent', 'Sent', total(SENT)),
       tile('received', 'Received', total(RECEIVED)),
@@ -272,7 +286,7 @@ function linksTable(extension) {
       bytesPerSecond(meters.rate(SENT, tags)), bytesPerSecond(meters.rate(RECEIVED, tags)),
       bytes(meters.now(SENT, tags)), bytes(meters.now(RECEIVED, tags)), bytes(meters.now('raftwire.queue.bytes', tags))];
     const key = `${filter.source} ${filter.peer}`;
-    const channels = CHANNELS.map(channel => ({...filter, channel})).filter(tags => meters.now(SENT, tags) + meters.now(RECEIVED, tags) + meters.now('raftwire.queue.bytes', tags) > 0);
+    const channels = [...CHANNELS, POLLING].map(channel => ({...filter, channel})).filter(tags => meters.now(SENT, tags) + meters.now(RECEIVED, tags) + meters.now('raftwire.queue.bytes', tags) > 0);
     return [
       {key, kind: 'peer', peer: filter.peer, state, cells: [label, state, ...numbers(filter), seconds(meters.now('raftwire.peer.rtt', filter))]},
       ...channels.map(tags => ({key: `${key} ${tags.channel}`, kind: 'channel', cells: [tags.channel, '', ...numbers(tags), '']})),
@@ -288,8 +302,9 @@ function timeline() {
   const list = make('ol', {id: 'timeline', class: 'scroll', tabindex: 0, 'aria-label': 'Events, newest first'});
   return card('Timeline', {
     element: list,
-    show({meters, nameOf, isHost}) {
-      const all = events(meters, nameOf, isHost);
+    show({meters, cluster, nameOf, isHost}) {
+      // The reports are those of only one of several sources.
+      const all = events(meters, meters.sources.length ? [] : cluster.changes, nameOf, isHost);
       rows(list, all.length ? all : [{text: 'Nothing has happened yet.', tone: 'none'}], event => event.time + event.text,
         ({time, text, tone}) => make('li', {'data-tone': tone}, ...time ? [make('time', {}, clock(meters.data.origin + time))] : [], text), () => {});
     },
@@ -348,10 +363,10 @@ function host(extension) {
       number('failed', 'Failed', 'raftwire.host.failed.groups', 'stopped by an error', 'bad'),
       pending()),
     grid('thirds',
-      card('Leaders per host', table('leaders', ['Host', 'Leaders'], '', ({meters, cluster, titleOf}) => {
+      card('Leaders per host', table('leaders', ['Host', 'Leaders'], '', ({meters, cluster, clusterIds, titleOf}) => {
         // This host knows only the leaders of its own groups, so each host's report decides, as in the table of members.
         const reported = id => cluster.report(id)?.gauges['host.leaders'];
-        const hosts = [['this host', reported(cluster.local) ?? meters.now('raftwire.host.leaders')], ...cluster.ids.filter(id => id !== cluster.local).map(id => [titleOf(id), reported(id)])];
+        const hosts = [['this host', reported(cluster.local) ?? meters.now('raftwire.host.leaders')], ...clusterIds.filter(id => id !== cluster.local).map(id => [titleOf(id), reported(id)])];
         const max = Math.max(...hosts.map(([, led]) => led ?? 0));
         return hosts.map(([key, led]) => ({key, kind: 'bar', share: led / max, cells: [key, count(led)]}));
       }, bar)),
@@ -373,8 +388,8 @@ function queues() {
         {label: 'dropped', color: 4, values: meters.rates(DROPPED)}].filter(recorded)),
       chart('Round-trip time', seconds, view => view.links.map(({label, color, filter}) => ({label, color, values: view.meters.values('raftwire.peer.rtt', filter)})).filter(recorded), {sparse: true}),
       group(make('div', {class: 'card rest'}, make('h3', {}, 'Dropped messages')), [
-        table('drops', ['Reason', 'Peer', 'Class', 'Rate', 'Total'], 'No drop was recorded.', ({meters, nameOf}) =>
-          meters.groups([DROPPED], ['reason', 'peer', 'class']).map(tags => ({
+        table('drops', ['Reason', 'Peer', 'Class', 'Rate', 'Total'], 'No drop was recorded.', ({meters, nameOf, byPeer}) =>
+          meters.groups([DROPPED], ['reason', 'peer', 'class']).sort(byPeer).map(tags => ({
             key: JSON.stringify(tags),
             cells: [tags.reason, nameOf(tags.peer), tags.class, perSecond(meters.rate(DROPPED, tags)), count(meters.now(DROPPED, tags))],
           })))])));
@@ -431,8 +446,10 @@ export function start(extension = {}) {
       root.replaceChildren(...parts.map(part => part.element));
     }
     parts.forEach(part => part.show(view));
-    set(name, local ? view.nameOf(local) : kind);
-    name.title = local ?? '';
+    // No meter names the member of a transport or a host, but its report does.
+    const reporter = meters.sources.length ? undefined : cluster.local;
+    set(name, local ? view.nameOf(local) : reporter ? `${kind} ${view.nameOf(reporter)}` : kind);
+    name.title = local ?? reporter ?? '';
     document.title = `${name.textContent} · ${title}`;
     role.hidden = kind !== 'node';
     role.dataset.state = meters.now('raftwire.node.ready') === 1 ? roleOf(view, local) : 'not ready';
@@ -466,8 +483,10 @@ export function start(extension = {}) {
 
   async function update() {
     const before = data?.times.at(-1);
-    cluster.update(await load('cluster.json'));
+    const reports = await load('cluster.json');
     data = data && merge(data, await load('recent.json')) || merge(null, await load('history.json'));
+    cluster.update(reports);
+    cluster.noteChanges(data);
     if (data.times.at(-1) !== before) freshAt = performance.now();
   }
 

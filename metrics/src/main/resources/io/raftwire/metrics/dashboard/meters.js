@@ -37,7 +37,7 @@ export function merge(old, next) {
 
 const add = (one, other) => one === null ? other : one + (other ?? 0);
 
-/** Queries over the data. A filter maps tags to the values that they must have; `source` counts as a tag. */
+/** Queries over the data. A filter maps tags to the values that they must have, or to predicates; `source` counts as a tag. */
 export class Meters {
   #byName = new Map();
   #sampled;
@@ -66,7 +66,7 @@ export class Meters {
 
   find(name, filter = {}) {
     const wanted = Object.entries(filter);
-    return (this.#byName.get(name) ?? []).filter(one => wanted.every(([tag, value]) => one.tags[tag] === value));
+    return (this.#byName.get(name) ?? []).filter(one => wanted.every(([tag, value]) => typeof value === 'function' ? value(one.tags[tag]) : one.tags[tag] === value));
   }
 
   /** Returns the distinct combinations of some tags among the meters that still exist, as filters. */

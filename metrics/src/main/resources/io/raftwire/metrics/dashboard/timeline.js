@@ -11,19 +11,20 @@ const EVENTS = {
   members_changed: ['Membership changed', 'plain'],
 };
 
-/** Returns the {time, text, tone} events, newest first. */
-export function events(meters, nameOf, isHost) {
+/** Returns the {time, text, tone} events, newest first. `reported` has the changes that peers have reported. */
+export function events(meters, reported, nameOf, isHost) {
   const simultaneous = ({time}, name) => meters.changes.filter(other => other.time === time && other.name === name);
 
   function describe(change) {
     const {name, tags, from, to} = change;
     const member = tags.peer && nameOf(tags.peer);
     const times = to - from > 1 ? ` (${to - from} times)` : '';
+    const source = tags.reporter ? `${isHost ? 'host' : 'member'} ${nameOf(tags.reporter)}: ` : tags.source && !meters.source ? `${tags.source}: ` : '';
     switch (name) {
-      case 'raftwire.peer.active': {
-        const source = tags.source && !meters.source ? `${tags.source}: ` : '';
+      case 'raftwire.peer.active':
         return to === 1 ? [`${source}connected to ${member}`, 'good'] : from === 1 && [`${source}disconnected from ${member}`, 'bad'];
-      }
+      case 'raftwire.peer.partitioned':
+        return to === 1 ? [`${source}the link to ${member} was cut`, 'bad'] : from === 1 && to === 0 && [`${source}the link to ${member} was healed`, 'good'];
       case 'raftwire.member.leader':
         if (to === 1) return [`the leader is ${member}`, 'good'];
         return from === 1 && !simultaneous(change, name).some(other => other.to === 1) && [`lost the leader ${member}`, 'bad'];
@@ -52,7 +53,7 @@ export function events(meters, nameOf, isHost) {
 
   // Within one sample, the order is unknown; this is the usual one.
   const order = ({name}) => ['raftwire.member.voter', 'raftwire.peer.active', 'raftwire.node.term', 'raftwire.member.leader', 'raftwire.host.stopped.groups'].indexOf(name);
-  return [...meters.changes].sort((a, b) => b.time - a.time || order(b) - order(a)).flatMap(change => {
+  return [...meters.changes, ...reported].sort((a, b) => b.time - a.time || order(b) - order(a)).flatMap(change => {
     const [text, tone] = describe(change) || [];
     return text ? [{time: change.time, text: text[0].toUpperCase() + text.slice(1), tone}] : [];
   });

@@ -15,6 +15,7 @@ import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -226,7 +227,89 @@ class DashboardInteropTest {
     assertThat(page.locator("#matrix td[data-state=down]")).hasCount(8);
     assertThat(page.locator("#members tbody tr[data-state=down]"))
         .containsText(Pattern.compile("down, last report [\\d.]+ s ago"));
+    assertThat(page.locator("#timeline")).containsText("Member 2: disconnected from 3");
+    assertThat(page.locator("#timeline")).containsText("Member 3: disconnected from 4");
     page.screenshot(new Page.ScreenshotOptions().setPath(Path.of("target", "four-faults.png")));
+  }
+
+  @Test
+  void thePollingIsInTheTableButNotInTheFiguresAndCharts() {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    for (String name : List.of("raftwire.sent.wire.bytes", "raftwire.received.wire.bytes")) {
+      registry.counter(name, "peer", "2", "channel", "control").increment(500);
+      registry
+          .more()
+          .counter(
+              name,
+              Tags.of("peer", "2", "channel", "report"),
+              this,
+              test -> (double) System.currentTimeMillis());
+    }
+    Page page = open(dashboard(registry).serve(0), 1280, ColorScheme.LIGHT);
+
+    for (String direction : List.of("sent", "received")) {
+      assertThat(page.locator("#" + direction + " strong")).hasText("0 B/s");
+      assertThat(shownTotal(page, direction)).isEqualTo(500);
+      Locator legend = page.locator("figure", text("Bytes " + direction)).locator(".legend");
+      page.getByText("By peer").click();
+      assertThat(legend).hasText("peer 2: 0 B/s");
+      page.getByText("By channel").click();
+      assertThat(legend).hasText("control: 0 B/s");
+    }
+    assertThat(page.locator("#links tr.channel", text("report")))
+        .hasText(Pattern.compile("report[\\d.]*[1-9]"));
+    assertThat(page.locator("#polling")).containsText("leave out the dashboard's own polling");
+  }
+
+  @Test
+  void anInjectedPartitionIsInTheTimelinesOfBothMembers() {
+    List<MeterRegistry> registries = List.of(new SimpleMeterRegistry(), new SimpleMeterRegistry());
+    RaftHttpTransport first = transport(1, registries.get(0));
+    RaftHttpTransport second = transport(2, registries.get(1));
+    FaultyTransport network = FaultyTransport.over(first);
+    network.addPeer(second.id(), second.advertisedUrls().orElseThrow());
+    second.addPeer(first.id(), first.advertisedUrls().orElseThrow());
+    URI address = dashboard(registries.get(0)).serve(0);
+    Page other = open(dashboard(registries.get(1)).serve(0), 1280, ColorScheme.LIGHT);
+    assertThat(other.locator("#members tbody tr[data-state=connected]")).hasCount(2);
+
+    network.partitionFrom(second.id());
+    assertThat(other.locator("#timeline")).containsText("Member 1: the link to 2 was cut");
+    // The member remembers its own partition for a page that is opened later.
+    Page own = open(address, 1280, ColorScheme.LIGHT);
+    assertThat(own.locator("#timeline")).containsText("The link to 2 was cut");
+    assertThat(own.locator("h1")).hasText("Raftwire transport 1");
+
+    network.heal(second.id());
+    assertThat(other.locator("#timeline")).containsText("Member 1: the link to 2 was healed");
+    assertThat(own.locator("#timeline")).containsText("The link to 2 was healed");
+  }
+
+  @Test
+  void membersAreSortedByNameAndThenById() {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    RaftHttpTransport transport = transport(1, registry);
+    ids(2, 3, 0xa, 0x10).forEach(id -> transport.addPeer(id, PeerUrls.of(Ports.freeUrl())));
+    Page page = open(dashboard(registry).serve(0), 1280, ColorScheme.LIGHT);
+    String named =
+        """
+        import {start} from './dashboard.js';
+        start({nameOf: id => ({1: 'm9', 2: 'm10', 3: 'm2'})[id]});
+        """;
+    page.route(
+        "**/main.js",
+        route ->
+            route.fulfill(
+                new Route.FulfillOptions().setContentType("text/javascript").setBody(named)));
+    page.reload();
+
+    String[] all = {"m2", "m9", "m10", "peer a", "peer 10"};
+    assertThat(page.locator("#members tbody th")).hasText(all);
+    assertThat(page.locator("#matrix thead th")).containsText(all);
+    assertThat(page.locator("#matrix tbody th")).containsText(all);
+    String[] peers = {"m2", "m10", "peer a", "peer 10"};
+    assertThat(page.locator("#links tr.peer th")).hasText(peers);
+    assertThat(page.locator("figure").first().locator(".legend li")).containsText(peers);
   }
 
   private static Locator cell(Page page, int from, int to) {
@@ -422,11 +505,12 @@ class DashboardInteropTest {
   @ValueSource(ints = {6, 12})
   void theMatrixShowsAllHostsAtAnyWidth(int size) {
     MeterRegistry registry = new SimpleMeterRegistry();
-    RaftHost<String, String, Discard> first = hostsWithTwelveGroups(size, registry).get(0);
+    List<RaftHost<String, String, Discard>> hosts = hostsWithTwelveGroups(size, registry);
     // Rates in KiB/s are long enough to wrap, which makes the rows taller.
     var load =
         Flux.range(0, 12)
-            .flatMap(group -> first.group(group).propose("x".repeat(10_000)).onErrorComplete())
+            .map(group -> hosts.get(group % size).group(group))
+            .flatMap(group -> group.propose("x".repeat(10_000)).onErrorComplete())
             .then(Mono.delay(Duration.ofMillis(500)))
             .repeat()
             .subscribe();
@@ -748,6 +832,7 @@ class DashboardInteropTest {
 
   private static long total(MeterRegistry registry, String direction) {
     return registry.get("raftwire." + direction + ".wire.bytes").counters().stream()
+        .filter(counter -> !"report".equals(counter.getId().getTag("channel")))
         .mapToLong(counter -> (long) counter.count())
         .sum();
   }
