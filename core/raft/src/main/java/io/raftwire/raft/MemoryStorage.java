@@ -11,6 +11,7 @@ import io.raftwire.raftpb.SnapshotMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import reactor.core.publisher.Mono;
 
 /**
  * An in-memory {@link LogStorage}, for tests and for state that need not be durable. Thread-safe,
@@ -67,8 +68,16 @@ public final class MemoryStorage implements LogStorage {
     return Optional.of(snapshot);
   }
 
-  /** Saves the snapshot, the entries and the hard state of a {@link Ready}. */
-  public synchronized void save(Ready ready) {
+  /**
+   * Returns a cold {@code Mono} that saves the snapshot, the entries and the hard state of a {@link
+   * Ready}, on the subscribing thread. So a loop stays correct when it changes to a {@code
+   * DiskStorage}.
+   */
+  public Mono<Void> save(Ready ready) {
+    return Mono.fromRunnable(() -> write(ready));
+  }
+
+  private synchronized void write(Ready ready) {
     if (ready.snapshot() != null) {
       applySnapshot(ready.snapshot());
     }

@@ -84,7 +84,8 @@ class RaftDriverTest {
               .concatMap(
                   ready ->
                       Mono.fromFuture(resumed, true)
-                          .then(Mono.fromRunnable(() -> saveAndSend(ready)))
+                          .then(storage.save(ready))
+                          .then(Mono.fromRunnable(() -> send(ready)))
                           .thenMany(
                               Flux.fromIterable(ready.committedEntries()).concatMap(this::apply))
                           .then(raft.advance()))
@@ -92,8 +93,7 @@ class RaftDriverTest {
               .toFuture();
     }
 
-    void saveAndSend(Ready ready) {
-      storage.save(ready);
+    void send(Ready ready) {
       maxMessages = Math.max(maxMessages, ready.messages().size());
       for (Message message : ready.messages()) {
         Member to = members.get((int) message.getTo() - 1);

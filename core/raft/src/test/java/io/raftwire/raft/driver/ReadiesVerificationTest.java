@@ -40,7 +40,7 @@ public class ReadiesVerificationTest extends PublisherVerification<Ready> {
       raft.stop().subscribe();
     }
     return raft.readies()
-        .doOnNext(storage::save)
+        .doOnNext(ready -> storage.save(ready).subscribe())
         .doOnNext(
             ready -> {
               boolean last = count.incrementAndGet() == elements;

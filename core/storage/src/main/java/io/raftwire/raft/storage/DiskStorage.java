@@ -46,10 +46,10 @@ import reactor.core.publisher.Mono;
  * regularly to bound them.
  *
  * <p>All methods may be called from any thread, and none blocks. Each {@code Mono} is cold. A write
- * runs on a worker thread of Raftwire, and a cancellation never interrupts it. Subscribe to a write
- * only after the previous one has completed, as {@code concatMap} and {@code then} do. A write
- * fails with an {@link IOException} if the disk fails. All later writes then fail too, and the
- * member must stop.
+ * runs on a worker thread of Raftwire, and a cancellation never interrupts it. Writes run one at a
+ * time, and concurrent ones in any order. So a snapshot may be created beside the loop that saves.
+ * A write fails with an {@link IOException} if the disk fails. All later writes then fail too, and
+ * the member must stop.
  */
 public final class DiskStorage implements LogStorage {
 
@@ -162,7 +162,11 @@ public final class DiskStorage implements LogStorage {
           } else {
             directory.log().flush();
           }
-          memory.save(ready);
+          if (ready.snapshot() != null) {
+            memory.applySnapshot(ready.snapshot());
+          }
+          memory.append(ready.entries());
+          memory.setHardState(disk.hardState());
         });
   }
 

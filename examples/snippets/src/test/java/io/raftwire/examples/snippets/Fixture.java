@@ -50,6 +50,7 @@ abstract class Fixture {
   Engine engine;
   RaftDriver raft;
   DiskStorage storage;
+  List<MemberId> initialMembers;
   MultiplexTransport.Context hostContext;
   MemberId otherHostId;
   PeerUrls urls;
@@ -75,6 +76,8 @@ abstract class Fixture {
 
   EtcdCluster cluster;
   ByteString key;
+
+  void restore(ByteString state) {}
 
   Mono<Void> apply(Snapshot snapshot, List<Entry> entries) {
     return Mono.empty();
