@@ -8,13 +8,17 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.Peer;
 import io.raftwire.PeerUrl;
+import io.raftwire.PeerUrls;
+import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.driver.RequestDroppedException;
 import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.ConfChangeType;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.netty.http.server.HttpServerRequest;
@@ -25,7 +29,7 @@ import reactor.util.retry.Retry;
  * The clients' API (Go: {@code httpapi.go}). Unlike Go's, it acknowledges a write only after
  * applying it, and its reads are linearizable.
  */
-record HttpApi(RaftDriver raft, RaftLoop loop, KeyValueStore store) {
+record HttpApi(RaftDriver raft, RaftLoop loop, KeyValueStore store, RaftHttpTransport transport) {
 
   private record Response(int status, String body) {}
 
@@ -61,7 +65,7 @@ record HttpApi(RaftDriver raft, RaftLoop loop, KeyValueStore store) {
     return switch (request.method().name()) {
       case "PUT" -> put(new Put(path, body).encode());
       case "GET" -> get(path);
-      case "POST" -> change(ConfChangeAddNode, memberId(path), peerUrl(body));
+      case "POST" -> change(ConfChangeAddNode, memberId(path), peerUrl(memberId(path), body));
       case "DELETE" -> change(ConfChangeRemoveNode, memberId(path), "");
       default -> error(405, "Method not allowed");
     };
@@ -101,9 +105,16 @@ record HttpApi(RaftDriver raft, RaftLoop loop, KeyValueStore store) {
     return Long.parseLong(id);
   }
 
-  private static String peerUrl(String body) {
+  private String peerUrl(long id, String body) {
     PeerUrl url = PeerUrl.parse(body.strip());
     require(!url.secure() && url.port() != 0, "peer URL: %s (expected: http://host:port)", url);
+    // A voter that can never start would count against the quorum.
+    Stream<PeerUrls> others =
+        transport.peers().stream().filter(peer -> peer.id().value() != id).map(Peer::urls);
+    boolean free =
+        Stream.concat(others, transport.advertisedUrls().stream())
+            .noneMatch(PeerUrls.of(url)::equals);
+    require(free, "peer URL: %s (expected: one that no member has)", url);
     return url.toString();
   }
 

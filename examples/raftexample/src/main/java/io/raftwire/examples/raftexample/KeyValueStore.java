@@ -2,12 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.raftexample;
 
+import static java.lang.Integer.MAX_VALUE;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftwire.MemberId;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -20,6 +27,12 @@ final class KeyValueStore {
 
   /** Stands in for the URL of a removed member. */
   static final String REMOVED = "removed";
+
+  // Go's members accept keys and values of any length, and each snapshot must be readable.
+  private static final StreamReadConstraints ANY_LENGTH =
+      StreamReadConstraints.builder().maxNameLength(MAX_VALUE).maxStringLength(MAX_VALUE).build();
+  private static final JsonMapper JSON =
+      new JsonMapper(JsonFactory.builder().streamReadConstraints(ANY_LENGTH).build());
 
   private final Map<String, String> values = new ConcurrentHashMap<>();
 
@@ -39,12 +52,17 @@ final class KeyValueStore {
     values.put("member " + member, url);
   }
 
-  ByteString snapshot() {
-    return UnsafeByteOperations.unsafeWrap(JsonMapper.shared().writeValueAsBytes(values));
+  /** Copies the state now, and serializes the copy on subscription. */
+  Mono<ByteString> snapshot() {
+    return Mono.just(new HashMap<>(values))
+        .publishOn(Schedulers.boundedElastic())
+        .map(copy -> UnsafeByteOperations.unsafeWrap(JSON.writeValueAsBytes(copy)));
   }
 
   /** No key is ever deleted, so a snapshot only adds and replaces values. */
-  void restore(ByteString snapshot) {
-    JsonMapper.shared().readerForUpdating(values).readValue(snapshot.newInput());
+  Mono<Void> restore(ByteString snapshot) {
+    return Mono.<Void>fromRunnable(
+            () -> JSON.readerForUpdating(values).readValue(snapshot.newInput()))
+        .subscribeOn(Schedulers.boundedElastic());
   }
 }

@@ -11,7 +11,6 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
-import io.raftwire.RaftTransport;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.metrics.MicrometerRecorder;
@@ -44,34 +43,31 @@ public final class Main {
 
   /** Takes {@code ID PEER_URLS PORT [join]}. Member n has the nth of the comma-separated URLs. */
   public static void main(String[] args) {
-    try {
-      Arguments member = Arguments.parse(args);
-      Path directory = Path.of("kv-" + member.id().value());
-      DiskStorage storage =
-          requireNonNull(DiskStorage.open(directory, member.id(), CLUSTER).block());
-      MeterRegistry registry = new SimpleMeterRegistry();
-      RaftTransport transport = transport(member, registry);
-      RaftDriver raft = driver(member, storage);
-      KeyValueStore store = new KeyValueStore();
-      RaftLoop loop = new RaftLoop(raft, storage, transport, store);
+    // Reactor signals no OutOfMemoryError, so the member would otherwise hang after one.
+    Thread.setDefaultUncaughtExceptionHandler((thread, error) -> exit(error));
+    Arguments member = Arguments.parse(args);
+    Path directory = Path.of("kv-" + member.id().value());
+    DiskStorage storage = requireNonNull(DiskStorage.open(directory, member.id(), CLUSTER).block());
+    MeterRegistry registry = new SimpleMeterRegistry();
+    RaftHttpTransport transport = transport(member, registry);
+    RaftDriver raft = driver(member, storage);
+    KeyValueStore store = new KeyValueStore();
+    RaftLoop loop = new RaftLoop(raft, storage, transport, store);
 
-      HttpApi api = new HttpApi(raft, loop, store);
-      HttpServer.create()
-          .host(member.url().host())
-          .port(member.port())
-          .handle(api::handle)
-          .bindNow();
-      log.info("{}: the dashboard is at {}", member.id(), RaftwireDashboard.of(registry).serve(0));
-      loop.run().then(transport.stop()).then(storage.close()).block();
-      System.exit(0);
-    } catch (RuntimeException e) {
-      log.error("{}", Exceptions.unwrap(e).toString());
-      System.exit(1);
-    }
+    HttpApi api = new HttpApi(raft, loop, store, transport);
+    HttpServer.create().host(member.url().host()).port(member.port()).handle(api::handle).bindNow();
+    log.info("{}: the dashboard is at {}", member.id(), RaftwireDashboard.of(registry).serve(0));
+    loop.run().then(transport.stop()).then(storage.close()).block();
+    System.exit(0);
   }
 
-  private static RaftTransport transport(Arguments member, MeterRegistry registry) {
-    RaftTransport transport =
+  private static void exit(Throwable error) {
+    log.error("{}", Exceptions.unwrap(error).toString());
+    Runtime.getRuntime().halt(1);
+  }
+
+  private static RaftHttpTransport transport(Arguments member, MeterRegistry registry) {
+    RaftHttpTransport transport =
         RaftHttpTransport.create(
             RaftHttpConfig.builder(member.id(), CLUSTER)
                 .listenUrls(PeerUrls.of(member.url()))

@@ -13,9 +13,12 @@ import io.raftwire.PeerUrls;
 import io.raftwire.RaftBinding;
 import io.raftwire.RaftTransport;
 import io.raftwire.raft.ConfChanges;
+import io.raftwire.raft.Ready;
+import io.raftwire.raft.SnapshotOutOfDateException;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.storage.DiskStorage;
 import io.raftwire.raftpb.ConfChangeV2;
+import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Snapshot;
 import java.util.List;
@@ -24,10 +27,11 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
-import reactor.core.scheduler.Schedulers;
 
 /** Composes the algorithm, the log and the transport (Go: {@code raftNode} in {@code raft.go}). */
 final class RaftLoop {
+
+  private record Checkpoint(long index, ConfState members, Mono<ByteString> data) {}
 
   private static final Logger log = LoggerFactory.getLogger(RaftLoop.class);
 
@@ -37,6 +41,7 @@ final class RaftLoop {
   private final RaftDriver raft;
   private final DiskStorage storage;
   private final RaftTransport transport;
+  private final RaftBinding binding;
   private final KeyValueStore store;
   private final Sinks.Many<ByteString> applied = Sinks.many().multicast().directBestEffort();
 
@@ -45,25 +50,31 @@ final class RaftLoop {
     this.storage = storage;
     this.transport = transport;
     this.store = store;
+    this.binding = raft.bind(transport);
   }
 
   /** Runs the member until it is stopped or removed. */
   Mono<Void> run() {
-    RaftBinding binding = raft.bind(transport);
     return Mono.justOrEmpty(storage.snapshot())
         .flatMap(this::restore)
         .then(transport.start())
         .thenMany(raft.readies())
-        .concatMap(
-            ready ->
-                storage
-                    .save(ready)
-                    .then(binding.send(Flux.fromIterable(ready.messages())))
-                    .then(Mono.justOrEmpty(ready.snapshot()).flatMap(this::restore))
-                    .thenMany(Flux.fromIterable(ready.committedEntries()).concatMap(this::apply))
-                    .then(maybeSnapshot(ready.committedEntries()))
-                    .then(raft.advance()))
+        .concatMap(this::process)
+        // Inside the loop, a large snapshot would hold up the heartbeats.
+        .onBackpressureLatest()
+        .concatMap(this::saveSnapshot, 0)
         .then();
+  }
+
+  /** Saves, sends, applies and advances. Emits the state if a snapshot is due. */
+  private Flux<Checkpoint> process(Ready ready) {
+    return storage
+        .save(ready)
+        .then(binding.send(Flux.fromIterable(ready.messages())))
+        .then(Mono.justOrEmpty(ready.snapshot()).flatMap(this::restore))
+        .thenMany(Flux.fromIterable(ready.committedEntries()).concatMap(this::apply))
+        .then(checkpointIfDue(ready.committedEntries()))
+        .concatWith(raft.advance().then(Mono.empty()));
   }
 
   /** Completes when an entry with this data is applied. Subscribe before proposing the entry. */
@@ -102,31 +113,34 @@ final class RaftLoop {
         .then();
   }
 
-  private Mono<Void> maybeSnapshot(List<Entry> entries) {
+  private Mono<Checkpoint> checkpointIfDue(List<Entry> entries) {
     // A new member rejects each snapshot from before its addition, so a change needs a new one.
-    boolean due =
-        entries.stream()
-            .anyMatch(e -> e.getIndex() % SNAPSHOT_INTERVAL == 0 || e.getType() != EntryNormal);
-    if (!due) {
+    if (entries.stream()
+        .noneMatch(e -> e.getIndex() % SNAPSHOT_INTERVAL == 0 || e.getType() != EntryNormal)) {
       return Mono.empty();
     }
     long index = entries.get(entries.size() - 1).getIndex();
-    return raft.status()
-        .publishOn(Schedulers.boundedElastic())
-        .flatMap(status -> storage.createSnapshot(index, status.members(), store.snapshot()))
-        .then(storage.compact(Math.max(1, index - CATCH_UP_ENTRIES)))
-        .then(Mono.defer(this::updatePeers));
+    return raft.status().map(status -> new Checkpoint(index, status.members(), store.snapshot()));
+  }
+
+  private Mono<Void> saveSnapshot(Checkpoint state) {
+    return state
+        .data()
+        .flatMap(data -> storage.createSnapshot(state.index(), state.members(), data))
+        // The leader's snapshot may have overtaken this one.
+        .onErrorComplete(SnapshotOutOfDateException.class)
+        .then(storage.compact(Math.max(1, state.index() - CATCH_UP_ENTRIES)))
+        .then(Mono.fromRunnable(this::updatePeers))
+        .then(Mono.defer(() -> isRemoved(transport.id()) ? raft.stop() : Mono.empty()));
   }
 
   private Mono<Void> restore(Snapshot snapshot) {
     log.info("{}: restoring the snapshot at {}", transport.id(), snapshot.getMetadata().getIndex());
-    return Mono.fromRunnable(() -> store.restore(snapshot.getData()))
-        .subscribeOn(Schedulers.boundedElastic())
-        .then(Mono.defer(this::updatePeers));
+    return store.restore(snapshot.getData()).then(Mono.fromRunnable(this::updatePeers));
   }
 
   /** Makes the transport's peers follow the latest snapshot's members. */
-  private Mono<Void> updatePeers() {
+  private void updatePeers() {
     transport.peers().stream().map(Peer::id).filter(this::isRemoved).forEach(transport::removePeer);
     for (long voter : storage.confState().getVotersList()) {
       MemberId id = MemberId.of(voter);
@@ -137,10 +151,8 @@ final class RaftLoop {
       }
     }
     if (isRemoved(transport.id())) {
-      log.info("{}: this member was removed from the cluster, and shuts down", transport.id());
-      return raft.stop();
+      log.info("{}: this member was removed from the cluster", transport.id());
     }
-    return Mono.empty();
   }
 
   // The voters alone do not suffice: a new member replays a log that does not list it yet.

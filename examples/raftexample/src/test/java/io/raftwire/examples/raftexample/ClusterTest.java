@@ -61,6 +61,8 @@ class ClusterTest {
       write(id, 1);
     }
     assertThat(call(1, "POST", "/4", "nonsense")).startsWith("400 peer URL: \"nonsense\"");
+    assertThat(call(1, "POST", "/4", urls.get(0))).startsWith("400 peer URL");
+    assertThat(call(1, "POST", "/4", urls.get(1))).startsWith("400 peer URL");
     assertThat(call(1, "POST", "/0", urls.get(3))).startsWith("400 id: 0");
     assertThat(call(1, "DELETE", "/x", "")).startsWith("400 id: x");
     until(() -> call(1, "DELETE", "/9", "").startsWith("400 id: 9"));
