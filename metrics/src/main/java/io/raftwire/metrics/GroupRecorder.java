@@ -130,7 +130,7 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
   }
 
   @Override
-  public void status(NodeStatus now) {
+  public synchronized void status(NodeStatus now) {
     long peerBefore = leadingPeer();
     super.status(now);
     if (!isLeader()) {

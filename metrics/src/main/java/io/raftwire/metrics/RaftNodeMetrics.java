@@ -133,7 +133,7 @@ public final class RaftNodeMetrics implements NodeRecorder {
   }
 
   @Override
-  public void status(NodeStatus now) {
+  public synchronized void status(NodeStatus now) {
     health.status(now);
     NodeStatus before = status;
     status = now;

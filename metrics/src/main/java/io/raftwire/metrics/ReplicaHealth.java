@@ -116,7 +116,7 @@ class ReplicaHealth implements NodeRecorder {
   }
 
   @Override
-  public void followerLag(long entries) {
+  public synchronized void followerLag(long entries) {
     boolean wasKnown = followerLag >= 0;
     followerLag = leader ? entries : -1;
     if (wasKnown != (followerLag >= 0)) {

@@ -39,6 +39,12 @@ public record NodeStatus(
   public enum Condition {
     /** It is in contact with a leader that has a quorum, and keeps up with that leader. */
     READY("ready"),
+    /**
+     * Its Raft thread has stood still for three election timeouts, and for at least two seconds. A
+     * logger whose output is not read can cause that. The member counts as a follower without a
+     * leader, and refuses requests, until the thread has run again for as long.
+     */
+    STALLED("a Raft thread is stalled"),
     /** It has no contact with a leader that has a quorum, or it is not running. */
     NO_LEADER("no leader"),
     /**

@@ -202,8 +202,8 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
 
   /**
    * Subscribes to a job whenever this member becomes {@link NodeStatus#readyToLead}, and cancels it
-   * when the member stops leading. Two members' jobs may overlap briefly, so a job should act
-   * through {@link #propose}.
+   * when the member stops leading or {@linkplain NodeStatus.Condition#STALLED stalls}. Two members'
+   * jobs may overlap briefly, so a job should act through {@link #propose}.
    *
    * @return the job's elements; fails if the job fails, so a job should retry by itself, and
    *     completes when the node terminates

@@ -240,6 +240,7 @@ final class Reconciler implements Ticker.Target {
         started == null ? NodeStatus.Condition.NO_LEADER : started.status().condition();
     return new HostReadiness(
             phase,
+            host.isStalled(),
             phase != Phase.STARTING && host.log.volume().isShort(),
             host.isLogHung(),
             HostReadiness.firstAwaited(awaited, this::place),

@@ -36,6 +36,7 @@ import io.raftwire.raft.node.internal.runtime.LogWriter;
 import io.raftwire.raft.node.internal.runtime.RaftWorker;
 import io.raftwire.raft.node.internal.runtime.RunningClock;
 import io.raftwire.raft.node.internal.runtime.RunningGroups;
+import io.raftwire.raft.node.internal.runtime.StallDetector;
 import io.raftwire.raft.node.internal.runtime.Ticker;
 import io.raftwire.raft.node.internal.startup.DirectoryCheck;
 import io.raftwire.raft.node.internal.time.ClockWatch;
@@ -102,6 +103,7 @@ public final class Host implements Service {
   private final Groups groups;
   private final String remedy;
   private final List<RaftWorker> workers;
+  private final StallDetector stalls;
   private final HostMemory memory;
   private final ElasticPool snapshotPool;
   private final SharedParts shared;
@@ -130,6 +132,7 @@ public final class Host implements Service {
     RunningClock clock = new RunningClock(config);
     workers =
         IntStream.range(0, threads).mapToObj(each -> new RaftWorker(config, clock, each)).toList();
+    stalls = new StallDetector(config, workers, running);
     log = new LogWriter(config, clock, this::fail, running::shrinkLog);
     memory = new HostMemory(config, running::size);
     applyPool = newPool(Environment.Pool.APPLY, threads, maxGroups, 2);
@@ -330,6 +333,11 @@ public final class Host implements Service {
     return shared.monitor().runs(other, group);
   }
 
+  /** Returns whether any Raft thread stands still. */
+  public boolean isStalled() {
+    return workers.stream().anyMatch(RaftWorker::isStalled);
+  }
+
   public boolean isLogHung() {
     return shared.monitor().own().getHung();
   }
@@ -375,6 +383,7 @@ public final class Host implements Service {
   private void onStarted() {
     if (!running.isStopping()) {
       running.markStarted();
+      stalls.start();
       shortenPromise();
       logTicks.update(Disposables.composite(tick(log::tick), tick(shared.clocks()::tick)));
       log.keepBallast()
@@ -495,6 +504,7 @@ public final class Host implements Service {
   }
 
   private void closed(@Nullable Throwable closeFailure) {
+    stalls.stop();
     if (closeFailure != null) {
       logger.warn("{}: unclean shutdown: {}", config, closeFailure.toString());
     }

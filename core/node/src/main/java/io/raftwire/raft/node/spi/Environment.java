@@ -26,7 +26,13 @@ public interface Environment {
     /** Snapshot transfers, reads of old entries and other short file operations. */
     IO,
     /** The signals to subscribers. */
-    RESULTS
+    RESULTS,
+    /**
+     * The timers that must fire while a Raft thread is blocked. Worker 0 watches the other threads,
+     * and neither logs nor calls the application. Worker 1 has the timeouts of the groups' handles.
+     * Worker 2 reports a stall to the recorder and the logger, either of which may be its cause.
+     */
+    TIMER
   }
 
   /**

@@ -32,7 +32,10 @@ public interface NodeRecorder {
     return RequestTracer.NONE;
   }
 
-  /** Records the current status, whenever it may have changed. */
+  /**
+   * Records the current status, whenever it may have changed. A {@linkplain
+   * NodeStatus.Condition#STALLED stall} is recorded on another thread, so two calls may overlap.
+   */
   default void status(NodeStatus status) {}
 
   /** Records that the node has learned of a new leader. */

@@ -274,7 +274,7 @@ public final class RunSettings {
   /** Returns the maximum time that a pool's task takes without a fault. */
   long latency(Pool pool) {
     return switch (pool) {
-      case RAFT, RESULTS -> threadLatency;
+      case RAFT, RESULTS, TIMER -> threadLatency;
       case LOG, IO -> diskLatency;
       case APPLY -> applyLatency;
       case SNAPSHOT -> snapshotLatency;

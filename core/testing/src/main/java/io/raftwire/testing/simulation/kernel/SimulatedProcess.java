@@ -29,6 +29,7 @@ public final class SimulatedProcess implements Environment {
   // The pool whose task is running, if any.
   @Nullable Pool running;
   private long pausedUntil = -1;
+  private long stalledUntil = -1;
   // The time that the running task has taken, which the other threads have yet to see.
   long taskNanos;
 
@@ -82,7 +83,8 @@ public final class SimulatedProcess implements Environment {
 
   @Override
   public int limit(String name, int usual) {
-    return Math.min(usual, settings.limit(loop, name));
+    // Most runs are over before the usual minimum has passed.
+    return name.equals("min stall") ? 1 : Math.min(usual, settings.limit(loop, name));
   }
 
   @Override
@@ -145,6 +147,19 @@ public final class SimulatedProcess implements Environment {
 
   public long pausedUntil() {
     return pausedUntil;
+  }
+
+  /** Blocks one Raft thread for some nanoseconds, while the other threads run. */
+  public void stall(int worker, long duration) {
+    SimulatedScheduler thread = scheduler(Pool.RAFT, worker);
+    thread.hang();
+    loop.after(duration, thread::resume);
+    stalledUntil = Math.max(stalledUntil, loop.now() + duration);
+  }
+
+  /** Returns the time until which a pause or a stall keeps a Raft thread from running, or -1. */
+  public long raftBlockedUntil() {
+    return Math.max(pausedUntil, stalledUntil);
   }
 
   /** Runs a task of this process now, or after its pause. */

@@ -84,7 +84,7 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
   }
 
   @Override
-  boolean isReady() {
+  public boolean isReady() {
     return raft.isReady();
   }
 

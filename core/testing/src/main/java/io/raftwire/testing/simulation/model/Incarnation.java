@@ -74,7 +74,7 @@ public abstract class Incarnation {
 
   public abstract Mono<Void> backup(Path file);
 
-  abstract boolean isReady();
+  public abstract boolean isReady();
 
   /** Returns whether the program's view of the groups' places is true and final. */
   boolean isSettled() {

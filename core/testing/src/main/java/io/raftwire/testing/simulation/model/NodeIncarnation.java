@@ -60,7 +60,7 @@ public final class NodeIncarnation extends Incarnation {
   }
 
   @Override
-  boolean isReady() {
+  public boolean isReady() {
     return node.raft().status().ready();
   }
 

@@ -12,6 +12,7 @@ import io.raftwire.testing.simulation.kernel.SimulatedScheduler;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;
 import io.raftwire.testing.simulation.kernel.Statistic;
 import io.raftwire.testing.simulation.model.Cluster;
+import io.raftwire.testing.simulation.model.HostIncarnation;
 import io.raftwire.testing.simulation.model.Incarnation;
 import io.raftwire.testing.simulation.model.Machine;
 import io.raftwire.testing.simulation.model.NodeInstance;
@@ -49,6 +50,7 @@ final class Nemesis {
             this::crashInSystemCall,
             this::blackout,
             this::pause,
+            this::stallRaftThread,
             this::stop,
             this::failSync,
             this::fillDisk,
@@ -274,6 +276,34 @@ final class Nemesis {
   private void pause(Incarnation target) {
     note(target, Statistic.PROCESS_PAUSE);
     target.process.pause(loop.between(0, cluster.timeouts(4)));
+  }
+
+  /** Blocks a Raft thread, and checks that the status has expired if that lasts. */
+  private void stallRaftThread(Incarnation target) {
+    if (!target.responds()) {
+      return;
+    }
+    note(target, Statistic.RAFT_THREAD_STALL);
+    long start = loop.now();
+    long duration = loop.between(0, cluster.timeouts(10));
+    int threads = target instanceof HostIncarnation ? target.settings.threads : 1;
+    target.process.stall(loop.random.nextInt(threads), duration);
+    long expiry = cluster.timeouts(9) / 2;
+    loop.after(
+        expiry,
+        () -> {
+          if (active
+              && duration > expiry
+              && target.process.alive()
+              && target.responds()
+              && target.process.pausedUntil() < start) {
+            note(target, Statistic.STATUS_EXPIRED);
+            if (target.isReady()
+                || (threads == 1 && target.nodes.values().stream().anyMatch(NodeInstance::leads))) {
+              target.process.violation("is ready or leads, although its Raft thread stands still");
+            }
+          }
+        });
   }
 
   private void stop(Incarnation target) {

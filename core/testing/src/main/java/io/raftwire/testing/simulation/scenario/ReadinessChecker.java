@@ -45,7 +45,7 @@ final class ReadinessChecker {
     Map<NodeInTerm, Integer> next = new HashMap<>();
     for (Group group : cluster.groups.values()) {
       for (NodeInstance node : group.up()) {
-        if (!node.running || node.process.paused()) {
+        if (!node.running || node.process.raftBlockedUntil() > cluster.loop.now()) {
           continue;
         }
         checkContact(node);
@@ -75,7 +75,12 @@ final class ReadinessChecker {
     // A timeout is noticed at a tick, and a host's silence takes another tick to reach its groups.
     long limit = cluster.timeouts(1) * 5 / 4 + 3 * cluster.settings.heartbeat;
     long maxLeading = limit + cluster.timeouts(MAX_LEADING);
-    if (status.isLeader()) {
+    if (status.condition() == NodeStatus.Condition.STALLED) {
+      long running = cluster.loop.now() - node.process.raftBlockedUntil();
+      if (running > cluster.timeouts(5) && !node.process.hangs()) {
+        node.violation("reports a stall, although its Raft thread runs");
+      }
+    } else if (status.isLeader()) {
       // A change of the voters can also cost the quorum, which the next tick notices.
       boolean ticked = cluster.loop.now() - node.membersChangedAt > 2 * cluster.settings.heartbeat;
       if (status.ready() && ticked && !hasQuorum(node, limit)) {
@@ -111,7 +116,7 @@ final class ReadinessChecker {
     long atWakeUp =
         Math.min(host + cluster.timeouts(1) * 5 / 4, node.wokeAt) + cluster.settings.heartbeat;
     long covered = node.asleep() ? Math.max(host, atWakeUp) : atWakeUp;
-    return now - Math.max(Math.max(direct, covered), node.process.pausedUntil());
+    return now - Math.max(Math.max(direct, covered), node.process.raftBlockedUntil());
   }
 
   /**

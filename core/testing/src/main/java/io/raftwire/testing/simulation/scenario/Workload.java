@@ -548,7 +548,7 @@ final class Workload {
     loop.after(
         limit,
         () -> {
-          if (!subscription.isDisposed() && process.pausedUntil() < start) {
+          if (!subscription.isDisposed() && process.raftBlockedUntil() < start) {
             target.violation(name + " has outlived the request timeout");
           }
         });

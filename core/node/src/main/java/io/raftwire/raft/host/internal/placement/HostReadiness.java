@@ -17,6 +17,7 @@ import java.util.function.LongFunction;
  * its readiness.
  *
  * @param phase how far the host is
+ * @param stalled whether one of its Raft threads stands still
  * @param shortOfSpace whether its volume is short of space
  * @param hung whether its write-ahead log hangs
  * @param awaited a group whose place holds the host back
@@ -25,6 +26,7 @@ import java.util.function.LongFunction;
  */
 public record HostReadiness(
     Phase phase,
+    boolean stalled,
     boolean shortOfSpace,
     boolean hung,
     Optional<Long> awaited,
@@ -98,6 +100,8 @@ public record HostReadiness(
   public String condition() {
     if (phase == Phase.STARTING || phase == Phase.STOPPING) {
       return phase == Phase.STARTING ? "starting" : "stopping";
+    } else if (stalled) {
+      return Condition.STALLED.label();
     } else if (shortOfSpace) {
       return Condition.NO_DISK_SPACE.label();
     } else if (hung) {

@@ -192,7 +192,8 @@ public final class Watches {
     fail(cause);
   }
 
-  private void fail(RequestException cause) {
+  /** Fails the present watches. From any thread. */
+  public void fail(RequestException cause) {
     all().forEach(watch -> watch.sink.error(cause));
   }
 }

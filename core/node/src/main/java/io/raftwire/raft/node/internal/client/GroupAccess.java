@@ -103,7 +103,7 @@ public final class GroupAccess {
     this.config = host.config;
     this.directory = directory;
     this.own = config.urls().urls().get(0);
-    Scheduler timers = config.environment().scheduler(Environment.Pool.RAFT);
+    Scheduler timers = config.environment().scheduler(Environment.Pool.TIMER, 1);
     SupervisedEnvironment environment = config.environment();
     RandomGenerator random = () -> environment.random().nextLong();
     router = new Router(new Replicas(), timers, random, config.requestTimeout());
@@ -165,7 +165,7 @@ public final class GroupAccess {
     }
     return Flux.defer(
         () -> {
-          // The router repeats each waiting request on a Raft thread, which a flood would stall.
+          // The router repeats each waiting request on one thread, which a flood would stall.
           if (!waiting.tryAcquire()) {
             return dispatch(request.asAttempt(request.cluster()));
           }
@@ -182,9 +182,11 @@ public final class GroupAccess {
     return switch (request.kind()) {
       // A client then gives up its pending requests, and sends them to another process.
       case PING ->
-          host.running.isDraining() || directory.isCutOff()
-              ? refuse(Status.NO_LEADER, config + " is stopping, or has no contact with a leader")
-              : unlessSlow(Flux.just(describe(GroupResponse.ok(null))));
+          unlessStalled(
+              host.running.isDraining() || directory.isCutOff()
+                  ? refuse(
+                      Status.NO_LEADER, config + " is stopping, or has no contact with a leader")
+                  : unlessSlow(Flux.just(describe(GroupResponse.ok(null)))));
       case LOCATE -> route(request).map(one -> one.isOk() ? describe(one) : one);
       case CLOSE -> closeSession(request);
       case COMMAND, QUERY, WATCH -> session.exchangeOnce(request);
@@ -213,6 +215,12 @@ public final class GroupAccess {
   private Flux<GroupResponse> unlessSlow(Flux<GroupResponse> ping) {
     return isSlowHost() && host.monitor().hasJustResigned()
         ? refuse(Status.NO_LEADER, config + " applies commands slowly")
+        : ping;
+  }
+
+  private Flux<GroupResponse> unlessStalled(Flux<GroupResponse> ping) {
+    return host.isStalled()
+        ? refuse(Status.NO_LEADER, "a Raft thread of " + config + " is stalled")
         : ping;
   }
 
@@ -283,7 +291,7 @@ public final class GroupAccess {
 
   private Flux<GroupResponse> serveLocally(GroupRequest request) {
     if (request.kind() == Kind.PING) {
-      return Flux.just(GroupResponse.ok(null));
+      return unlessStalled(Flux.just(GroupResponse.ok(null)));
     }
     DefaultRaftNode<?, ?, ?> replica = directory.replica(request.group());
     if (replica != null) {

@@ -163,7 +163,7 @@ public final class ElasticPool implements Executor {
         Math.min(backlog ? BACKLOG_INTERVAL_NANOS : INTERVAL_NANOS, limits.spareAfter().toNanos());
     try {
       environment
-          .thread(Pool.RAFT, 0)
+          .thread(Pool.TIMER, 0)
           .schedule(() -> inspect(interval), interval, TimeUnit.NANOSECONDS);
     } catch (Error e) {
       // The environment terminates the owner, whose shutdown still needs this pool.
@@ -213,26 +213,36 @@ public final class ElasticPool implements Executor {
     blocked++;
     backlog = true;
     if (limits.maxThreads() > limits.size() && limits.size() + blocked > limits.maxThreads()) {
-      capWarnings.warn(
-          log,
-          "{}: {} threads of the pool {} are blocked, and no spare one is left; its other tasks wait",
-          environment.owner(),
-          blocked,
-          pool);
+      int count = blocked;
+      logLater(
+          () ->
+              capWarnings.warn(
+                  log,
+                  "{}: {} threads of the pool {} are blocked, and no spare one is left; its other tasks wait",
+                  environment.owner(),
+                  count,
+                  pool));
     }
   }
 
   private void logStack(Thread thread) {
     Throwable stack = new RaftwireException("the stack of " + thread.getName());
     stack.setStackTrace(thread.getStackTrace());
-    log.warn(
-        pool == Pool.RESULTS
-            ? "{}: a subscriber has blocked {} for {} ms; add publishOn before code that blocks, or use a future's async methods"
-            : "{}: a task has blocked {} for {} ms",
-        environment.owner(),
-        thread.getName(),
-        limits.warnAfter().toMillis(),
-        stack);
+    logLater(
+        () ->
+            log.warn(
+                pool == Pool.RESULTS
+                    ? "{}: a subscriber has blocked {} for {} ms; add publishOn before code that blocks, or use a future's async methods"
+                    : "{}: a task has blocked {} for {} ms",
+                environment.owner(),
+                thread.getName(),
+                limits.warnAfter().toMillis(),
+                stack));
+  }
+
+  // The logger may be what has blocked the task. It would then also block the timer and this pool.
+  private void logLater(Runnable line) {
+    environment.thread(Pool.RAFT, 0).schedule(line);
   }
 
   /** One turn of a thread, in which it takes further tasks without the lock. */

@@ -28,9 +28,6 @@ public final class SupervisedEnvironment implements Environment, ElasticPool.Thr
   private static final ElasticPool.Limits RESULTS_LIMITS =
       new ElasticPool.Limits(1, 256, Duration.ofSeconds(1), Duration.ofSeconds(1));
 
-  // It only queues the delayed results tasks, so stop() times out even if the Raft thread hangs.
-  private static final int RESULTS_TIMER = MAX_RESULTS_QUEUES * RESULTS_LIMITS.maxThreads();
-
   // A results task cannot be withdrawn. Reactor's operators ignore theirs after a cancellation.
   private static final Disposable QUEUED = Disposables.never();
 
@@ -159,7 +156,7 @@ public final class SupervisedEnvironment implements Environment, ElasticPool.Thr
 
     @Override
     public Disposable schedule(Runnable task, long delay, TimeUnit unit) {
-      return thread(Pool.RESULTS, RESULTS_TIMER).schedule(() -> threads.execute(task), delay, unit);
+      return thread(Pool.TIMER, 0).schedule(() -> threads.execute(task), delay, unit);
     }
 
     @Override

@@ -86,6 +86,8 @@ public final class Mailbox
 
   private final Sinks.Many<NodeStatus> statuses = Sinks.many().replay().latest();
   private volatile NodeStatus status;
+  // Whether the status has expired. Written under the lock, which also orders the emissions.
+  private volatile boolean stalled;
   private volatile @Nullable ReadyLoop loop;
   private volatile @Nullable Termination termination;
   // The requests that wait for the loop; null unless the replica is waiting for its admission.
@@ -208,7 +210,7 @@ public final class Mailbox
   /** Returns a caller's request, with the request timeout and subject to the memory budget. */
   private <T> Mono<T> request(int commandBytes, Action<T> action) {
     return Mono.create(
-        sink -> submit(requests.admit(Request.Receiver.of(sink), commandBytes), true, action));
+        sink -> submit(admit(Request.Receiver.of(sink), commandBytes), true, action));
   }
 
   /** Like {@link #request}, for one without effects, which is forgotten when it is cancelled. */
@@ -220,7 +222,7 @@ public final class Mailbox
       boolean direct, Supplier<? extends @Nullable T> query, Consumer<Request<T>> submit) {
     return Mono.create(
         sink -> {
-          Request<T> request = requests.admit(new Request.SinkReceiver<>(sink, direct), 0);
+          Request<T> request = admit(new Request.SinkReceiver<>(sink, direct), 0);
           if (request != null) {
             sink.onCancel(request.withQuery(query)::abandon);
             submit.accept(request);
@@ -246,6 +248,21 @@ public final class Mailbox
           sink.onCancel(request::abandon);
           submit(request, !forCaller, action);
         });
+  }
+
+  /** Returns a request, or null after failing the receiver. */
+  private <T> @Nullable Request<T> admit(Request.Receiver<T> receiver, int commandBytes) {
+    // The request would not even time out, because that happens on the Raft thread.
+    if (stalled) {
+      requests.refuse(receiver, stallError());
+      return null;
+    }
+    return requests.admit(receiver, commandBytes);
+  }
+
+  private RequestException stallError() {
+    String message = "the Raft thread of " + node + " is stalled; use another member";
+    return new RequestException(RequestException.Reason.NO_LEADER, false, message, null);
   }
 
   private <T> void submit(@Nullable Request<T> request, boolean withTimeout, Action<T> action) {
@@ -304,7 +321,7 @@ public final class Mailbox
       proposal.attach(requests.unbounded(receiver));
     } else {
       submit(
-          requests.admit(receiver, command.size()),
+          admit(receiver, command.size()),
           true,
           (running, request) -> running.propose(request, proposal, command));
     }
@@ -376,7 +393,7 @@ public final class Mailbox
   public <T> Mono<T> retaining(ByteString command, Mono<T> work) {
     return Mono.defer(
         () -> {
-          Request<T> charge = requests.admit((result, refusal) -> {}, command.size());
+          Request<T> charge = admit((result, refusal) -> {}, command.size());
           return charge == null ? Mono.empty() : work.doFinally(signal -> charge.abandon());
         });
   }
@@ -525,17 +542,8 @@ public final class Mailbox
                 running.close();
               }
               requests.failAll(why);
-              NodeStatus last = status();
-              publish(
-                  new NodeStatus(
-                      RaftRole.FOLLOWER,
-                      Optional.empty(),
-                      last.term(),
-                      last.commitIndex(),
-                      last.appliedIndex(),
-                      NodeStatus.Condition.NO_LEADER,
-                      false,
-                      last.members()));
+              publish(withoutLeader(status(), NodeStatus.Condition.NO_LEADER));
+              publishStall();
               node.recorder().stopped();
             })
         .doOnTerminate(() -> statuses.tryEmitComplete())
@@ -569,16 +577,58 @@ public final class Mailbox
         || now.readyToLead() != before.readyToLead()
         || !now.leader().equals(before.leader())
         || !Objects.equals(now.members(), before.members())) {
-      statuses.tryEmitNext(now);
+      emitStatus();
     }
-    node.recorder().status(now);
+    node.recorder().status(unlessExpired(now));
+  }
+
+  private synchronized void emitStatus() {
+    statuses.tryEmitNext(unlessExpired(status));
+  }
+
+  @Override
+  public synchronized void publishStall() {
+    if (stalled == (worker.isStalled() && termination == null)) {
+      return;
+    }
+    stalled = !stalled;
+    emitStatus();
+    if (stalled) {
+      node.scheduler(Environment.Pool.RESULTS)
+          .schedule(() -> ifRunning(running -> running.applier.watches().fail(stallError())));
+    }
+  }
+
+  @Override
+  public void recordStall() {
+    if (stalled) {
+      node.recorder().status(unlessExpired(status));
+    }
+    // A quiescent group would otherwise record its next status much later.
+    inspect(running -> {});
+  }
+
+  private NodeStatus unlessExpired(NodeStatus last) {
+    return stalled ? withoutLeader(last, NodeStatus.Condition.STALLED) : last;
+  }
+
+  private static NodeStatus withoutLeader(NodeStatus last, NodeStatus.Condition why) {
+    return new NodeStatus(
+        RaftRole.FOLLOWER,
+        Optional.empty(),
+        last.term(),
+        last.commitIndex(),
+        last.appliedIndex(),
+        why,
+        false,
+        last.members());
   }
 
   @Override
   public NodeStatus status() {
     // A result reaches its caller before the Raft thread learns that it was applied.
     long position = appliedPosition.getAsLong();
-    NodeStatus last = status;
+    NodeStatus last = unlessExpired(status);
     long applied = Math.max(position / Positions.PER_ENTRY, last.appliedIndex());
     long committed = Math.max(Positions.entryIndex(position), last.commitIndex());
     return applied == last.appliedIndex() && committed == last.commitIndex()

@@ -57,7 +57,7 @@ final class Requests {
    * Fails a caller at once, except on the results thread. There, {@code retry} would subscribe
    * again in a loop, and the queued results that free the memory would never be signalled.
    */
-  private void refuse(Request.Receiver<?> receiver, Throwable cause) {
+  void refuse(Request.Receiver<?> receiver, Throwable cause) {
     if (Isolation.isOnResultsThread()) {
       results.execute(() -> receiver.done(null, cause));
     } else {

@@ -9,6 +9,12 @@ import io.raftwire.raft.node.NodeStatus;
 public interface HostedGroup {
   NodeStatus status();
 
+  /** Notifies the subscribers if the Raft thread has stalled or recovered. Never blocks. */
+  void publishStall();
+
+  /** Notifies the recorder likewise, which may block. */
+  void recordStall();
+
   /** Returns the replicated time in milliseconds since 1970, extrapolated to the present. */
   long timeMillis();
 

@@ -40,6 +40,11 @@ public final class RaftWorker implements Executor {
   private volatile long scheduledAt;
   private boolean overloaded;
 
+  private volatile boolean progressed;
+  private volatile boolean stalled;
+  // The consecutive samples that contradict the field above. Accessed by the detector.
+  private int contrarySamples;
+
   public RaftWorker(HostConfig config, RunningClock clock, int number) {
     environment = config.environment();
     overloadNanos = environment.limit("overload", OVERLOAD_NANOS);
@@ -75,7 +80,39 @@ public final class RaftWorker implements Executor {
     return overloaded;
   }
 
+  /** Returns whether the {@link StallDetector} has found this thread stalled. From any thread. */
+  public boolean isStalled() {
+    return stalled;
+  }
+
+  /**
+   * Notes whether a task has returned since the last call, and returns whether that has changed
+   * {@link #isStalled}. A recovery also takes several samples, because a former leader would
+   * otherwise resume its job before it has learned of its successor.
+   */
+  boolean sample(int samplesToChange) {
+    boolean standsStill = !progressed;
+    progressed = false;
+    // An idle worker needs a task with which to show that it runs.
+    executor.wake();
+    contrarySamples = standsStill == stalled ? 0 : contrarySamples + 1;
+    if (contrarySamples < samplesToChange) {
+      return false;
+    }
+    contrarySamples = 0;
+    stalled = standsStill;
+    return true;
+  }
+
+  // Each task counts, so that a long burst is not taken for a stall.
+  private void noteProgress() {
+    if (!progressed) {
+      progressed = true;
+    }
+  }
+
   private void afterBurst() {
+    noteProgress();
     overloaded = environment.nanoTime() - scheduledAt > overloadNanos;
     for (GroupExecutor group; (group = touched.poll()) != null; ) {
       group.isTouched = false;
@@ -121,6 +158,7 @@ public final class RaftWorker implements Executor {
       } catch (Throwable e) {
         onError.accept(e);
       } finally {
+        noteProgress();
         Isolation.clearInterrupt();
       }
     }

@@ -118,7 +118,8 @@ class HostReadinessTest {
       boolean serves,
       String condition) {
     HostReadiness facts =
-        new HostReadiness(phase, shortOfSpace, hung, Optional.ofNullable(awaited), catalog, serves);
+        new HostReadiness(
+            phase, false, shortOfSpace, hung, Optional.ofNullable(awaited), catalog, serves);
 
     assertThat(facts.condition()).isEqualTo(condition);
   }

@@ -254,7 +254,7 @@ class ElasticPoolTest implements ElasticPool.Threads {
 
   @Override
   public Scheduler thread(Pool pool, int worker) {
-    if (pool == Pool.RAFT) {
+    if (pool == Pool.RAFT || pool == Pool.TIMER) {
       return timers;
     }
     // Schedulers.fromExecutor would swallow what a turn throws.

@@ -544,6 +544,12 @@ class HostMonitorTest {
     }
 
     @Override
+    public void publishStall() {}
+
+    @Override
+    public void recordStall() {}
+
+    @Override
     public void measureStore() {
       visits.add("measure " + id);
     }

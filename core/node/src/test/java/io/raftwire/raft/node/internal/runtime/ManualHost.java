@@ -237,7 +237,9 @@ public final class ManualHost implements Environment {
 
   @Override
   public Scheduler scheduler(Pool pool) {
-    return pool == Pool.RAFT ? replica.timers : Schedulers.fromExecutor(executor(pool));
+    return pool == Pool.RAFT || pool == Pool.TIMER
+        ? replica.timers
+        : Schedulers.fromExecutor(executor(pool));
   }
 
   @Override
