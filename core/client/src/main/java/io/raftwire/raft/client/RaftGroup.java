@@ -60,8 +60,9 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
    * with that id fails with a {@link RequestIdReusedException}. Each authenticated principal has
    * ids of its own.
    *
-   * @param requestId 1 to 256 bytes in UTF-8, or the command fails with an {@link
-   *     InvalidRequestIdException}. The group remembers the latest ones by count.
+   * @param requestId well-formed text of 1 to 256 bytes in UTF-8, or the command fails with an
+   *     {@link InvalidRequestIdException}. The group remembers it for at least 30 s. While the
+   *     group's memory is full of younger ids, a new one fails with {@code OVERLOADED}.
    */
   Mono<R> propose(String requestId, C command);
 

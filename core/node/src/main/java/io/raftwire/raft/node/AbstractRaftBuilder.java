@@ -12,6 +12,7 @@ import io.raftwire.group.ClientPort;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.host.RaftHostBuilder;
+import io.raftwire.raft.node.internal.apply.SessionBudget;
 import io.raftwire.raft.node.internal.concurrent.SupervisedEnvironment;
 import io.raftwire.raft.node.internal.config.Addressing;
 import io.raftwire.raft.node.internal.config.Arguments;
@@ -190,14 +191,14 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
 
   /**
    * Sets the heap budget in bytes, at least 4096. A quarter each is for pending requests and the
-   * log's index and cache, and an eighth each for unwritten entries, entries being applied and the
-   * transport, and a sixteenth each for stored results and for the sessions of clients; each admits
-   * one larger item. The commands that other members have forwarded count as pending requests while
-   * they wait at the leader; on a single node they have another quarter. On a host, the budget is
-   * for all groups together, and one group can take only a part. A larger request of more than 4
-   * KiB is refused while it would leave the other groups less than a quarter of the bytes for
-   * requests. Default: an eighth of the maximum heap up to 192 MiB for a node, and a quarter up to
-   * 1 GiB for a host.
+   * log's index and cache, and an eighth each for unwritten entries, entries being applied, the
+   * transport and stored results; each admits one larger item. The sessions of clients may take
+   * half as much in addition, and request ids as much again. The commands that other members have
+   * forwarded count as pending requests while they wait at the leader; on a single node they have
+   * another quarter. On a host, the budget is for all groups together, and one group can take only
+   * a part. A larger request of more than 4 KiB is refused while it would leave the other groups
+   * less than a quarter of the bytes for requests. Default: an eighth of the maximum heap up to 192
+   * MiB for a node, and a quarter up to 1 GiB for a host.
    */
   public B memoryBytes(long bytes) {
     this.memoryBytes = atLeast(4096, "memoryBytes", bytes);
@@ -205,15 +206,14 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
   }
 
   /**
-   * Sets how many of the latest request ids the cluster remembers, at about 200 bytes of heap each.
-   * Each command carries its proposer's value, so all members expire the same ids. The ids of
-   * handles and clients are also limited by {@link #memoryBytes}, of which all groups together may
-   * use as much again. A group keeps fewer beyond its share, but at least 1,000, and logs that.
-   * Default 100,000, at most 1,000,000.
+   * Sets how many of the latest request ids a group remembers for more than the guaranteed 30 s, at
+   * about 250 bytes of heap each. Each command carries its proposer's value, so all members expire
+   * the same ids. If the ids of handles and clients exceed a group's share of {@link #memoryBytes},
+   * it keeps fewer, but at least 1,000, and logs that. Default 100,000, at most 1,000,000.
    */
   public B retainedRequestIds(int count) {
-    // More ids might not fit into the header of a snapshot, and the log would never be compacted.
-    Arguments.check(count >= 1 && count <= 1_000_000, "retainedRequestIds", count, "1 to 1000000");
+    int max = SessionBudget.MAX_REQUEST_IDS;
+    Arguments.check(count >= 1 && count <= max, "retainedRequestIds", count, "1 to " + max);
     this.retainedRequestIds = count;
     return self();
   }

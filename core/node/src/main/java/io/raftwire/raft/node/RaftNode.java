@@ -104,12 +104,13 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
 
   /**
    * Proposes a command that the caller may retry, on any member and after restarts. A repeated id
-   * returns the first result without applying the command again, as long as the id is among the
-   * latest {@link RaftNodeBuilder#retainedRequestIds}. With a different command, it fails with a
-   * {@link io.raftwire.raft.client.RequestIdReusedException}.
+   * returns the first result without applying the command again. That holds for 30 s, and then as
+   * long as the id is among the latest {@link RaftNodeBuilder#retainedRequestIds}. While the memory
+   * is full of younger ids, a new one fails with {@code OVERLOADED}. With a different command, it
+   * fails with a {@link io.raftwire.raft.client.RequestIdReusedException}.
    *
-   * @param requestId unique in the cluster, such as a UUID; 1 to 256 bytes in UTF-8, or the
-   *     proposal fails with an {@link InvalidRequestIdException}
+   * @param requestId unique in the cluster, such as a UUID; well-formed text of 1 to 256 bytes in
+   *     UTF-8, or the proposal fails with an {@link InvalidRequestIdException}
    */
   Mono<R> propose(String requestId, C command);
 

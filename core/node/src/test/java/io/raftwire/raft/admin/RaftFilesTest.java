@@ -254,7 +254,7 @@ class RaftFilesTest {
 
   private static ByteString command(long sequence, String requestId) {
     ByteString id = ByteString.copyFromUtf8(requestId);
-    return new SessionCommand(10, sequence, 1, 1, 1, id, null, ByteString.EMPTY).encode();
+    return new SessionCommand(10, sequence, 1, 1, 1, id, 0, null, ByteString.EMPTY).encode();
   }
 
   private static Entry.Builder normal(ByteString data) {

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.util.retry.Retry;
 
 class NodeProposalTest extends ClusterFixture {
 
@@ -155,15 +156,31 @@ class NodeProposalTest extends ClusterFixture {
 
   @Test
   void aRequestIdIsBoundToItsCommandUntilItExpires() {
-    cluster.configure((id, builder) -> builder.retainedRequestIds(2)).start(1);
-    get(node(1).propose("a", 1L));
-    get(node(1).propose("b", 1L));
+    cluster.configure((id, builder) -> builder.retainedRequestIds(2)).freezeTime().start(1);
+    get(Flux.just("a", "b", "c").concatMap(id -> node(1).propose(id, 1L)).then());
+    cluster.advanceTime(Duration.ofSeconds(29));
+    get(node(1).propose("d", 1L));
     assertFails(node(1).propose("a", 2L)).isInstanceOf(CommandRejectedException.class);
 
-    get(node(1).propose("c", 1L));
-    get(node(1).propose("d", 1L));
+    cluster.advanceTime(Duration.ofSeconds(1));
+    get(node(1).propose("e", 1L));
 
-    assertThat(get(node(1).propose("a", 2L))).isEqualTo(6);
+    assertThat(get(node(1).propose("a", 2L))).isEqualTo(7);
+  }
+
+  @Test
+  void newRequestIdsAreRefusedWhileTheMemoryIsFullOfRecentOnes() {
+    cluster.configure((id, builder) -> builder.retainedRequestIds(10).memoryBytes(1 << 20));
+    cluster.freezeTime().start(1);
+
+    assertFails(Flux.range(0, 9999).flatMap(id -> node(1).propose("id" + id, 1L), 64).then())
+        .hasMessageContainingAll("request id for 30 s", "memoryBytes");
+    assertThat(get(node(1).propose("id0", 1L))).isEqualTo(1);
+    get(node(1).propose(1L));
+
+    // No further command is needed to free the memory.
+    cluster.advanceTime(Duration.ofSeconds(32));
+    get(node(1).propose("new", 1L).retryWhen(Retry.fixedDelay(2000, Duration.ofMillis(10))));
   }
 
   @Test

@@ -73,11 +73,8 @@ public final class DefaultRaftGroup<C, R extends @Nullable Object, Q, V extends 
 
   @Override
   public Mono<R> propose(String requestId, C command) {
-    int size = ByteString.copyFromUtf8(Objects.requireNonNull(requestId, "requestId")).size();
-    return size == 0 || size > 256
-        ? Mono.error(
-            new InvalidRequestIdException("requestId: " + size + " bytes (expected: 1 to 256)"))
-        : command(requestId, command);
+    InvalidRequestIdException invalid = RequestId.validate(requestId);
+    return invalid != null ? Mono.error(invalid) : command(requestId, command);
   }
 
   private Mono<R> command(String requestId, C command) {

@@ -6,11 +6,11 @@ import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.InvalidRequestIdException;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.client.internal.RequestId;
 import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.Membership;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
-import io.raftwire.raft.node.internal.apply.SessionCommand;
 import io.raftwire.raft.node.internal.backup.BackupTask;
 import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.proposal.ProposalMono;
@@ -45,14 +45,11 @@ public final class DefaultRaftNode<C, R extends @Nullable Object, S extends Stat
   @Override
   public Mono<R> propose(String requestId, C command) {
     Objects.requireNonNull(command, "command");
-    ByteString id = ByteString.copyFromUtf8(Objects.requireNonNull(requestId, "requestId"));
-
-    if (id.isEmpty() || id.size() > SessionCommand.MAX_REQUEST_ID_BYTES) {
-      return Mono.error(
-          new InvalidRequestIdException(
-              "requestId: %d bytes (expected: 1 to %d)"
-                  .formatted(id.size(), SessionCommand.MAX_REQUEST_ID_BYTES)));
+    InvalidRequestIdException invalid = RequestId.validate(requestId);
+    if (invalid != null) {
+      return Mono.error(invalid);
     }
+    ByteString id = ByteString.copyFromUtf8(requestId);
     return propose(id, command, lookup(id));
   }
 

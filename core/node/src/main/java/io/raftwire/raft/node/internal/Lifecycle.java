@@ -116,12 +116,7 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
             node,
             applyPool,
             snapshotPool,
-            new SessionBudget(
-                node,
-                shared.memory()::resultBytes,
-                shared.memory().sessions(),
-                shared.memory().requestIds(),
-                shared.remoteLines()),
+            new SessionBudget(node, shared.memory(), shared.remoteLines()),
             groups.pace(),
             spec.clusterMode().hasSessions(),
             spec.machine(),

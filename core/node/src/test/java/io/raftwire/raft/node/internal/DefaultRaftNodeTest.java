@@ -42,6 +42,7 @@ class DefaultRaftNodeTest {
     assertThat(propose("i".repeat(256), "abc")).isEqualTo("abc");
     assertThat(propose("i".repeat(257), "abc")).isEqualTo(InvalidRequestIdException.class);
     assertThat(propose("", "abc")).isEqualTo(InvalidRequestIdException.class);
+    assertThat(propose("a\ud800", "abc")).isEqualTo(InvalidRequestIdException.class);
     assertThat(propose("id", "abcd")).isEqualTo(CommandTooLargeException.class);
   }
 
@@ -71,7 +72,7 @@ class DefaultRaftNodeTest {
     replica.follow();
     proposeAsCaller(1);
     replica.commitProposals();
-    MemoryBudget budget = replica.host().shared().memory().requestIds();
+    MemoryBudget budget = replica.host().shared().memory().retainedIds();
     budget.share().add(budget.maxBytes());
 
     proposeAsCaller(2);

@@ -655,7 +655,7 @@ public final class ScriptedReplica implements AutoCloseable {
     for (String command : commands) {
       ByteString data = ByteString.copyFromUtf8(command);
       encoded.add(
-          new SessionCommand(9, ++sequence, 1, 1, 1, ByteString.EMPTY, null, data).encode());
+          new SessionCommand(9, ++sequence, 1, 1, 1, ByteString.EMPTY, 0, null, data).encode());
     }
     return Entry.newBuilder().setData(ByteString.copyFrom(encoded));
   }

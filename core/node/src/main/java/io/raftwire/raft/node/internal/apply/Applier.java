@@ -629,6 +629,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
         sharedCommands = effects.passed(position);
       } else if (item instanceof Deadline && Timestamps.isReset(item.entry().getData())) {
         time.set(Timestamps.read(item.entry().getData()));
+        sessions.requestIds().timeReset(time.applied().toEpochMilli());
       } else if (item instanceof Deadline) {
         fire(item);
       } else if (item instanceof RaftEntry other) {
@@ -666,7 +667,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
   // The deadline is published first, so that the leader never sees one that has fired already.
   private void reached(long position) throws Exception {
     // Sessions expire in steps, so that many of them need few entries.
-    long expiry = sessions.callers().nextExpiryMillis();
+    long expiry = sessions.nextExpiryMillis();
     deadlineMillis = Math.min(nextDeadlineMillis(), expiry | (EXPIRY_STEP_MILLIS - 1));
     budget.charge(sessions);
     appliedPosition = position;
@@ -688,7 +689,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
     time.advance(Timestamps.read(entry.getData()));
     node.probe(
         "CALLER_TIMED_OUT", sessions.callers().nextExpiryMillis() <= time.applied().toEpochMilli());
-    sessions.callers().expire(time.applied().toEpochMilli());
+    sessions.expire(time.applied().toEpochMilli());
     if (item.position() <= storedPosition) {
       node.probe("DEADLINE_IN_STORE", true);
       lastCommandPosition = item.position();

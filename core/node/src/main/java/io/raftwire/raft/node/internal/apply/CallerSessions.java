@@ -26,9 +26,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Beyond the limit of outcomes, the group's oldest one is dropped, and only a bit still filters
  * its command. Beyond the limit of sessions, the {@linkplain Caller#owner owner} that has the most
- * loses its least recently used one. So no principal can displace the sessions of another one.
+ * loses its least recently used one. So no principal can displace the sessions of another one. The
+ * timeout of the latest command applies to all sessions, so a full group sheds its idle ones.
  */
 final class CallerSessions {
+
+  static final int TIMEOUT_MILLIS = (int) GroupRequest.Session.TIMEOUT.toMillis();
 
   // A command that this many successors have overtaken counts as applied, with a lost outcome.
   private static final int MAX_DROPPED = 8192;
@@ -44,7 +47,7 @@ final class CallerSessions {
     BitSet dropped = new BitSet(0);
     long floor;
     long lastUsed;
-    long expiresMillis;
+    long usedMillis;
 
     Session(long minIssuedAt) {
       this.minIssuedAt = minIssuedAt;
@@ -77,17 +80,22 @@ final class CallerSessions {
   // That of the owners that have no session.
   private long evictedThrough;
   private int sessionCount;
+  private int timeoutMillis;
+  // Not a part of the replicated state.
+  private boolean evictedEarly;
 
   CallerSessions(ResultCache results, SnapshotHeader header) {
     this.results = results;
     evictedThrough = header.getClientsEvictedThrough();
+    timeoutMillis =
+        header.hasClientsTimeoutMillis() ? header.getClientsTimeoutMillis() : TIMEOUT_MILLIS;
     header.getOwnersEvictedThroughMap().forEach((tag, index) -> owners.put(tag, new Owner(index)));
     Map<Long, Applied> sorted = new TreeMap<>();
     for (SessionRecord stored : header.getClientsList()) {
       Session session = new Session(stored.getMinIssuedAt());
       session.floor = stored.getFloor();
       session.lastUsed = stored.getLastUsed();
-      session.expiresMillis = stored.getExpiresMillis();
+      session.usedMillis = stored.getExpiresMillis() - timeoutMillis;
       session.dropped = BitSet.valueOf(stored.getDropped().toByteArray());
       owner(stored.getId()).sessions.put(stored.getId(), session);
       sessionCount++;
@@ -153,7 +161,8 @@ final class CallerSessions {
     }
     owner.sessions.put(number.id(), session);
     session.lastUsed = Positions.entryIndex(position);
-    session.expiresMillis = millis + caller.limits().timeoutMillis();
+    session.usedMillis = millis;
+    timeoutMillis = caller.limits().timeoutMillis();
     raiseFloor(session, number.floor());
     byPosition.put(position, add(session, number.sequence(), position, outcome));
     while (byPosition.size() > caller.limits().outcomes()) {
@@ -164,7 +173,8 @@ final class CallerSessions {
           Collections.max(
               owners.values(),
               Comparator.<Owner>comparingInt(one -> one.sessions.size())
-                  .thenComparingLong(one -> -one.oldest().getValue().lastUsed)));
+                  .thenComparingLong(one -> -one.oldest().getValue().lastUsed)),
+          millis);
     }
   }
 
@@ -223,30 +233,42 @@ final class CallerSessions {
   long nextExpiryMillis() {
     long next = Long.MAX_VALUE;
     for (Owner owner : owners.values()) {
-      next = Math.min(next, owner.oldest().getValue().expiresMillis);
+      next = Math.min(next, expiryOf(owner.oldest().getValue()));
     }
     return next;
+  }
+
+  private long expiryOf(Session session) {
+    return session.usedMillis + timeoutMillis;
   }
 
   /** Evicts the sessions that have expired by a replicated time. */
   void expire(long millis) {
     for (Owner owner : List.copyOf(owners.values())) {
-      while (!owner.sessions.isEmpty() && owner.oldest().getValue().expiresMillis <= millis) {
-        evictOldest(owner);
+      while (!owner.sessions.isEmpty() && expiryOf(owner.oldest().getValue()) <= millis) {
+        evictOldest(owner, millis);
       }
     }
   }
 
-  private void evictOldest(Owner owner) {
+  private void evictOldest(Owner owner, long millis) {
     long id = owner.oldest().getKey();
     Session evicted = Objects.requireNonNull(owner.sessions.remove(id));
     sessionCount--;
+    evictedEarly |= evicted.floor != Long.MAX_VALUE && millis - evicted.usedMillis < TIMEOUT_MILLIS;
     raiseFloor(evicted, Long.MAX_VALUE);
     owner.evictedThrough = Math.max(owner.evictedThrough, evicted.lastUsed);
     if (owner.sessions.isEmpty()) {
       owners.remove(Caller.owner(id));
       evictedThrough = Math.max(evictedThrough, owner.evictedThrough);
     }
+  }
+
+  /** Returns whether an open session was evicted for lack of memory since the last call. */
+  boolean takeEvictedEarly() {
+    boolean evicted = evictedEarly;
+    evictedEarly = false;
+    return evicted;
   }
 
   int sessionCount() {
@@ -258,7 +280,7 @@ final class CallerSessions {
   }
 
   void capture(SnapshotHeader.Builder header) {
-    header.setClientsEvictedThrough(evictedThrough);
+    header.setClientsEvictedThrough(evictedThrough).setClientsTimeoutMillis(timeoutMillis);
     owners.forEach(
         (tag, owner) -> {
           header.putOwnersEvictedThrough(tag, owner.evictedThrough);
@@ -266,13 +288,13 @@ final class CallerSessions {
         });
   }
 
-  private static SessionRecord.Builder toRecord(Session session) {
+  private SessionRecord.Builder toRecord(Session session) {
     SessionRecord.Builder stored =
         SessionRecord.newBuilder()
             .setFloor(session.floor)
             .setLastUsed(session.lastUsed)
             .setMinIssuedAt(session.minIssuedAt)
-            .setExpiresMillis(session.expiresMillis)
+            .setExpiresMillis(expiryOf(session))
             .setDropped(ByteString.copyFrom(session.dropped.toByteArray()));
     session.outcomes.forEach(
         (one, sequence) ->

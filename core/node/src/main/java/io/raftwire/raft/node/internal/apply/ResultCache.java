@@ -36,6 +36,10 @@ final class ResultCache {
     this.maxBytes = maxBytes;
   }
 
+  long bytes() {
+    return bytes;
+  }
+
   Stored retain(Outcome outcome) {
     Stored stored = new Stored(outcome);
     if (stored.bytes > 0) {

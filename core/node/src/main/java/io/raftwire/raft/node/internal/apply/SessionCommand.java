@@ -8,6 +8,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.raftwire.group.GroupRequest.Session;
 import io.raftwire.internal.Varints;
+import io.raftwire.raft.client.internal.RequestId;
 import io.raftwire.raft.node.Positions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,10 +27,12 @@ import org.jspecify.annotations.Nullable;
  * @param sequence counts the session's commands, from 1
  * @param floor the session's lowest sequence number that is still pending
  * @param issuedAt an index that was committed before the command was first proposed
- * @param retained how many request ids to remember
+ * @param retained how many request ids to remember beyond their min time
  * @param requestId the caller's id, or empty
+ * @param requestIdMillis the min time for which to remember that id. It follows an id that is not
+ *     empty. Versions 8 and 9 lack it, and are still read.
  * @param caller the session of a client or a host that may send the command to any replica. It
- *     follows the request id, in version 9 only.
+ *     comes next, in the odd versions only.
  */
 public record SessionCommand(
     long session,
@@ -38,6 +41,7 @@ public record SessionCommand(
     long issuedAt,
     int retained,
     ByteString requestId,
+    int requestIdMillis,
     @Nullable Caller caller,
     ByteString command) {
 
@@ -75,14 +79,14 @@ public record SessionCommand(
    *
    * @param sessions the max number of sessions
    * @param outcomes the max number of outcomes in all sessions together
-   * @param timeoutMillis how long this command's session lasts without a further command
+   * @param timeoutMillis how long each session lasts without a further command
    */
   public record Limits(int sessions, int outcomes, int timeoutMillis) {}
 
-  public static final int MAX_REQUEST_ID_BYTES = 256;
-  public static final int MAX_HEADER_BYTES = 128 + MAX_REQUEST_ID_BYTES;
-  private static final byte VERSION = 8;
-  private static final byte CALLER_VERSION = 9;
+  public static final int MAX_HEADER_BYTES = 128 + RequestId.MAX_BYTES;
+  private static final byte MIN_VERSION = 8;
+  private static final byte VERSION = 10;
+  private static final byte CALLER_VERSION = 11;
 
   // Larger commands are not copied, and have an entry of their own.
   private static final int MAX_COPY_BYTES = 4096;
@@ -99,6 +103,7 @@ public record SessionCommand(
             + CodedOutputStream.computeUInt64SizeNoTag(issuedAt)
             + CodedOutputStream.computeUInt32SizeNoTag(retained)
             + CodedOutputStream.computeBytesSizeNoTag(requestId)
+            + (requestId.isEmpty() ? 0 : CodedOutputStream.computeUInt32SizeNoTag(requestIdMillis))
             + CodedOutputStream.computeUInt32SizeNoTag(command.size());
     if (caller != null) {
       Session number = caller.number();
@@ -122,6 +127,9 @@ public record SessionCommand(
       out.writeUInt64NoTag(issuedAt);
       out.writeUInt32NoTag(retained);
       out.writeBytesNoTag(requestId);
+      if (!requestId.isEmpty()) {
+        out.writeUInt32NoTag(requestIdMillis);
+      }
       if (caller != null) {
         Session number = caller.number();
         out.writeFixed64NoTag(number.id());
@@ -189,7 +197,7 @@ public record SessionCommand(
   // It stops before the command's bytes.
   private static SessionCommand read(CodedInputStream in, ByteString data) throws IOException {
     byte version = in.readRawByte();
-    if (version != VERSION && version != CALLER_VERSION) {
+    if (version < MIN_VERSION || version > CALLER_VERSION) {
       throw new IOException("an unknown version");
     }
     long session = in.readFixed64();
@@ -198,15 +206,16 @@ public record SessionCommand(
     long issuedAt = in.readUInt64();
     int retained = Varints.readInt(in);
     ByteString requestId = readId(in);
-    Caller caller = version == CALLER_VERSION ? readCaller(in) : null;
+    int requestIdMillis = version >= VERSION && !requestId.isEmpty() ? Varints.readInt(in) : 0;
+    Caller caller = version % 2 == 1 ? readCaller(in) : null;
     int size = Varints.readInt(in);
     int start = in.getTotalBytesRead();
-    if (retained < 1 || requestId.size() > MAX_REQUEST_ID_BYTES || size > data.size() - start) {
+    if (retained < 1 || requestId.size() > RequestId.MAX_BYTES || size > data.size() - start) {
       throw new IOException("a field is out of range");
     }
     ByteString command = data.substring(start, start + size);
     return new SessionCommand(
-        session, sequence, floor, issuedAt, retained, requestId, caller, command);
+        session, sequence, floor, issuedAt, retained, requestId, requestIdMillis, caller, command);
   }
 
   /** Returns the command for the application, which must not keep a shared entry on the heap. */
@@ -231,8 +240,8 @@ public record SessionCommand(
 
   /** Returns the version of data that cannot be decoded, and the supported ones. */
   public static String describeVersion(ByteString data) {
-    return "format version %d (expected: %d or %d)"
+    return "format version %d (expected: %d to %d)"
         .formatted(
-            data.isEmpty() ? 0 : Byte.toUnsignedInt(data.byteAt(0)), VERSION, CALLER_VERSION);
+            data.isEmpty() ? 0 : Byte.toUnsignedInt(data.byteAt(0)), MIN_VERSION, CALLER_VERSION);
   }
 }

@@ -9,10 +9,8 @@ import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SessionRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
 import io.raftwire.raft.node.spi.NodeRecorder;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -21,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Filters duplicate commands (Raft thesis, section 6.3). Each start of a node has a session. A
  * command may also belong to one of the {@link CallerSessions}, which then stores its outcome, and
- * may have a request id. Accessed on the apply thread.
+ * may have one of the {@link RequestIds}. Accessed on the apply thread.
  *
  * <p>Which commands count as duplicates depends only on the log, and on no clock. Their results are
  * a local cache: one may be dropped to save memory, or be lost when a durable state machine is
@@ -50,13 +48,12 @@ public final class Sessions {
 
   private final ResultCache results;
   private final CallerSessions callers;
+  private final RequestIds requests;
   // In the order of their last use.
   private final LinkedHashMap<Long, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
-  private final LinkedHashMap<ByteString, Stored> requests = new LinkedHashMap<>();
   // The last one of the sessions, which is never evicted. Most commands are of that one.
   private @Nullable Session latest;
   private long evictedThrough;
-  private long requestIdBytes;
   private int storedOutcomes;
 
   Sessions(LongSupplier maxResultBytes, SnapshotHeader header) {
@@ -72,19 +69,29 @@ public final class Sessions {
           .forEach(one -> session.outcomes.put(one.getSequence(), results.retain(Outcome.of(one))));
       storedOutcomes += session.outcomes.size();
     }
-    header.getRequestsList().forEach(one -> addRequest(one.getRequestId(), Outcome.of(one)));
+    requests = new RequestIds(results, header);
   }
 
   CallerSessions callers() {
     return callers;
   }
 
-  int requestIdCount() {
-    return requests.size();
+  RequestIds requestIds() {
+    return requests;
   }
 
-  long requestIdBytes() {
-    return requestIdBytes;
+  long resultBytes() {
+    return results.bytes();
+  }
+
+  /** Returns when a caller's session or a request id expires next, or {@link Long#MAX_VALUE}. */
+  long nextExpiryMillis() {
+    return Math.min(callers.nextExpiryMillis(), requests.nextExpiryMillis());
+  }
+
+  void expire(long millis) {
+    callers.expire(millis);
+    requests.expire(millis);
   }
 
   /**
@@ -122,7 +129,7 @@ public final class Sessions {
       }
     }
     if (earlier == null && !command.requestId().isEmpty()) {
-      earlier = outcome(requests.get(command.requestId()));
+      earlier = requests.find(command.requestId());
       if (earlier != null) {
         if (!earlier.digest().equals(Digests.of(command.command()))) {
           earlier = Outcome.of(OutcomeRecord.Kind.REUSED, ByteString.EMPTY);
@@ -163,19 +170,8 @@ public final class Sessions {
   void record(SessionCommand command, long position, long millis, Outcome outcome) {
     recordInSession(command, position, millis, outcome);
     if (!command.requestId().isEmpty()) {
-      addRequest(
-          command.requestId(),
-          new Outcome(outcome.kind(), outcome.data(), Digests.of(command.command())));
-      while (requests.size() > command.retained()) {
-        requestIdBytes -= requests.keySet().iterator().next().size();
-        results.release(removeFirst(requests));
-      }
+      requests.record(command, millis, outcome);
     }
-  }
-
-  private void addRequest(ByteString id, Outcome outcome) {
-    requests.put(id, results.retain(outcome));
-    requestIdBytes += id.size();
   }
 
   private void recordInSession(
@@ -218,7 +214,7 @@ public final class Sessions {
 
   /** Returns the outcome of a request id, for a member that has lost it. */
   Outcome find(ByteString requestId, ByteString digest) {
-    Outcome outcome = outcome(requests.get(requestId));
+    Outcome outcome = requests.find(requestId);
     return outcome != null && outcome.digest().equals(digest) ? outcome : Outcome.UNAVAILABLE;
   }
 
@@ -273,12 +269,9 @@ public final class Sessions {
               (one, sequence) -> stored.addOutcomes(one.outcome.toRecord().setSequence(sequence)));
           header.addSessions(stored);
         });
-    List<ByteString> ids = new ArrayList<>(requests.keySet());
-    List<Outcome> outcomes = requests.values().stream().map(one -> one.outcome).toList();
+    Runnable addRequests = requests.capture(header);
     return () -> {
-      for (int i = 0; i < ids.size(); i++) {
-        header.addRequests(outcomes.get(i).toRecord().setRequestId(ids.get(i)));
-      }
+      addRequests.run();
       return header.build().toByteString();
     };
   }

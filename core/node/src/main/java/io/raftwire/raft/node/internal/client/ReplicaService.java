@@ -17,6 +17,7 @@ import io.raftwire.raft.client.CommandTooLargeException;
 import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.RequestIdReusedException;
+import io.raftwire.raft.client.internal.RequestId;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.Positions;
@@ -30,7 +31,6 @@ import io.raftwire.raft.node.internal.apply.SessionException;
 import io.raftwire.raft.node.internal.concurrent.CodecQueue;
 import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.internal.proposal.EncodedCommand;
-import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
@@ -82,14 +82,10 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
                 .formatted(request.body().size(), request.kind()));
       }
       consistency(request);
-      int idBytes = request.requestId().getBytes(StandardCharsets.UTF_8).length;
-      if (idBytes > SessionCommand.MAX_REQUEST_ID_BYTES) {
-        throw new IllegalArgumentException(
-            "requestId: %d bytes (expected: 1 to %d)"
-                .formatted(idBytes, SessionCommand.MAX_REQUEST_ID_BYTES));
-      }
       check(request.session(), request.kind() == Kind.CLOSE);
-      return null;
+      Exception invalid =
+          request.requestId().isEmpty() ? null : RequestId.validate(request.requestId());
+      return invalid == null ? null : failure(invalid);
     } catch (IllegalArgumentException e) {
       return failure(e);
     }

@@ -114,6 +114,13 @@ public final class MemoryBudget {
       }
     }
 
+    /** Replaces what this group holds, regardless of the limit. */
+    public synchronized void set(long bytes) {
+      if (bytes != held) {
+        add(bytes - held);
+      }
+    }
+
     public void release(long bytes) {
       add(-bytes);
     }

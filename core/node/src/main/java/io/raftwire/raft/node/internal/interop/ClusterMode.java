@@ -207,7 +207,7 @@ public interface ClusterMode {
     // The entry's whole data is the command, and it has no session.
     @Override
     public List<SessionCommand> commands(Entry entry) {
-      return List.of(new SessionCommand(0, 0, 0, 0, 0, ByteString.EMPTY, null, entry.getData()));
+      return List.of(new SessionCommand(0, 0, 0, 0, 0, ByteString.EMPTY, 0, null, entry.getData()));
     }
 
     @Override

@@ -895,7 +895,7 @@ final class ReadyLoop {
 
   void propose(Request<Object> request, Proposal proposal, ByteString command) {
     // The retry of a command that is applied already gets its result, whatever the free space.
-    String refusal = proposal.isResolved() ? null : findRefusal();
+    String refusal = proposal.isResolved() ? null : findRefusal(proposal);
     if (refusal == null) {
       proposals.add(request, proposal, command);
     } else {
@@ -903,11 +903,14 @@ final class ReadyLoop {
     }
   }
 
-  private @Nullable String findRefusal() {
+  private @Nullable String findRefusal(Proposal proposal) {
     String own = space.findRefusal();
-    return own == null && leadership.leaderRefuses()
+    if (own != null) {
+      return own;
+    }
+    return leadership.leaderRefuses()
         ? "the leader or its quorum is short of disk space; free some space, or enlarge the volumes, unless their logs name another remedy"
-        : own;
+        : applier.budget().findRefusal(proposal.requestId);
   }
 
   void read(List<Request<?>> batch, ReadConsistency consistency) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Proposal implements LocalCommand {
 
-  final ByteString requestId;
+  public final ByteString requestId;
   final @Nullable Caller caller;
   // The number of request ids that the group keeps, or 0 for the node's setting.
   int retained;

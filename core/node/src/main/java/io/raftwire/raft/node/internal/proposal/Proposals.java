@@ -10,6 +10,7 @@ import io.raftwire.raft.StepResult;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.internal.apply.LocalCommand;
 import io.raftwire.raft.node.internal.apply.SequenceMap;
+import io.raftwire.raft.node.internal.apply.SessionBudget;
 import io.raftwire.raft.node.internal.apply.SessionCommand;
 import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raft.node.internal.config.NodeContext;
@@ -433,6 +434,9 @@ public final class Proposals {
                   proposal.issuedAt,
                   proposal.retained > 0 ? proposal.retained : node.settings().retainedRequestIds(),
                   proposal.requestId,
+                  proposal.requestId.isEmpty()
+                      ? 0
+                      : node.limit("request id millis", SessionBudget.REQUEST_ID_MILLIS),
                   proposal.caller,
                   proposal.data));
     }

@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.runtime;
 
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
+import io.raftwire.raft.node.internal.config.Addressing;
 import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.spi.NodeRecorder;
@@ -14,32 +15,36 @@ import org.slf4j.LoggerFactory;
 /**
  * Divides {@code memoryBytes} among its uses. A quarter is for requests and a quarter for the log's
  * index and cache. An eighth each is for entries that are not written yet, entries that are being
- * applied, and the transport. A sixteenth each is for stored results and for the sessions of
- * callers. The request ids of callers may take as much as the whole, in addition. Thread-safe.
+ * applied, the transport, and stored results. In addition, half as much each is for the sessions of
+ * callers, the retained request ids, and the further ids that are too recent to be forgotten.
+ * Thread-safe.
  */
 public final class HostMemory {
 
   private static final Logger log = LoggerFactory.getLogger(HostMemory.class);
-  private static final int MIN_RESULT_BYTES = 4096;
 
   private final long total;
-  private final IntSupplier groups;
   private final MemoryBudget requests;
   private final MemoryBudget unwritten;
   private final MemoryBudget applying;
+  private final MemoryBudget results;
   private final MemoryBudget sessions;
-  private final MemoryBudget requestIds;
+  private final MemoryBudget retainedIds;
+  private final MemoryBudget recentIds;
   private final LogLimiter droppedAppends;
 
   /** Creates the budgets, given the number of running groups. */
   public HostMemory(HostConfig config, IntSupplier groups) {
     this.total = config.memoryBytes();
-    this.groups = groups;
     requests = new MemoryBudget(total / 4, config.groupBytes(), groups);
     unwritten = new MemoryBudget(total / 8, config.groupBytes(), groups);
     applying = new MemoryBudget(total / 8, Long.MAX_VALUE, groups);
-    sessions = new MemoryBudget(total / 16, total / 32, groups);
-    requestIds = new MemoryBudget(total, total / 2, groups);
+    results = new MemoryBudget(total / 8, total / 16, groups);
+    sessions = new MemoryBudget(total / 2, total / 32, groups);
+    // A single node may take all of these, and a host's group must leave some to the others.
+    long idBytes = config.addressing() == Addressing.BY_HOST ? total / 4 : total / 2;
+    retainedIds = new MemoryBudget(total / 2, idBytes, groups);
+    recentIds = new MemoryBudget(total / 2, idBytes, groups);
     droppedAppends = new LogLimiter(1, LogLimiter.INTERVAL, config.environment()::nanoTime);
   }
 
@@ -59,8 +64,16 @@ public final class HostMemory {
     return sessions;
   }
 
-  public MemoryBudget requestIds() {
-    return requestIds;
+  public MemoryBudget results() {
+    return results;
+  }
+
+  public MemoryBudget retainedIds() {
+    return retainedIds;
+  }
+
+  public MemoryBudget recentIds() {
+    return recentIds;
   }
 
   /** Returns the bytes that the log's index and its cached entries share. */
@@ -71,11 +84,6 @@ public final class HostMemory {
   /** Returns the bytes for the transport, half of which are for each direction. */
   public long transportBytes() {
     return total / 8;
-  }
-
-  /** Returns a group's bytes for stored results. Results outlive activity, so parts are equal. */
-  public long resultBytes() {
-    return Math.max(MIN_RESULT_BYTES, total / 16 / Math.max(1, groups.getAsInt()));
   }
 
   /**

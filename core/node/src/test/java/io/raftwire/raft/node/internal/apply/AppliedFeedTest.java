@@ -212,7 +212,8 @@ class AppliedFeedTest {
         effects.passed(position);
         ByteString bytes = ByteString.copyFromUtf8(command);
         data =
-            data.concat(new SessionCommand(1, 1, 1, 1, 1, ByteString.EMPTY, null, bytes).encode());
+            data.concat(
+                new SessionCommand(1, 1, 1, 1, 1, ByteString.EMPTY, 0, null, bytes).encode());
       }
       log.add(Entry.newBuilder().setIndex(index).setTerm(1).setData(data).build());
       afterFlush.forEach(Runnable::run);

@@ -21,13 +21,13 @@ import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.LoggedLines;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.concurrent.ElasticPool;
-import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
 import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
 import io.raftwire.raft.node.internal.runtime.ApplyPace;
 import io.raftwire.raft.node.internal.runtime.ApplyPaces;
+import io.raftwire.raft.node.internal.runtime.HostMemory;
 import io.raftwire.raft.node.internal.time.Timestamps;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.RaftEntryListener;
@@ -94,7 +94,7 @@ class ApplierTest {
   @TempDir Path directory;
   private SnapshotDirectory snapshots;
   private Skips skips;
-  private MemoryBudget memory;
+  private HostMemory memory;
   private Applier<String, @Nullable String> applier;
   private long group;
   private boolean hasSessions = true;
@@ -445,13 +445,13 @@ class ApplierTest {
     caller = caller();
     apply("a@2000");
     assertThat(applier.hasSession(7)).isTrue();
-    assertThat(memory.usedBytes()).isPositive();
+    assertThat(memory.sessions().usedBytes() + memory.retainedIds().usedBytes()).isPositive();
     assertThat(applier.deadlineMillis()).isEqualTo(2047);
 
     assertThat(apply("!2047")).doesNotContain("deadline");
 
     assertThat(applier.hasSession(7)).isFalse();
-    assertThat(memory.usedBytes()).isZero();
+    assertThat(memory.sessions().usedBytes() + memory.retainedIds().usedBytes()).isZero();
     assertThat(applier.deadlineMillis()).isEqualTo(Long.MAX_VALUE);
   }
 
@@ -595,10 +595,10 @@ class ApplierTest {
     restart(new Machine(), 0);
 
     applier.loadHeader(snapshots, 1);
-    assertThat(memory.usedBytes()).isPositive();
+    assertThat(memory.sessions().usedBytes() + memory.retainedIds().usedBytes()).isPositive();
 
     close(true);
-    assertThat(memory.usedBytes()).isZero();
+    assertThat(memory.sessions().usedBytes() + memory.retainedIds().usedBytes()).isZero();
   }
 
   @Test
@@ -621,7 +621,7 @@ class ApplierTest {
   void theResultOfARequestIdCanBeLookedUp() {
     ByteString id = ByteString.copyFromUtf8("id");
     ByteString command = ByteString.copyFromUtf8("a");
-    SessionCommand envelope = new SessionCommand(1, 1, 1, 0, 9, id, null, command);
+    SessionCommand envelope = new SessionCommand(1, 1, 1, 0, 9, id, 0, null, command);
     Entry entry = Entry.newBuilder().setIndex(1).setTerm(TERM).build();
     applier.apply(List.of(new Applier.Command(entry, 1000, 0, envelope, null)), done -> {});
     run();
@@ -765,13 +765,13 @@ class ApplierTest {
     NodeContext node =
         new NodeContext(
             base.settings(), group, base.ownId(), base.urls(), 1, replica, id -> directory, "");
-    memory = new MemoryBudget(MIB, MIB, () -> 1);
+    memory = new HostMemory(node.settings(), () -> 1);
     applier =
         new Applier<>(
             node,
             pool,
             snapshotTasks::add,
-            new SessionBudget(node, () -> MIB, memory, memory, new LogLimiter()),
+            new SessionBudget(node, memory, new LogLimiter()),
             pace,
             hasSessions,
             machine,
@@ -816,7 +816,8 @@ class ApplierTest {
           String[] parts = command.replace("*", "").split("@", -1);
           ByteString bytes = ByteString.copyFromUtf8(parts[0]);
           SessionCommand envelope =
-              new SessionCommand(1, sequence(parts[0]), 1, 0, 9, ByteString.EMPTY, caller, bytes);
+              new SessionCommand(
+                  1, sequence(parts[0]), 1, 0, 9, ByteString.EMPTY, 0, caller, bytes);
           entry.setData(entry.getData().concat(envelope.encode()));
           long millis = parts.length > 1 ? Long.parseLong(parts[1]) : 0;
           Proposal local = command.startsWith("*") ? new Proposal(parts[0]) : null;

@@ -154,7 +154,8 @@ class EffectsTest {
     for (int i = 0; hasCommands && i < word.length(); i++) {
       ByteString command = ByteString.copyFromUtf8(word.substring(i, i + 1));
       data =
-          data.concat(new SessionCommand(1, 1, 1, 1, 1, ByteString.EMPTY, null, command).encode());
+          data.concat(
+              new SessionCommand(1, 1, 1, 1, 1, ByteString.EMPTY, 0, null, command).encode());
     }
     if (word.equals("+")) {
       entry.setType(EntryType.EntryConfChange).setData(Timestamps.reset(0));

@@ -40,7 +40,11 @@ class SessionCommandTest {
     "09 0000000000000000 01000101 00, 15, 0",
     "01 0000000000000000 01000101 00 00, 0, 0",
     "07 0000000000000000 01000101 00, 16, 0",
-    "0a 0000000000000000 01000101 00 00, 0, 0",
+    "0a 0000000000000000 01000101 00 00, 0, 1",
+    "0a 0000000000000000 01000101 0161 b0ea01 0162, 0, 1",
+    "0a 0000000000000000 01000101 0161 0162, 0, 0",
+    "0b 0000000000000000 01000101 00, 16, 1",
+    "0c 0000000000000000 01000101 00 00, 0, 0",
     "'', 0, 0"
   })
   void aMalformedEntryHasNoCommands(String hex, int zeros, int commands) {
@@ -95,13 +99,14 @@ class SessionCommandTest {
   @Test
   void anUnknownVersionIsNamed() {
     assertThat(SessionCommand.describeVersion(ByteString.fromHex("fe00")))
-        .isEqualTo("format version 254 (expected: 8 or 9)");
+        .isEqualTo("format version 254 (expected: 8 to 11)");
   }
 
   private static SessionCommand command(long session, int encodedBytes) {
     int header = encodedBytes < 128 ? 15 : 16;
     ByteString body = ByteString.copyFrom(new byte[encodedBytes - header]);
-    SessionCommand command = new SessionCommand(session, 1, 1, 1, 1, ByteString.EMPTY, null, body);
+    SessionCommand command =
+        new SessionCommand(session, 1, 1, 1, 1, ByteString.EMPTY, 0, null, body);
     assertThat(command.encode().size()).isEqualTo(encodedBytes);
     return command;
   }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.internal.RequestId;
 import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord.Kind;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
@@ -166,7 +167,7 @@ class SessionsTest {
   @ParameterizedTest
   @CsvSource({"0, false, 0", "0, false, 4096", "0, true, 4097", "299, true, 1", "301, true, 1"})
   void aCommandIsDecodedAsItWasEncoded(long after, boolean caller, int bytes) {
-    ByteString id = ByteString.copyFrom(new byte[SessionCommand.MAX_REQUEST_ID_BYTES]);
+    ByteString id = ByteString.copyFrom(new byte[RequestId.MAX_BYTES]);
     SessionCommand command =
         new SessionCommand(
             -7,
@@ -175,6 +176,7 @@ class SessionsTest {
             1L << 40,
             1,
             id,
+            0,
             caller ? caller("-9.300.200.5", after) : null,
             ByteString.copyFromUtf8("c".repeat(bytes)));
 
@@ -205,8 +207,8 @@ class SessionsTest {
     apply(sessions, "1.3 id=cccc caller=8.2.1.0", 3, "3");
     apply(sessions, "1.4 close=7", 4, "4");
 
-    assertThat(sessions.requestIdCount()).isEqualTo(2);
-    assertThat(sessions.requestIdBytes()).isEqualTo(6);
+    assertThat(sessions.requestIds().count()).isEqualTo(2);
+    assertThat(sessions.requestIds().idBytes()).isEqualTo(6);
     assertThat(sessions.callers().outcomeCount()).isEqualTo(2);
     assertThat(sessions.callers().nextExpiryMillis()).isEqualTo(11);
     assertThat(LongStream.of(7, 8, 9).filter(sessions.callers()::isOpen)).containsExactly(8L);
@@ -222,7 +224,7 @@ class SessionsTest {
     for (long id = 1; id <= 16; id++) {
       for (long sequence = 1; sequence <= 1 << 14; sequence++) {
         SessionCommand command =
-            new SessionCommand(id, sequence, 1, 0, 99, ByteString.EMPTY, null, ByteString.EMPTY);
+            new SessionCommand(id, sequence, 1, 0, 99, ByteString.EMPTY, 0, null, ByteString.EMPTY);
         sessions.record(command, Positions.of(++index), 0, none);
       }
       if (restore && id == 1) {
@@ -302,6 +304,7 @@ class SessionsTest {
             Long.parseLong(options.getOrDefault("issued", "0")),
             Integer.parseInt(options.getOrDefault("retained", "2")),
             ByteString.copyFromUtf8(options.getOrDefault("id", "")),
+            0,
             options.containsKey("caller")
                 ? caller(options.get("caller"), Long.parseLong(options.getOrDefault("after", "0")))
                 : options.containsKey("close")

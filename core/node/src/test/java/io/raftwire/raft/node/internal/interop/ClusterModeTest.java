@@ -75,7 +75,8 @@ class ClusterModeTest {
     int max = 512 << 20;
     ByteString largest =
         ByteString.copyFrom(Collections.nCopies(512, ByteString.copyFrom(new byte[1 << 20])));
-    ByteString data = new SessionCommand(1, 1, 1, 1, 1, ByteString.EMPTY, null, largest).encode();
+    ByteString data =
+        new SessionCommand(1, 1, 1, 1, 1, ByteString.EMPTY, 0, null, largest).encode();
     Entry entry = Entry.newBuilder().setData(data).build();
     int least = data.size() - SessionCommand.MAX_HEADER_BYTES;
 

@@ -13,10 +13,10 @@ import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.apply.SessionBudget;
 import io.raftwire.raft.node.internal.concurrent.ElasticPool;
-import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
 import io.raftwire.raft.node.internal.log.Divergence;
 import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
 import io.raftwire.raft.node.internal.raft.RaftState;
+import io.raftwire.raft.node.internal.runtime.HostMemory;
 import io.raftwire.raft.node.internal.runtime.RunningGroups;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raftpb.Message;
@@ -210,7 +210,7 @@ class LeaderContactTest {
   private Applier<Long, Long> idleApplier() {
     @SuppressWarnings("unchecked") // It is never called.
     StateMachine<Long, Long> machine = NodeContexts.unused(StateMachine.class);
-    MemoryBudget memory = new MemoryBudget(1, 1, () -> 1);
+    HostMemory memory = new HostMemory(replica.node.settings(), () -> 1);
     return new Applier<>(
         replica.node,
         new ElasticPool(
@@ -219,7 +219,7 @@ class LeaderContactTest {
             thread -> 0,
             new ElasticPool.Limits(1, 1, Duration.ofDays(1), Duration.ofDays(1))),
         Runnable::run,
-        new SessionBudget(replica.node, () -> 0, memory, memory, new LogLimiter()),
+        new SessionBudget(replica.node, memory, new LogLimiter()),
         new RunningGroups().pace(),
         true,
         machine,

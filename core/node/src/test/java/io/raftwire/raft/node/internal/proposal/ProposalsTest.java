@@ -239,14 +239,14 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
         long session = commands(entries.get("a")).get(0).session();
         for (long next = 2; next <= Long.parseLong(name); next++) {
           proposals.add(request(name), new Proposal(none, null, 0), none);
-          proposals.committed(new SessionCommand(session, next, 1, 1, 1, none, null, none), 0);
+          proposals.committed(new SessionCommand(session, next, 1, 1, 1, none, 0, null, none), 0);
         }
       }
       case "commit" -> commit(entries.get(name)).applied("ok", null);
       case "expire" -> commit(entries.get(name)).skip();
       case "foreign" -> {
         ByteString none = ByteString.EMPTY;
-        SessionCommand other = new SessionCommand(7, 9, 9, 1, 1, none, null, none);
+        SessionCommand other = new SessionCommand(7, 9, 9, 1, 1, none, 0, null, none);
         assertThat(commit(Entry.newBuilder().setData(other.encode()).build())).isNull();
       }
       case "timeout" -> requests.get(name).fail(RequestException.Reason.TIMEOUT, "late", null);

@@ -14,7 +14,6 @@ import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.apply.SessionBudget;
 import io.raftwire.raft.node.internal.concurrent.ElasticPool;
-import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
 import io.raftwire.raft.node.internal.concurrent.SupervisedEnvironment;
 import io.raftwire.raft.node.internal.config.Addressing;
 import io.raftwire.raft.node.internal.config.HostConfig;
@@ -146,7 +145,7 @@ public final class ManualHost implements Environment {
   }
 
   public Applier<Long, Long> applier(NodeContext node, StateMachine<Long, Long> machine) {
-    MemoryBudget memory = new MemoryBudget(MB, MB, () -> 1);
+    HostMemory memory = new HostMemory(config, () -> 1);
     Duration never = Duration.ofDays(1);
     return new Applier<>(
         node,
@@ -156,7 +155,7 @@ public final class ManualHost implements Environment {
             thread -> 0,
             new ElasticPool.Limits(1, 1, never, never)),
         executor(Pool.SNAPSHOT),
-        new SessionBudget(node, () -> MB, memory, memory, new LogLimiter()),
+        new SessionBudget(node, memory, new LogLimiter()),
         groups.pace(),
         true,
         machine,

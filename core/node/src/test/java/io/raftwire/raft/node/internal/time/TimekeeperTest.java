@@ -15,13 +15,13 @@ import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.apply.SessionBudget;
 import io.raftwire.raft.node.internal.concurrent.ElasticPool;
-import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
 import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.internal.proto.MemberReport;
 import io.raftwire.raft.node.internal.proto.Notice;
 import io.raftwire.raft.node.internal.raft.KnownUrls;
 import io.raftwire.raft.node.internal.raft.Peers;
 import io.raftwire.raft.node.internal.raft.RaftState;
+import io.raftwire.raft.node.internal.runtime.HostMemory;
 import io.raftwire.raft.node.internal.runtime.HostMonitor;
 import io.raftwire.raft.node.internal.runtime.RaftWorker;
 import io.raftwire.raft.node.internal.runtime.RunningClock;
@@ -74,12 +74,7 @@ class TimekeeperTest implements StateMachine<Long, Long> {
               thread -> 0,
               new ElasticPool.Limits(1, 1, Duration.ofDays(1), Duration.ofDays(1))),
           Runnable::run,
-          new SessionBudget(
-              replica.node,
-              () -> 0,
-              new MemoryBudget(1, 1, () -> 1),
-              new MemoryBudget(1, 1, () -> 1),
-              new LogLimiter()),
+          new SessionBudget(replica.node, new HostMemory(config, () -> 1), new LogLimiter()),
           groups.pace(),
           true,
           this,
