@@ -83,9 +83,8 @@ class GroupsAtRiskTest {
           .untilAsserted(
               () -> {
                 assertThat(one.raft.catalog().placements().values())
-                    .allMatch(group -> group.health() == GroupHealth.HEALTHY)
-                    .map(group -> group.fatalFailure().orElse(""))
-                    .containsExactly("", "zone a");
+                    .map(group -> group.health() + " " + group.fatalFailure().orElse(""))
+                    .containsExactly("HEALTHY ", "AT_RISK zone a");
                 assertThat(one.registry.scrape()).contains("raftwire_host_at_risk_groups 1.0");
               });
     }

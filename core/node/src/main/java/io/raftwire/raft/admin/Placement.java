@@ -19,11 +19,12 @@ import java.util.TreeSet;
  * @param replicas the number of replicas that the group should have
  * @param pinned whether a caller has chosen the hosts, so that the group is not balanced
  * @param health the group's health, judged from the reports of all hosts. A voter runs unless its
- *     host is down, or has reported the replica as stopped or failed.
+ *     host is down, or has reported the replica as stopped or failed. A group with a fatal failure
+ *     is always {@link GroupHealth#AT_RISK}.
  * @param fatalFailure a host or a zone whose failure alone would stop the group's commands, such as
- *     {@code "host 3"} or {@code "zone c"}. Unlike the health, it allows for cut links and for
- *     hosts that are short of space. A zone counts if the hosts have at least three, and a host
- *     without a zone may be in any of them. It is empty for a group that has stopped.
+ *     {@code "host 3"} or {@code "zone c"}. It allows for cut links and for hosts that are short of
+ *     space. A zone counts if the hosts have at least three, and a host without a zone may be in
+ *     any of them. It is empty for a group that has stopped.
  */
 public record Placement(
     ClusterId cluster,
@@ -40,11 +41,6 @@ public record Placement(
     voters = Collections.unmodifiableSet(new TreeSet<>(voters));
     joining = Collections.unmodifiableSet(new TreeSet<>(joining));
     leaving = Collections.unmodifiableSet(new TreeSet<>(leaving));
-  }
-
-  /** Returns whether the group runs, but one failure of a host or a zone would stop it. */
-  public boolean isAtRisk() {
-    return health == GroupHealth.AT_RISK || fatalFailure.isPresent();
   }
 
   /** Returns whether no replica is joining or leaving. */

@@ -255,11 +255,13 @@ public final class RaftFiles {
    * becomes the only member of that cluster. Writes that only the other members have stored are
    * lost. The call cannot be undone.
    *
+   * <p>That start first asks the former members. <b>It fails if they have a leader or a running
+   * majority,</b> and leaves them as they are. To run a copy beside its cluster, use {@link
+   * #forceCopy}.
+   *
    * <p>The new cluster keeps contacting the former members. Each one that learns of the force
-   * terminates, keeps its data, and does not start again. <b>That also holds if the directory is a
-   * copy, and its cluster is running.</b> To run a copy beside its cluster, use {@link #forceCopy}.
-   * Former members that are partitioned from the new cluster may go on acknowledging writes, which
-   * the new cluster never receives.
+   * terminates, keeps its data, and does not start again. Former members that are partitioned from
+   * the new cluster may go on acknowledging writes, which the new cluster never receives.
    *
    * @param ended the cluster to which the directory belongs, see {@link Inspection#membership}. A
    *     repeated call therefore fails.

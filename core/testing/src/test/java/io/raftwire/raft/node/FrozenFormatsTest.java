@@ -232,12 +232,13 @@ class FrozenFormatsTest extends HostFixture {
 
   // In the previous format, the catalog's commands had another meaning.
   @ParameterizedTest
-  @CsvSource({"earlier-host, 2", "previous-host, 3"})
-  void aHostRefusesAnEarlierFormatAndChangesNothing(String fixture, int found) throws IOException {
+  @CsvSource({"earlier-host, 2, 4", "previous-host, 3, 4", "previous-backup, 2, 3"})
+  void aHostRefusesAnEarlierFormatAndChangesNothing(String fixture, int found, int supported)
+      throws IOException {
     Map<Path, ByteString> before = contents(unpack(fixture, directory(1)));
 
     assertFails(builder(1).build().start())
-        .hasMessageEndingWith("format version %d (expected: 4)", found);
+        .hasMessageEndingWith("format version %d (expected: %d)", found, supported);
     assertThat(contents(directory(1))).isEqualTo(before);
   }
 
@@ -390,12 +391,12 @@ class FrozenFormatsTest extends HostFixture {
 
   @Test
   void aNewerCommandStopsTheNodeAndStaysInTheLog() throws IOException {
-    ByteString newer = ByteString.copyFrom(new byte[] {10, 1, 2, 3});
+    ByteString newer = ByteString.copyFrom(new byte[] {12, 1, 2, 3});
     long index = commit(unpack("node", root), Entry.newBuilder().setData(newer));
     RaftNode<Long, Long, Sum> node = node(root).build();
 
     assertFails(node.start().then(node.onTermination()))
-        .hasMessageContainingAll("entry " + index, "format version 10 (expected: 8 or 9)");
+        .hasMessageContainingAll("entry " + index, "format version 12 (expected: 8 to 11)");
     get(node.kill());
     DataDirectory data = DataDirectory.open(root, 4096, 0);
     assertThat(data.log().group(0).entries(index, index + 1, 100).get(0).getData())

@@ -212,9 +212,11 @@ class NodeIdentityTest {
     assertThat(read("a")).isEqualTo(100);
     stop("a");
     ClusterId ended = ClusterFixture.force(copy(root.resolve("a"), root.resolve("x")));
-    // The former members cannot verify the claim, so they go on, and the forced one reports them.
-    undialable.add(urls("x"));
+    // The former members are partitioned at the start, and then cannot verify the claim. So they go
+    // on, and the forced one reports them.
+    undialable.addAll(List.of(urls("x"), urls("b"), urls("c")));
     start("x");
+    undialable.removeAll(List.of(urls("b"), urls("c")));
     await(() -> endedPeers("x").size() == 2 && refusedDials.get() > 2);
     get(node("b").propose(20L));
 
@@ -238,6 +240,31 @@ class NodeIdentityTest {
     initial = urls("xb");
     start("xb");
     assertThat(read("b")).isEqualTo(100);
+  }
+
+  @ParameterizedTest(name = "with a leader: {0}")
+  @ValueSource(booleans = {true, false})
+  void aForcedCopyDoesNotStartBesideARunningMajority(boolean leader) throws IOException {
+    found("abc", 100);
+    assertThat(read("a")).isEqualTo(100);
+    stop("a");
+    ClusterId former = ClusterFixture.force(copy(root.resolve("a"), root.resolve("x")));
+    if (!leader) {
+      stop("bc");
+      network.partition(node("b").id(), node("c").id());
+      start("bc");
+    }
+
+    assertFails(create("x", "x").start())
+        .hasMessageContainingAll("a majority of its former cluster " + former, "--copy");
+
+    network.heal();
+    assertThat(get(node("b").propose(20L))).isEqualTo(120);
+    ClusterFixture.forceCopy(root.resolve("x"), root.resolve("y"));
+    initial = urls("y");
+    start("y");
+    assertThat(read("y")).isEqualTo(100);
+    assertThat(read("c")).isEqualTo(120);
   }
 
   @Test

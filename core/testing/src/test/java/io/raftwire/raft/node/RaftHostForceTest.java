@@ -658,6 +658,38 @@ class RaftHostForceTest extends HostFixture {
     assertThat(obstacle).isNotEmptyDirectory();
   }
 
+  @Test
+  @Tag("long")
+  void aHostThatIsCutOffDoesNotTakeTheSuccessorsOfAReplicaForLost() throws IOException {
+    settings = builder -> builder.deadHostTimeout(Duration.ofHours(1));
+    start(1, 2, 3, 4);
+    place(0, 4);
+    get(ClusterFixture.change(host(1).admin().addReplica(0, id(3))));
+    awaitPlaced(0, 3, 4);
+    get(ClusterFixture.change(host(1).admin().addReplica(0, id(2))));
+    awaitPlaced(0, 2, 3, 4);
+    get(host(4).stop());
+    get(ClusterFixture.change(host(1).admin().removeReplica(0, id(4))));
+    awaitPlaced(0, 2, 3);
+    get(host(3).stop());
+    // This keeps the decision pending until the host is cut off.
+    Path obstacle = Files.createFile(directory(4).resolve("ended"));
+    start(4);
+    awaitReady(4);
+    network.partition(id(4));
+    start(3);
+    await(() -> !host(4).isReady());
+
+    Awaitility.await().pollDelay(Duration.ofSeconds(1)).until(() -> Files.deleteIfExists(obstacle));
+    Awaitility.await()
+        .during(Duration.ofSeconds(4))
+        .atMost(ClusterFixture.WAIT)
+        .until(() -> host(4).catalog().storedGroups().contains(0L));
+    network.heal();
+
+    await(() -> host(4).catalog().storedGroups().isEmpty());
+  }
+
   private Path aside(int host, ClusterId cluster) {
     return directory(host).resolve("ended").resolve("0-" + cluster + "-" + node(host, 0).id());
   }

@@ -8,8 +8,10 @@ import static io.raftwire.raft.node.ClusterFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.raft.admin.GroupHealth;
+import io.raftwire.raft.admin.Placement;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,23 @@ class RaftHostSignalsTest extends HostFixture {
     machines = group -> new Sum();
     get(host(3).startGroup(1));
     awaitReady(3);
+  }
+
+  @Test
+  void aCutLinkPutsAGroupAtRisk() {
+    start(1, 2, 3);
+    create(1, 1, 2, 3);
+
+    network.partition(id(2), id(3));
+
+    await(
+        () -> {
+          Placement group = host(1).catalog().placements().get(0L);
+          return group.health() == GroupHealth.AT_RISK
+              && group.fatalFailure().equals(Optional.of("host 1"));
+        });
+    network.heal();
+    awaitHealth(1, 0, GroupHealth.HEALTHY);
   }
 
   @Test

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -78,20 +79,7 @@ final class Verdict {
           id -> problems.add("host " + id + " is lost, and groups still have places on it"));
     }
     problems.addAll(ofGroups("have stopped", groups, group -> is(GroupHealth.STOPPED, group)));
-    problems.addAll(ofGroups("are at risk", groups, group -> is(GroupHealth.AT_RISK, group)));
-    groups.values().stream()
-        .flatMap(group -> group.fatalFailure().stream())
-        .distinct()
-        .sorted()
-        .forEach(
-            failure ->
-                problems.addAll(
-                    ofGroups(
-                        "would stop with " + failure,
-                        groups,
-                        group ->
-                            !is(GroupHealth.AT_RISK, group)
-                                && group.fatalFailure().equals(Optional.of(failure)))));
+    problems.addAll(ofRisks(status, groups));
     problems.addAll(ofGroups("lack a replica", groups, Verdict::lacksReplica));
     problems.addAll(ofGroups("have yet to complete a move", groups, group -> !group.isSettled()));
     // The other groups are named above.
@@ -215,6 +203,31 @@ final class Verdict {
               .formatted(name, own.timeAheadMillis().getAsLong()));
     }
     return problems;
+  }
+
+  /** Names a group's fatal failure, unless a lack of ready voters explains the risk. */
+  private static List<String> ofRisks(GroupStatus status, Map<Long, Placement> groups) {
+    Map<String, Map<Long, Placement>> risks = new TreeMap<>();
+    groups.forEach(
+        (id, group) -> {
+          long ready =
+              status.members().stream()
+                  .filter(host -> group.voters().contains(RaftHost.hostOf(host.id())))
+                  .flatMap(host -> host.own().stream())
+                  .filter(own -> !own.unreadyGroups().contains(id))
+                  .count();
+          String risk =
+              group
+                  .fatalFailure()
+                  .filter(failure -> ready > group.voters().size() / 2 + 1)
+                  .map(failure -> "would stop with " + failure)
+                  .orElse("are at risk");
+          risks.computeIfAbsent(risk, any -> new HashMap<>()).put(id, group);
+        });
+    return risks.entrySet().stream()
+        .map(one -> ofGroups(one.getKey(), one.getValue(), group -> is(GroupHealth.AT_RISK, group)))
+        .flatMap(List::stream)
+        .toList();
   }
 
   // A host stays ready beside a replica that has failed or lags.

@@ -174,7 +174,7 @@ class VerdictTest {
             Set.of(),
             3,
             false,
-            GroupHealth.HEALTHY,
+            GroupHealth.AT_RISK,
             Optional.of("zone a"));
     Map<MemberId, String> zones = Map.of(MemberId.of(1), "a", MemberId.of(2), "b");
 

@@ -76,13 +76,13 @@ record DefaultCatalogView(
         GroupRecords.hostsOf(group.getLeavingList()),
         group.getReplicas(),
         group.getPinned(),
-        health,
+        fatal.isPresent() ? GroupHealth.AT_RISK : health,
         fatal);
   }
 
   List<HostRecorder.Risk> groupsAtRisk() {
     return placements().entrySet().stream()
-        .filter(group -> group.getValue().isAtRisk())
+        .filter(group -> group.getValue().health() == GroupHealth.AT_RISK)
         .map(group -> new HostRecorder.Risk(group.getKey(), group.getValue().fatalFailure()))
         .toList();
   }

@@ -76,6 +76,12 @@ public final class GroupStore {
   /** Claims the open directory, and completes what a crash or the admin tool has begun; blocks. */
   public void recover() throws IOException {
     DataDirectory directory = writer.directory();
+    hasPlaced = Restore.isPlaced(placedBackup());
+    Identity catalog = identity(Catalog.GROUP);
+    // This comes first, so that a start with an unusable backup changes no file.
+    if (hasPlaced && catalog == null) {
+      Restore.open(placedBackup());
+    }
     OwnId id = config.ownId();
     if (!id.isGiven()) {
       id.set(
@@ -86,7 +92,6 @@ public final class GroupStore {
     Owner owner =
         directory.claim(new Owner(Owner.Kind.HOST, id.get(), LocalIdentity.NO_CLUSTER, newId()));
     id.set(owner.id());
-    Identity catalog = identity(Catalog.GROUP);
     if (catalog == null) {
       logOf(Catalog.GROUP)
           .writeIdentity(
@@ -102,7 +107,6 @@ public final class GroupStore {
         }
       }
     }
-    hasPlaced = Restore.isPlaced(placedBackup());
     directory.log().sync();
     deleteRemovedStates();
   }

@@ -386,9 +386,19 @@ final class Reconciler implements Ticker.Target {
       return Mono.empty();
     }
     // A host that has just started has yet to receive the reports of some others.
-    return Mono.delay(Duration.ofNanos(config.patienceNanos()), worker)
+    return requireMostHosts()
+        .then(Mono.delay(Duration.ofNanos(config.patienceNanos()), worker))
         .filter(waited -> mayBeLast(group))
+        .delayUntil(last -> requireMostHosts())
         .flatMap(last -> setAside(group, "its successors have lost their majority"));
+  }
+
+  // To a host that is cut off, all successors seem lost. It keeps the replica, and retries later.
+  private Mono<Void> requireMostHosts() {
+    String problem = config + " has no contact with most of the other hosts";
+    return reachesMostHosts()
+        ? Mono.empty()
+        : Mono.error(new RequestException(RequestException.Reason.NO_LEADER, false, problem, null));
   }
 
   private boolean mayBeLast(long group) {

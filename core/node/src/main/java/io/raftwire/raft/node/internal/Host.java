@@ -303,6 +303,7 @@ public final class Host implements Service {
     DirectoryCheck check = new DirectoryCheck(config, group, identity, transport, log);
     return check
         .refuseEnded()
+        .then(check.refuseForceBesideMajority())
         .then(check.refuseCopy())
         .then(check.mayJoinAgain(peers))
         .flatMap(removed -> removed ? onIoThread(() -> setAside(identity)) : Mono.just(false));

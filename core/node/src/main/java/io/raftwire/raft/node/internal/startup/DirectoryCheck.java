@@ -6,6 +6,7 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
+import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.internal.membership.BarredMembers;
@@ -20,8 +21,10 @@ import io.raftwire.raft.node.internal.transport.HostTransport;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.storage.identity.Identity;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -72,10 +75,42 @@ public final class DirectoryCheck {
         .then(refusal(reply.getClusterId()));
   }
 
+  /**
+   * Fails if the directory has a pending force, and the cluster that it would end has a leader or a
+   * running majority. The force would stop that cluster for good, and lose its later commands.
+   */
+  public Mono<Void> refuseForceBesideMajority() {
+    StoredGroup stored = LocalIdentity.stored(identity);
+    // A copy ends no cluster. The survivors of "host force" have been checked, and may be running.
+    if (!stored.getForcing() || stored.getCopy() || stored.getEnded().getSurvivorsCount() > 0) {
+      return Mono.empty();
+    }
+    ClusterId former = ClusterId.of(stored.getReplaces());
+    String problem =
+        "%s was forced, but a majority of its former cluster %s is running (expected: that it is lost for good); to return to that cluster, start this %s with an empty directory; to run this directory beside it, run \"raftwire-admin force-new-cluster --copy --cluster %s\", and start it at a spare URL"
+            .formatted(config.directory(), former, config.noun(), identity.cluster());
+    return writer
+        .call(
+            () ->
+                Recovery.lastMembers(
+                    writer.directory().log().group(group), NativeMemberFormat.INSTANCE))
+        .publishOn(config.scheduler(Environment.Pool.RAFT, group))
+        .flatMap(members -> hasMajority(former, members))
+        .flatMap(runs -> runs ? Mono.error(new RaftwireException(problem)) : Mono.empty());
+  }
+
+  private Mono<Boolean> hasMajority(ClusterId cluster, Members members) {
+    Set<MemberId> missing = new HashSet<>(members.voters());
+    return hello(cluster, members.all().values().stream().map(Member::urls).toList())
+        .map(ControlResponse::getHello)
+        .doOnNext(hello -> missing.remove(MemberId.of(hello.getMember().getId())))
+        .any(hello -> hello.getHasLeader() || 2 * missing.size() < members.voters().size());
+  }
+
   /** Fails if the member has other URLs than at its last start, and still runs at those. */
   public Mono<Void> refuseCopy() {
     String former = LocalIdentity.stored(identity).getUrls();
-    return hello(former.isEmpty() ? List.of() : List.of(PeerUrls.parse(former)))
+    return hello(identity.cluster(), former.isEmpty() ? List.of() : List.of(PeerUrls.parse(former)))
         .filter(reply -> reply.getHello().getMember().getId() == identity.member().value())
         .next()
         .flatMap(
@@ -92,7 +127,7 @@ public final class DirectoryCheck {
    * join again. Fails if it must stay out.
    */
   public Mono<Boolean> mayJoinAgain(List<PeerUrls> peers) {
-    return hello(peers)
+    return hello(identity.cluster(), peers)
         // A member that still bars this one may not have applied the admission yet.
         .takeUntil(reply -> reply.getHello().getHasLeader() && barredAs(reply).isEmpty())
         .filter(reply -> reply.getMembers().getRemovedList().contains(identity.member().value()))
@@ -111,16 +146,16 @@ public final class DirectoryCheck {
     return BarredMembers.barredAs(members, config.addressing(), identity.member(), config.urls());
   }
 
-  private Flux<ControlResponse> hello(List<PeerUrls> peers) {
+  private Flux<ControlResponse> hello(ClusterId cluster, List<PeerUrls> peers) {
     ControlRequest request =
         ControlRequest.newBuilder()
-            .setClusterId(identity.cluster().value())
+            .setClusterId(cluster.value())
             .setHello(MemberRecord.newBuilder().setId(identity.member().value()))
             .build();
     return Flux.fromIterable(peers)
         .filter(to -> Collections.disjoint(to.urls(), config.urls().urls()))
         .flatMap(to -> OperationCall.send(config, group, transport, to, request).onErrorComplete())
         .concatMap(this::unlessEnded)
-        .filter(response -> response.getClusterId() == identity.cluster().value());
+        .filter(response -> response.getClusterId() == cluster.value());
   }
 }
