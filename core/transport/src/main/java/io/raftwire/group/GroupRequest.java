@@ -72,6 +72,9 @@ public record GroupRequest(
     /** How long a group keeps a session after its last command, by the replicated time. */
     public static final Duration TIMEOUT = Duration.ofMinutes(10);
 
+    /** The same in a group that is short of memory; about twice the default request timeout. */
+    public static final Duration MIN_TIMEOUT = Duration.ofSeconds(15);
+
     /** Creates the number of a command that may be applied in any order. */
     public Session(long id, long sequence, long floor, long issuedAt) {
       this(id, sequence, floor, issuedAt, 0);

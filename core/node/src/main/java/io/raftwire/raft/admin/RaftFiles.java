@@ -255,9 +255,9 @@ public final class RaftFiles {
    * becomes the only member of that cluster. Writes that only the other members have stored are
    * lost. The call cannot be undone.
    *
-   * <p>That start first asks the former members. <b>It fails if they have a leader or a running
-   * majority,</b> and leaves them as they are. To run a copy beside its cluster, use {@link
-   * #forceCopy}.
+   * <p>That start first asks the former members. If it finds a leader or a running majority, it
+   * fails, and leaves them as they are. <b>Members that it cannot reach count as lost.</b> So to
+   * run a copy beside its cluster, use {@link #forceCopy}.
    *
    * <p>The new cluster keeps contacting the former members. Each one that learns of the force
    * terminates, keeps its data, and does not start again. Former members that are partitioned from
@@ -266,8 +266,8 @@ public final class RaftFiles {
    * @param ended the cluster to which the directory belongs, see {@link Inspection#membership}. A
    *     repeated call therefore fails.
    * @return the id of the new cluster
-   * @throws IOException also if the directory is damaged, belongs to another cluster, or has
-   *     learned of another force
+   * @throws IOException also if the directory is damaged, belongs to another cluster, is forced
+   *     already, or has learned of another force
    */
   public static ClusterId forceNewCluster(Path directory, ClusterId ended) throws IOException {
     return forceNewCluster(directory, ended, new SecureRandom());
@@ -300,12 +300,18 @@ public final class RaftFiles {
     requireDataDirectory(directory);
     LockFile lock = LockFile.acquire(directory);
     try (lock) {
-      Inspection.StoredReplica replica = requireMember(directory, verify(directory));
+      Inspection found = verify(directory);
+      Inspection.StoredReplica replica = requireMember(directory, found);
       if (!replica.cluster().equals(ended)) {
         throw new IOException(
             "%s belongs to cluster %s (expected: %s, the one %s)"
                 .formatted(
                     directory, replica.cluster(), ended, isCopy ? "that was copied" : "to end"));
+      }
+      // The next start would ask about the wrong cluster, and could end a running one.
+      if (found.forcePending() && !isCopy) {
+        throw new IOException(
+            directory + " is forced already (expected: that its member is started next)");
       }
       ClusterId next = ClusterId.of(random.nextLong(1, Long.MAX_VALUE));
       DataDirectory data = DataDirectory.open(directory, () -> {}, SEGMENT_BYTES, 0);

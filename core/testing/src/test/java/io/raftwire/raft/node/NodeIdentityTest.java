@@ -257,6 +257,8 @@ class NodeIdentityTest {
 
     assertFails(create("x", "x").start())
         .hasMessageContainingAll("a majority of its former cluster " + former, "--copy");
+    assertThatThrownBy(() -> ClusterFixture.force(root.resolve("x")))
+        .hasMessageContaining("is forced already");
 
     network.heal();
     assertThat(get(node("b").propose(20L))).isEqualTo(120);

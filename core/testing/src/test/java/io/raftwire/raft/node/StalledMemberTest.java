@@ -14,9 +14,12 @@ import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.internal.runtime.SystemEnvironment;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.Environment.Pool;
+import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.testing.TestCluster;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,6 +36,7 @@ import reactor.test.StepVerifier;
 class StalledMemberTest extends HostFixture {
 
   private final Environment environment = new SystemEnvironment("stalling");
+  private final Set<Long> quiescent = ConcurrentHashMap.newKeySet();
   private final AtomicInteger jobs = new AtomicInteger();
   private final Mono<Void> job =
       Mono.using(jobs::incrementAndGet, count -> Mono.never(), count -> jobs.decrementAndGet());
@@ -48,6 +52,32 @@ class StalledMemberTest extends HostFixture {
         .subscribeOn(environment.scheduler(pool, worker))
         .subscribe();
     blocked.await();
+  }
+
+  /** Starts three hosts with two groups, and runs the job of one. Host 1 leads both. */
+  private void leadOnHostOne(long group) {
+    HostRecorder recorder =
+        new HostRecorder() {
+          @Override
+          public void quiescent(long id, boolean now) {
+            if (now) {
+              quiescent.add(id);
+            } else {
+              quiescent.remove(id);
+            }
+          }
+        };
+    AtomicInteger built = new AtomicInteger();
+    settings =
+        builder -> {
+          if (built.incrementAndGet() == 1) {
+            builder.environment(environment).recorder(recorder);
+          }
+        };
+    start(1, 2, 3);
+    create(2, 1, 2, 3);
+    moveLeaders(1);
+    host(1).whileLeader(led -> led == group ? job : Mono.empty()).subscribe();
   }
 
   @Test
@@ -77,6 +107,7 @@ class StalledMemberTest extends HostFixture {
         await(() -> jobs.get() == 0 && watch.isDone() && !recorded.get().ready());
         assertThat(node.status().condition().label()).isEqualTo("a Raft thread is stalled");
         assertThat(node.status().isLeader()).isFalse();
+        assertThat(get(node.clusterStatus()).leader()).isEmpty();
         StepVerifier.create(Mono.fromFuture(watch)).verifyError(RequestException.class);
         StepVerifier.create(node.propose(1L))
             .verifyErrorMatches(
@@ -89,22 +120,23 @@ class StalledMemberTest extends HostFixture {
     }
   }
 
+  @Test
+  void aQuiescentLeaderOnAnotherThreadStillNoticesAPartition() throws InterruptedException {
+    leadOnHostOne(1);
+    await(() -> jobs.get() == 1 && quiescent.contains(1L));
+
+    block(Pool.RAFT, 0);
+    network.partition(ClusterFixture.id(1));
+
+    await(() -> jobs.get() == 0 && !node(1, 1).status().ready());
+  }
+
   /** Each of the groups 0 and 1 runs on the Raft thread with its number. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void aHostLosesItsJobsClientsAndWatches(int group) throws InterruptedException {
     clientPorts = true;
-    AtomicInteger built = new AtomicInteger();
-    settings =
-        builder -> {
-          if (built.incrementAndGet() == 1) {
-            builder.environment(environment);
-          }
-        };
-    start(1, 2, 3);
-    create(2, 1, 2, 3);
-    moveLeaders(1);
-    host(1).whileLeader(led -> led == group ? job : Mono.empty()).subscribe();
+    leadOnHostOne(group);
     try (var client =
         RaftClient.builder(new Codecs<>(Codec.LONG, Codec.LONG, Codec.LONG, Codec.LONG))
             .urls(clientUrl(1))

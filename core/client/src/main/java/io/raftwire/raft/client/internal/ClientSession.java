@@ -39,7 +39,7 @@ import reactor.util.context.ContextView;
 public final class ClientSession implements GroupService {
 
   // With an older index, a broken connection would more often leave the outcome unknown.
-  private static final long MAX_INDEX_AGE_NANOS = Session.TIMEOUT.toNanos() / 2;
+  private static final long MAX_INDEX_AGE_NANOS = Session.MIN_TIMEOUT.toNanos() / 2;
 
   private static final int MAX_RENEWALS = 3;
   private static final int MAX_CONCURRENT_CLOSES = 256;

@@ -30,7 +30,8 @@ public interface Environment {
     /**
      * The timers that must fire while a Raft thread is blocked. Worker 0 watches the other threads,
      * and neither logs nor calls the application. Worker 1 has the timeouts of the groups' handles.
-     * Worker 2 reports a stall to the recorder and the logger, either of which may be its cause.
+     * Workers 2 and 3 report a stall to the recorder and the logger, either of which may be its
+     * cause.
      */
     TIMER
   }

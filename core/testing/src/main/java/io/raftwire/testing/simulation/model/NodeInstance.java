@@ -155,7 +155,9 @@ public final class NodeInstance implements NodeRecorder {
 
   @Override
   public void status(NodeStatus status) {
-    if (status.isLeader()) {
+    // The status of a member that recovers from a stall conceals that it leads.
+    boolean stalled = status.condition() == NodeStatus.Condition.STALLED;
+    if (status.isLeader() || (stalled && !status.members().voters().isEmpty())) {
       group.ledVoters.add(status.members().voters());
     }
     if (status.term() > 0 && !group.cluster.founded) {

@@ -60,10 +60,13 @@ final class RequestIds {
 
   /** Stores the outcome of a command with a new id, given its replicated time. */
   void record(SessionCommand command, long millis, Outcome outcome) {
+    // An id without a min time must be stored as an older snapshot has it, or replicas would
+    // differ.
+    long keptUntil = command.requestIdMillis() == 0 ? 0 : millis + command.requestIdMillis();
     add(
         command.requestId(),
         new Outcome(outcome.kind(), outcome.data(), Digests.of(command.command())),
-        millis + command.requestIdMillis());
+        keptUntil);
     retained = command.retained();
     expire(millis);
   }

@@ -3,6 +3,7 @@
 package io.raftwire.raft.node.internal.apply;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.group.GroupRequest;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
 import io.raftwire.raft.node.internal.config.NodeContext;
@@ -30,8 +31,7 @@ public final class SessionBudget {
 
   private static final Logger log = LoggerFactory.getLogger(SessionBudget.class);
 
-  // A session is idle after twice the default request timeout.
-  private static final int IDLE_MILLIS = 15_000;
+  private static final int IDLE_MILLIS = (int) GroupRequest.Session.MIN_TIMEOUT.toMillis();
 
   // The heap of each item, besides results and the bytes of an id.
   private static final int SESSION_BYTES = 256;

@@ -253,7 +253,7 @@ public final class Mailbox
   /** Returns a request, or null after failing the receiver. */
   private <T> @Nullable Request<T> admit(Request.Receiver<T> receiver, int commandBytes) {
     // The request would not even time out, because that happens on the Raft thread.
-    if (stalled) {
+    if (worker.isStalled() && termination == null) {
       requests.refuse(receiver, stallError());
       return null;
     }
@@ -606,6 +606,13 @@ public final class Mailbox
     }
     // A quiescent group would otherwise record its next status much later.
     inspect(running -> {});
+  }
+
+  @Override
+  public void wake() {
+    if (!worker.isStalled()) {
+      execute(running -> {});
+    }
   }
 
   private NodeStatus unlessExpired(NodeStatus last) {

@@ -13,6 +13,7 @@ import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Membership;
+import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.internal.apply.Digests;
 import io.raftwire.raft.node.internal.apply.Outcome;
 import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
@@ -215,6 +216,15 @@ public final class MembershipService implements Membership {
         () -> {
           if (!raft.isOpen()) {
             return Mono.error(raft.notRunning());
+          }
+          NodeStatus last = raft.status();
+          // Only the Raft thread knows more, and it would not respond.
+          if (last.condition() == NodeStatus.Condition.STALLED) {
+            return Mono.just(
+                ClusterView.newBuilder()
+                    .setTerm(last.term())
+                    .setCommitIndex(last.commitIndex())
+                    .build());
           }
           // The own view is taken again, since the request may have taken a while.
           Mono<ClusterView> view =

@@ -15,6 +15,9 @@ public interface HostedGroup {
   /** Notifies the recorder likewise, which may block. */
   void recordStall();
 
+  /** Wakes a quiescent group, unless its Raft thread is stalled. */
+  void wake();
+
   /** Returns the replicated time in milliseconds since 1970, extrapolated to the present. */
   long timeMillis();
 

@@ -59,14 +59,23 @@ public final class StallDetector {
       if (worker.sample(SAMPLES)) {
         boolean stalled = worker.isStalled();
         groups.all().forEach(HostedGroup::publishStall);
-        config.environment().scheduler(Pool.TIMER, 2).schedule(() -> report(stalled));
+        // The recorder or the logger may be what blocks the Raft thread, so each has its own.
+        config
+            .environment()
+            .scheduler(Pool.TIMER, 2)
+            .schedule(() -> groups.all().forEach(HostedGroup::recordStall));
+        config.environment().scheduler(Pool.TIMER, 3).schedule(() -> log(stalled));
       }
+    }
+    // The first worker watches the other hosts for all quiescent groups. Without it, their leaders
+    // would never notice that they have lost their quorum.
+    if (workers.get(0).isStalled()) {
+      groups.all().forEach(HostedGroup::wake);
     }
     start();
   }
 
-  private void report(boolean stalled) {
-    groups.all().forEach(HostedGroup::recordStall);
+  private void log(boolean stalled) {
     if (stalled) {
       log.warn(
           "{}: a Raft thread has stood still for {} ms, so this {} is not ready; a thread dump shows what blocks it, such as the logger or a recorder",

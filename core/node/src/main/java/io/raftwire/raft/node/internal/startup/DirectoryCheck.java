@@ -6,7 +6,6 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
-import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.internal.membership.BarredMembers;
@@ -101,7 +100,13 @@ public final class DirectoryCheck {
 
   private Mono<Boolean> hasMajority(ClusterId cluster, Members members) {
     Set<MemberId> missing = new HashSet<>(members.voters());
-    return hello(cluster, members.all().values().stream().map(Member::urls).toList())
+    List<PeerUrls> urls =
+        members.all().values().stream()
+            .flatMap(member -> member.urls().urls().stream().map(PeerUrls::of))
+            .toList();
+    // The first requests of a JVM are slow, and one that times out makes its member seem lost.
+    return hello(cluster, urls)
+        .repeat(2)
         .map(ControlResponse::getHello)
         .doOnNext(hello -> missing.remove(MemberId.of(hello.getMember().getId())))
         .any(hello -> hello.getHasLeader() || 2 * missing.size() < members.voters().size());

@@ -131,6 +131,18 @@ class SessionBudgetTest {
     assertThat(group.budget.findRefusal(id(-1))).isNull();
   }
 
+  @Test
+  void anIdOfTheEarlierFormatHasNoMinTimeWhetherItComesFromTheLogOrASnapshot() {
+    Sessions replayed = new Group().stored;
+    SessionCommand command = new SessionCommand(1, 1, 1, 0, 9, id(1), 0, null, ByteString.EMPTY);
+    replayed.record(command, Positions.of(1), 1L << 40, Outcome.UNAVAILABLE);
+    SnapshotHeader.Builder header = SnapshotHeader.newBuilder();
+
+    replayed.requestIds().capture(header).run();
+
+    assertThat(header.getRequests(0).getKeptUntilMillis()).isZero();
+  }
+
   private static ByteString id(int number) {
     return ByteString.copyFromUtf8("id-" + number);
   }

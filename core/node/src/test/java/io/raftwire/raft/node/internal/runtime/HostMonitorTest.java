@@ -550,6 +550,9 @@ class HostMonitorTest {
     public void recordStall() {}
 
     @Override
+    public void wake() {}
+
+    @Override
     public void measureStore() {
       visits.add("measure " + id);
     }
