@@ -45,6 +45,11 @@ import reactor.core.publisher.Mono;
  * Without {@linkplain Builder#tls client certificates}, an {@link Authenticator} or an {@link
  * ClientPort.Authorizer}, every client that reaches the port may read and write all groups.
  *
+ * <p>A certificate that has expired, or that reloaded PEM files no longer trust, loses its
+ * exchanges and watches within about a second. Credentials that the authenticator no longer accepts
+ * lose their watches within about 5 s. Exchanges and connections have a max age of about 10
+ * minutes, at which a {@code RaftClient} moves to a new one without failing a request or a watch.
+ *
  * <p>One principal gets at most three quarters of each limit, and several leave a part to the next
  * one. An anonymous connection counts as a principal of its own. At a limit, a request gets {@code
  * HOST_OVERLOADED}, and a {@code RaftClient} tries another host. Immutable.
@@ -65,8 +70,8 @@ public final class RaftHttpClientPort implements ClientPort {
 
     /**
      * Returns the principal's name, an empty one for an anonymous client, or null to deny the
-     * request. It is called on an event loop for each request, and must not block. An exception is
-     * logged, and denies the request.
+     * request. It is called on an event loop for each request, and every 5 s for each connection
+     * with a watch. It must not block. An exception is logged, and denies the request.
      *
      * @param certificate the client's certificate, which TLS has verified; null without one
      * @param authorization the {@code Authorization} header, which has not been verified, or null
@@ -84,6 +89,7 @@ public final class RaftHttpClientPort implements ClientPort {
   private final int maxWatches;
   private final long memoryBytes;
   private final Duration timeout;
+  private final Duration maxAge;
   private final LogLimiter authenticatorWarning = new LogLimiter();
 
   private RaftHttpClientPort(Builder builder) {
@@ -99,6 +105,7 @@ public final class RaftHttpClientPort implements ClientPort {
     this.maxWatches = builder.maxWatches;
     this.memoryBytes = builder.memoryBytes;
     this.timeout = builder.timeout;
+    this.maxAge = builder.maxAge;
     // The port would otherwise serve in plain text, although its owner has asked for TLS.
     if (tls != null && !listenUrls.urls().get(0).secure()) {
       throw new IllegalArgumentException(
@@ -157,7 +164,8 @@ public final class RaftHttpClientPort implements ClientPort {
             new FloodLimiter(System::nanoTime),
             context.maxBodyBytes(),
             config.recorder(),
-            timeout);
+            timeout,
+            maxAge);
     Map.of(
             Resource.CONNECTIONS,
             gate.connections(),
@@ -175,7 +183,8 @@ public final class RaftHttpClientPort implements ClientPort {
         new RequestGuard(config, () -> recorder, resources.connector(), PeerChannel.CLIENT);
     Map<Endpoint, Endpoint.Handler> handlers =
         Stream.of(Endpoint.CLIENT, Endpoint.CLIENT_EXCHANGE)
-            .collect(Collectors.toMap(at -> at, at -> new GroupHandler(at, gate, request -> {})));
+            .collect(
+                Collectors.toMap(at -> at, at -> new GroupHandler(at, gate, guard::checkTrust)));
     AtomicBoolean closing = new AtomicBoolean();
     Router router = new Router(resources, closing::get, guard, handlers);
     Listeners listeners = new Listeners(resources, guard);
@@ -251,6 +260,7 @@ public final class RaftHttpClientPort implements ClientPort {
     private int maxWatches = Gate.defaultMaxWatches();
     private long memoryBytes;
     private Duration timeout = Duration.ofSeconds(5);
+    private Duration maxAge = Duration.ofMinutes(10);
 
     private Builder(PeerUrl url) {
       this.url = url;
@@ -333,6 +343,12 @@ public final class RaftHttpClientPort implements ClientPort {
     // For tests. The connectors retire their idle connections after the default.
     Builder timeout(Duration timeout) {
       this.timeout = timeout;
+      return this;
+    }
+
+    // For tests.
+    Builder maxAge(Duration maxAge) {
+      this.maxAge = maxAge;
       return this;
     }
 

@@ -31,9 +31,11 @@ import reactor.netty.resources.LoopResources;
 /**
  * Connects a client to {@linkplain RaftHttpClientPort client ports}. It has one long-lived exchange
  * with each URL, which carries all commands, queries and watches. An exchange fails after 2.5 s
- * without a keepalive, and is closed after a minute without a request. Beyond 8,192 pending
- * commands and queries for one group, it refuses them as {@code OVERLOADED}. Thread-safe; signals
- * on event loops.
+ * without a keepalive, and is closed after a minute without a request, or at the max age that the
+ * port sets. That terminates its watches with {@code NOT_RUNNING}, so that the caller resumes them.
+ * If a host name has several addresses, it starts at a random one, and uses the next one after a
+ * failure. It observes {@link GroupConnector#MAX_WAIT}. Beyond 8,192 pending commands and queries
+ * for one group, it refuses them as {@code OVERLOADED}. Thread-safe; signals on event loops.
  */
 public final class RaftHttpConnector implements GroupConnector {
 

@@ -50,11 +50,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -69,12 +69,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.test.StepVerifier;
+import reactor.util.context.Context;
 
 /** The client port and the connector over real sockets, with a fake service. */
 @Timeout(120)
@@ -980,6 +982,85 @@ class GroupProtocolTest {
     }
   }
 
+  // ---- the max age
+
+  @Test
+  void atItsMaxAgeAnExchangeFinishesItsCommandsAndReturnsItsWatches() {
+    bind(RaftHttpClientPort.builder(ANY_PORT).timeout(Duration.ofHours(1)).maxAge(Duration.ZERO));
+    Sinks.One<GroupResponse> release = Sinks.one();
+    service = r -> r.kind() == Kind.COMMAND ? release.asMono().flux() : Flux.never();
+    CompletableFuture<GroupResponse> command =
+        connector.exchange(url, request(Kind.COMMAND, "c")).next().toFuture();
+
+    assertThat(call(request(Kind.WATCH, "q")).status()).isEqualTo(Status.NOT_RUNNING);
+
+    release.tryEmitValue(ok("done"));
+    assertThat(command.join()).isEqualTo(ok("done"));
+    await()
+        .atMost(WAIT)
+        .until(() -> served.used.get(ClientPort.Resource.CONNECTIONS).getAsLong() == 0);
+  }
+
+  @Test
+  void atTheMaxAgeASingleRequestIsTheLastOneAndAWatchWithCredentialsMustBeResumed()
+      throws IOException {
+    bind(RaftHttpClientPort.builder(ANY_PORT).timeout(Duration.ofHours(1)).maxAge(Duration.ZERO));
+    assertThat(curl("POST /groups/7/queries", JSON, "q").headers())
+        .containsEntry("connection", "close");
+
+    service = any -> Flux.never();
+    assertThat(curl("POST /groups/7/watch", JSON + "Authorization: a\r\n", "q").body())
+        .contains("resume the watch");
+  }
+
+  @Test
+  @Tag("long")
+  void anExchangeThatIgnoresItsMaxAgeIsClosed() {
+    bind(
+        RaftHttpClientPort.builder(ANY_PORT).timeout(Duration.ofMillis(500)).maxAge(Duration.ZERO));
+    service = any -> Flux.never();
+
+    StepVerifier.create(
+            connector
+                .exchange(url, request(Kind.COMMAND, "c"))
+                // After a delay of the test, the port may close the connection before the request.
+                .filter(response -> response.status() != Status.NOT_RUNNING)
+                .repeat())
+        .expectError(RaftwireException.class)
+        .verify(WAIT);
+  }
+
+  // ---- a busy link
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCommandThatWouldWaitTooLongForTheLinkIsNotSent(boolean duplex) {
+    bind(RaftHttpClientPort.builder(ANY_PORT).timeout(Duration.ofHours(1)));
+    GroupConnector through = connector(RaftHttpConnector.builder().duplex(duplex));
+    service = any -> Flux.just(ok(""));
+    GroupRequest large = request(Kind.COMMAND, "x".repeat(MAX_BODY));
+    Flux<Status> burst =
+        Flux.range(0, 8).flatMap(i -> through.exchange(url, large)).map(GroupResponse::status);
+
+    assertThat(
+            burst.contextWrite(Context.of(GroupConnector.MAX_WAIT, WAIT)).collectList().block(WAIT))
+        .containsOnly(Status.OK);
+    // If this thread is slow, the link may carry each command before the next one is added.
+    List<Status> statuses =
+        Mono.fromRunnable(seen::clear)
+            .then(burst.collectList())
+            .repeat()
+            .filter(all -> all.contains(Status.OVERLOADED))
+            .contextWrite(Context.of(GroupConnector.MAX_WAIT, Duration.ZERO))
+            .next()
+            .block(WAIT);
+
+    assertThat(statuses)
+        .containsOnly(Status.OK, Status.OVERLOADED)
+        .filteredOn(Status.OK::equals)
+        .hasSameSizeAs(seen);
+  }
+
   // ---- TLS and the authenticator
 
   @Test
@@ -1010,32 +1091,91 @@ class GroupProtocolTest {
 
   @Test
   void aClientMovesOnWhenItsHostBeginsToDenyItsConnections() {
-    PeerUrl other = url;
-    AtomicBoolean denies = new AtomicBoolean();
-    bind(
-        RaftHttpClientPort.builder(ANY_PORT)
-            .authenticator((certificate, token) -> denies.get() ? null : "alice"));
+    Set<String> denying = ConcurrentHashMap.newKeySet();
+    List<String> urls = new ArrayList<>();
+    for (String host : List.of("a", "b")) {
+      bind(
+          RaftHttpClientPort.builder(ANY_PORT)
+              .authenticator((certificate, token) -> denying.contains(host) ? null : host));
+      urls.add(url.toString());
+    }
     service = request -> Flux.just(ok(request.kind() == Kind.QUERY ? "v" : ""));
     RaftClient<String, String, String, String> client =
         RaftClient.builder(new Codecs<>(Codec.STRING, Codec.STRING, Codec.STRING, Codec.STRING))
-            .urls(url + "," + other)
+            .urls(String.join(",", urls))
             .connector(RaftHttpConnector.builder().duplex(false).build())
             .requestTimeout(WAIT)
             .build();
     closing.add(0, client.closeGracefully());
-    // The client prefers the first URL once that has responded to a ping.
-    await()
-        .atMost(WAIT)
-        .until(
-            () -> {
-              principals.clear();
-              client.group(7).read("q").block(WAIT);
-              return principals.stream().allMatch("alice"::equals);
-            });
+    // Whichever host the client prefers, it uses that one when it begins to deny.
+    for (String host : List.of("a", "b", "a")) {
+      denying.clear();
+      denying.add(host);
 
-    denies.set(true);
+      assertThat(client.group(7).read("q").block(WAIT)).isEqualTo("v");
+    }
+  }
 
-    assertThat(client.group(7).read("q").block(WAIT)).isEqualTo("v");
+  @Test
+  @Tag("long")
+  void aWatchTerminatesOnceItsTokenIsNoLongerAccepted() throws IOException {
+    Set<String> valid = ConcurrentHashMap.newKeySet();
+    valid.addAll(List.of("eve", "alice"));
+    // The port waits for the request for twice this time.
+    bind(
+        named()
+            .timeout(Member.MAX_DELAY.dividedBy(2))
+            .authenticator((certificate, token) -> valid.contains(token) ? token : null));
+    service = any -> Flux.just(ok("v")).concatWith(Mono.never());
+    AtomicReference<String> token = new AtomicReference<>("eve");
+    GroupConnector switching = connector(RaftHttpConnector.builder().authorization(token::get));
+    watch(connectorOf("alice"));
+    watch(connectorOf("eve"));
+    watch(switching);
+    // The token of another principal must not keep the first watch running.
+    token.set("alice");
+    watch(switching);
+    try (RawClient single = RawClient.connect(url.port())) {
+      readUntil(
+          single.write(http("POST /groups/7/watch", JSON + "Authorization: eve\r\n", "q")), "v\n");
+
+      valid.remove("eve");
+
+      await().atMost(WAIT).until(() -> runningWatches() <= 1);
+    }
+  }
+
+  private long runningWatches() {
+    return served.used.get(ClientPort.Resource.WATCHES).getAsLong();
+  }
+
+  @Test
+  @Tag("long")
+  void anExchangeIsClosedOnceItsCertificateIsNoLongerTrusted(@TempDir Path directory)
+      throws Exception {
+    X509Bundle ca = authority();
+    X509Bundle own =
+        new CertificateBuilder()
+            .subject("CN=server")
+            .addSanIpAddress("127.0.0.1")
+            .ecp256()
+            .buildIssuedBy(ca);
+    Path trusted = Files.writeString(directory.resolve("ca"), ca.getCertificatePEM());
+    PeerTls server =
+        PeerTls.fromPem(
+                Files.writeString(directory.resolve("cert"), own.getCertificatePEM()),
+                Files.writeString(directory.resolve("key"), own.getPrivateKeyPEM()))
+            .trustedCa(trusted)
+            .build();
+    bind(RaftHttpClientPort.builder("https://127.0.0.1:0").tls(server));
+    service = any -> Flux.just(ok("v")).concatWith(Mono.never());
+    PeerTls eve = tls(directory, "eve", "127.0.0.1", ca, ca);
+    assertThat(watch(connector(RaftHttpConnector.builder().tls(eve)))).isEqualTo(Status.OK);
+
+    Files.writeString(trusted, authority().getCertificatePEM());
+    server.reload();
+
+    await().atMost(WAIT).until(() -> runningWatches() == 0);
   }
 
   @Test

@@ -11,6 +11,12 @@ import reactor.core.publisher.Mono;
 public interface GroupConnector {
 
   /**
+   * The key of a {@link java.time.Duration} in a subscriber's context. A connector may refuse a
+   * command or a query as {@code OVERLOADED} if it would wait that long for others to be sent.
+   */
+  String MAX_WAIT = "io.raftwire.group.maxWait";
+
+  /**
    * Sends a request at most once per subscription. A request has no timeout, but its connection
    * has: the connector fails all requests of a connection that stays silent. So an error always
    * concerns the connection, and a failure of one request is a response.

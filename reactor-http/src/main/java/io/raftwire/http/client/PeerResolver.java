@@ -30,8 +30,15 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -54,6 +61,9 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
   private final Duration timeout;
   private final DnsServerAddressStreamProvider servers;
   private final ChannelOwner channels = new ChannelOwner();
+  private final long seed = ThreadLocalRandom.current().nextLong();
+  // How often each name of a client port has failed over.
+  private final Map<String, Integer> failovers = new ConcurrentHashMap<>();
 
   /** Creates a resolver that queries the system's name servers. */
   PeerResolver(LoopResources loops, Duration timeout) {
@@ -86,6 +96,33 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
       // An IPv6 zone that this host does not have; the dial will report the error.
       return InetSocketAddress.createUnresolved(url.host(), url.port());
     }
+  }
+
+  /**
+   * Treats the addresses of a name as different processes, which this resolver lists in a random
+   * order of its own. A dial skips only an address that does not accept the connection.
+   *
+   * @return makes later dials start at the next address. Of all the results that were obtained for
+   *     one address, only the first to run has an effect.
+   */
+  public Runnable failover(String host) {
+    int count = failovers.computeIfAbsent(host, any -> 0);
+    return () -> failovers.replace(host, count, count + 1);
+  }
+
+  private List<InetAddress> inOrder(String host, List<InetAddress> addresses) {
+    Integer count = failovers.get(host);
+    if (count == null) {
+      return addresses;
+    }
+    List<InetAddress> ordered = new ArrayList<>(addresses);
+    // A name server may rotate its records, which could undo a failover.
+    ordered.sort(Comparator.comparing(InetAddress::getHostAddress));
+    Collections.shuffle(ordered, new Random(seed));
+    // The family that the platform does not prefer may have no route.
+    ordered.sort(Comparator.comparing(one -> one.getClass() != addresses.get(0).getClass()));
+    Collections.rotate(ordered, -count);
+    return ordered;
   }
 
   /** Closes the resolvers and completes when their sockets are closed. Later lookups fail. */
@@ -195,7 +232,7 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
       lookup.addListener(
           done -> {
             if (lookup.isSuccess()) {
-              result.trySuccess(lookup.getNow());
+              result.trySuccess(inOrder(host, lookup.getNow()));
             } else {
               onFailure.accept(lookup.cause());
             }

@@ -5,6 +5,7 @@ package io.raftwire.http.group;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.raftwire.RaftwireException;
@@ -61,6 +62,10 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
   // A younger exchange stays in use after a refusal, which limits the rate of new connections.
   private static final int RETIREMENT_TICKS = 2;
 
+  // By name, because the native transport is optional. Other channels ignore it.
+  private static final ChannelOption<Long> NOTSENT_LOWAT =
+      ChannelOption.valueOf("io.netty.channel.epoll.EpollChannelOption#TCP_NOTSENT_LOWAT");
+
   // Both TLS providers name an alert of the peer only in the message. Which alert
   // stands for a refused certificate depends on the provider.
   private static final Pattern TLS_ALERT = Pattern.compile("Received fatal alert|_ALERT_");
@@ -78,6 +83,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
       long silentTicks) {}
 
   private final Settings settings;
+  private final Runnable onFailure;
   private final FrameReader reader = new FrameReader(this);
   private final Disposable.Swap http = Disposables.swap();
   private final Disposable.Swap ticks = Disposables.swap();
@@ -85,6 +91,10 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
   // Null until frames may be written.
   private volatile @Nullable FrameWriter writer;
   private @Nullable String authorization;
+  // Runs once the link has carried the request that was written last.
+  private Runnable carried = () -> {};
+  // When the exchange reaches its max age, by System.nanoTime; null unless the server has set one.
+  private @Nullable Long expiry;
   private boolean uploading;
   private boolean responded;
   private int age;
@@ -98,12 +108,18 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
   private long lastId;
   private boolean retired;
 
-  ClientExchange(Settings settings) {
+  /** Creates an exchange, given what runs if its process turns out not to serve. */
+  ClientExchange(Settings settings, Runnable onFailure) {
+    this.onFailure = onFailure;
     this.settings = settings;
   }
 
-  /** Adds a request, unless this exchange takes no further ones. */
-  boolean offer(GroupRequest request, FluxSink<GroupResponse> sink) {
+  /**
+   * Adds a request, unless this exchange takes no further ones.
+   *
+   * @param onCarried runs once the link has carried the request
+   */
+  boolean offer(GroupRequest request, FluxSink<GroupResponse> sink, Runnable onCarried) {
     Call call;
     synchronized (this) {
       if (retired) {
@@ -111,7 +127,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
       }
       retired = !settings.duplex();
       idleTicks = 0;
-      call = new Call(++lastId, request, sink);
+      call = new Call(++lastId, request, sink, onCarried);
       calls.put(call.id, call);
       ready.add(call);
     }
@@ -193,6 +209,8 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
     // An upload counts as silent until a chunk is written, which takes long on a thin link.
     int chunkBytes =
         settings.duplex() ? FrameWriter.LARGE_CHUNK_BYTES : FrameWriter.SMALL_CHUNK_BYTES;
+    // The socket would take megabytes, which can no longer be refused, and outlast the timeout.
+    channel.config().setOption(NOTSENT_LOWAT, 256L << 10);
     writer = new FrameWriter(channel, this, chunkBytes);
     wake();
   }
@@ -204,8 +222,12 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
     if (code == 200 && headers.contains(HttpHeaderNames.CONTENT_TYPE, Frames.MEDIA_TYPE, true)) {
       responded = true;
       silentTicks = 0;
+      Integer maxAge = headers.getInt(GroupProtocol.MAX_AGE);
+      expiry = maxAge == null ? null : System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(maxAge);
       if (settings.duplex()) {
         open(channel);
+      } else {
+        noteCarried();
       }
       return body.doOnNext(
               part -> {
@@ -253,7 +275,20 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
       close(new RaftwireException("no response or keepalive for " + millis + " ms" + advice));
     } else if (retireIfIdle()) {
       close(new RaftwireException("the exchange is idle"));
+    } else if (expiry != null && System.nanoTime() - expiry >= 0) {
+      expiry = null;
+      retire();
     }
+  }
+
+  /** Lets the commands and queries finish, and makes the senders of the watches resume them. */
+  private void retire() {
+    List<Call> watches;
+    synchronized (this) {
+      retired = true;
+      watches = calls.values().stream().filter(call -> call.kind == Kind.WATCH).toList();
+    }
+    watches.stream().filter(Call::cancel).forEach(call -> call.complete(GroupProtocol.EXPIRED));
   }
 
   private synchronized boolean retireIfIdle() {
@@ -273,6 +308,9 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
     }
     ticks.dispose();
     http.dispose();
+    if (!pending.isEmpty()) {
+      onFailure.run();
+    }
     String text = Failures.text(cause);
     Refused refused =
         cause instanceof Refused given
@@ -331,6 +369,9 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
     Call call;
     GroupRequest request;
     int type;
+    if (settings.duplex()) {
+      noteCarried();
+    }
     synchronized (this) {
       Iterator<Call> queue = ready.iterator();
       if (!queue.hasNext()) {
@@ -345,6 +386,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
     if (request == null) {
       return Frames.write(out, type, call.id, ByteString.EMPTY);
     }
+    carried = call.onCarried;
     String present;
     try {
       present = settings.authorization().get();
@@ -362,6 +404,12 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
       out.writeBytes(Frames.write(out, Frames.AUTHORIZATION, 0, text).asReadOnlyByteBuffer());
     }
     return Frames.write(out, call.id, request);
+  }
+
+  private void noteCarried() {
+    Runnable task = carried;
+    carried = () -> {}; // The task refers to the request's body.
+    task.run();
   }
 
   @Override
@@ -405,13 +453,21 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
       call.received();
       return;
     }
-    // Behind a load balancer, only another connection can reach another host.
+    // Behind a load balancer or a shared name, only another connection can reach another host.
     boolean unfit =
         call.kind == Kind.PING ? !response.isOk() : response.status() == Status.HOST_OVERLOADED;
+    boolean leaves =
+        unfit && (settings.duplex() ? age >= RETIREMENT_TICKS : call.kind == Kind.PING);
     synchronized (this) {
-      retired |= unfit && age >= RETIREMENT_TICKS;
+      retired |= leaves;
       if (!remove(id)) {
         return;
+      }
+    }
+    if (leaves) {
+      onFailure.run();
+      if (!settings.duplex()) {
+        close(new RaftwireException("the connection must not return to the pool"));
       }
     }
     call.complete(response);
@@ -442,12 +498,14 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
     final long id;
     final Kind kind;
     final FluxSink<GroupResponse> sink;
+    final Runnable onCarried;
     @Nullable GroupRequest unsent;
     // The demand of a watch, and whether the server may send a value. The request asks for one.
     private long demand;
     private boolean asked = true;
 
-    Call(long id, GroupRequest request, FluxSink<GroupResponse> sink) {
+    Call(long id, GroupRequest request, FluxSink<GroupResponse> sink, Runnable onCarried) {
+      this.onCarried = onCarried;
       this.id = id;
       this.kind = request.kind();
       this.unsent = request;

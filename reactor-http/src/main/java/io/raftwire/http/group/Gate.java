@@ -17,6 +17,8 @@ import io.raftwire.http.server.AcceptedConnection;
 import io.raftwire.http.server.Refusal;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -36,6 +38,7 @@ import reactor.core.publisher.Mono;
  * @param recorder gets the statuses of the responses
  * @param timeout the interval of a single watch's keepalives. A client may be silent for twice as
  *     long, and may leave a response unread for twelve times as long.
+ * @param maxAge that of an exchange or a connection, before the jitter; null for none
  */
 public record Gate(
     Function<String, GroupService> services,
@@ -47,7 +50,8 @@ public record Gate(
     FloodLimiter floods,
     long maxBodyBytes,
     TransportRecorder recorder,
-    Duration timeout) {
+    Duration timeout,
+    @Nullable Duration maxAge) {
 
   private static final String UNAUTHENTICATED = "the client's credentials are not accepted";
 
@@ -139,6 +143,22 @@ public record Gate(
       this.owner = principal.isEmpty() ? connection : principal;
       this.holder = owner;
       this.service = services.apply(principal);
+    }
+
+    /** Returns the principal of the latest request. */
+    String principal() {
+      return principal;
+    }
+
+    boolean isAnonymous(@Nullable String authorization) {
+      return certificate == null && authorization == null;
+    }
+
+    /** Returns whether the authenticator still accepts the credentials for the given principals. */
+    boolean isAcceptedAs(Set<String> principals, @Nullable String authorization) {
+      return principals.isEmpty()
+          || principals.equals(
+              Collections.singleton(authenticator.apply(certificate, authorization)));
     }
 
     /** Serves a frame. It is authenticated anew, because a token may have expired. */

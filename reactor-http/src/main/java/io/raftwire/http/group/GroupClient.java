@@ -12,6 +12,7 @@ import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.http.client.Connector;
 import io.raftwire.http.client.HttpClients;
+import io.raftwire.http.client.PeerResolver;
 import io.raftwire.http.exchange.SocketMeter;
 import io.raftwire.http.server.Endpoint;
 import java.time.Duration;
@@ -21,6 +22,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 
@@ -32,6 +35,11 @@ public final class GroupClient implements GroupConnector {
   // For each URL, if each command and query has an exchange of its own. Further ones wait.
   private static final int MAX_POOLED = 512;
   private static final int MIN_SILENT_TICKS = 5;
+  // An exchange has carried a request once it is written. A single POST has a socket buffer of its
+  // own, so it counts until its response begins, and the window must cover a round trip.
+  private static final int DUPLEX_WINDOW_BYTES = 256 << 10;
+  private static final int SINGLE_WINDOW_BYTES = 2 << 20;
+  private static final Runnable NOTHING = () -> {};
 
   /**
    * Who sends the requests.
@@ -52,6 +60,8 @@ public final class GroupClient implements GroupConnector {
   private final ClientExchange.Settings settings;
   private final HttpClients pooled;
   private final HttpClients immediate;
+  private final PeerResolver resolver;
+  private final Map<PeerUrl, SendQueue> queues = new ConcurrentHashMap<>();
   private final Map<PeerUrl, ClientExchange> exchanges = new ConcurrentHashMap<>();
   private final Map<Long, Integer> pending = new ConcurrentHashMap<>();
 
@@ -65,6 +75,7 @@ public final class GroupClient implements GroupConnector {
       Endpoint endpoint, Connector connector, Sender sender, boolean duplex, Duration linkTimeout) {
     this.endpoint = endpoint;
     this.sender = sender;
+    this.resolver = connector.resolver();
     long ticks = Math.max(MIN_SILENT_TICKS, linkTimeout.dividedBy(Frames.KEEPALIVE_INTERVAL) / 2);
     this.settings = new ClientExchange.Settings(endpoint, duplex, sender.authorization(), ticks);
     this.immediate = connector.newClients(sender.unknown());
@@ -85,35 +96,74 @@ public final class GroupClient implements GroupConnector {
           .complete();
       return;
     }
-    boolean counted = request.kind() == Kind.COMMAND || request.kind() == Kind.QUERY;
-    if (counted) {
-      Long group = request.group();
-      int count = pending.merge(group, 1, Integer::sum);
-      sink.onDispose(
-          () -> pending.computeIfPresent(group, (key, held) -> held == 1 ? null : held - 1));
-      if (count > MAX_PENDING_PER_GROUP) {
-        // A host forwards for many clients, which may find the capacity at another one.
-        Status full = endpoint == Endpoint.FORWARD ? Status.HOST_OVERLOADED : Status.OVERLOADED;
-        String problem =
-            "%d requests to group %d are pending; retry later"
-                .formatted(MAX_PENDING_PER_GROUP, group);
-        sink.next(GroupResponse.failure(full, false, problem)).complete();
-        return;
-      }
+    if (!isCounted(request)) {
+      send(url, request, sink, NOTHING);
+      return;
     }
+    Long group = request.group();
+    int count = pending.merge(group, 1, Integer::sum);
+    Disposable.Swap queued = Disposables.swap();
+    sink.onDispose(
+        () -> {
+          pending.computeIfPresent(group, (key, held) -> held == 1 ? null : held - 1);
+          queued.dispose();
+        });
+    if (count > MAX_PENDING_PER_GROUP) {
+      // A host forwards for many clients, which may find the capacity at another one.
+      Status full = endpoint == Endpoint.FORWARD ? Status.HOST_OVERLOADED : Status.OVERLOADED;
+      String problem =
+          "%d requests to group %d are pending; retry later"
+              .formatted(MAX_PENDING_PER_GROUP, group);
+      sink.next(GroupResponse.failure(full, false, problem)).complete();
+    } else if (sink.contextView().getOrDefault(MAX_WAIT, null) instanceof Duration maxWait) {
+      Runnable entry =
+          queue(url)
+              .add(
+                  request.body().size(),
+                  maxWait.toNanos(),
+                  carried -> send(url, request, sink, carried),
+                  refusal -> sink.next(refusal).complete());
+      queued.update(entry::run);
+    } else {
+      send(url, request, sink, NOTHING);
+    }
+  }
+
+  private static boolean isCounted(GroupRequest request) {
+    return request.kind() == Kind.COMMAND || request.kind() == Kind.QUERY;
+  }
+
+  private SendQueue queue(PeerUrl url) {
+    long window = settings.duplex() ? DUPLEX_WINDOW_BYTES : SINGLE_WINDOW_BYTES;
+    return queues.computeIfAbsent(url, any -> new SendQueue(window, System::nanoTime));
+  }
+
+  private ClientExchange newExchange(PeerUrl url) {
+    // The name in a peer URL stands for one process.
+    Runnable nextAddress = endpoint == Endpoint.FORWARD ? NOTHING : resolver.failover(url.host());
+    return new ClientExchange(
+        settings,
+        () -> {
+          nextAddress.run();
+          queue(url).abort();
+        });
+  }
+
+  private void send(
+      PeerUrl url, GroupRequest request, FluxSink<GroupResponse> sink, Runnable carried) {
     if (!settings.duplex()) {
-      ClientExchange single = new ClientExchange(settings);
-      single.offer(request, sink);
-      connect(single, counted ? pooled : immediate, url);
+      ClientExchange single = newExchange(url);
+      single.offer(request, sink, carried);
+      connect(single, isCounted(request) ? pooled : immediate, url);
       return;
     }
     ClientExchange current = exchanges.get(url);
-    while (current == null || !current.offer(request, sink)) {
-      ClientExchange next = new ClientExchange(settings);
+    while (current == null || !current.offer(request, sink, carried)) {
+      ClientExchange next = newExchange(url);
       if (current == null
           ? exchanges.putIfAbsent(url, next) == null
           : exchanges.replace(url, current, next)) {
-        next.offer(request, sink);
+        next.offer(request, sink, carried);
         connect(next, immediate, url);
         return;
       }

@@ -19,10 +19,17 @@ import io.raftwire.http.server.Endpoint;
 import io.raftwire.http.server.LingeringClose;
 import io.raftwire.http.server.Refusal;
 import io.raftwire.http.server.RequestBody;
+import io.raftwire.internal.TakeUntil;
 import io.raftwire.internal.TransportThreads;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -34,6 +41,9 @@ import reactor.netty.http.server.HttpServerResponse;
  * Passes the requests of clients, or of other hosts, through a {@link Gate}. An HTTP request is
  * either a single one, or an exchange of frames. It is rejected with a {@link Refusal} only before
  * the service has seen it.
+ *
+ * <p>An exchange or a watch may outlive its credentials, so they are checked while it runs. The max
+ * age covers what cannot be checked again, such as the authorizer's decision about a watch.
  */
 public final class GroupHandler implements Endpoint.Handler {
 
@@ -43,6 +53,8 @@ public final class GroupHandler implements Endpoint.Handler {
   // A keepalive is an empty line among the values of a watch.
   private static final GroupResponse KEEPALIVE = GroupResponse.ok(null);
 
+  private static final int CHECKS_PER_TIMEOUT = 5;
+
   private final Endpoint endpoint;
   private final Gate gate;
   private final Consumer<HttpServerRequest> check;
@@ -51,7 +63,8 @@ public final class GroupHandler implements Endpoint.Handler {
    * Creates the handler of {@link Endpoint#CLIENT}, {@link Endpoint#CLIENT_EXCHANGE} or {@link
    * Endpoint#FORWARD}.
    *
-   * @param check sees each HTTP request first, and throws a {@link Refusal} to deny it
+   * @param check sees each HTTP request first, and again while an exchange or a watch runs. It
+   *     throws a {@link Refusal} to deny it.
    */
   public GroupHandler(Endpoint endpoint, Gate gate, Consumer<HttpServerRequest> check) {
     this.endpoint = endpoint;
@@ -83,8 +96,12 @@ public final class GroupHandler implements Endpoint.Handler {
       HttpServerRequest request, HttpServerResponse response, RequestBody body) {
     check.accept(request);
     String authorization = request.requestHeaders().get(HttpHeaderNames.AUTHORIZATION);
+    Duration maxAge = maxAge();
+    if (maxAge != null && AcceptedConnection.of(body.channel()).ageNanos() > maxAge.toNanos()) {
+      response.keepAlive(false);
+    }
     if (endpoint == Endpoint.CLIENT) {
-      return single(request, response, body, authorization);
+      return single(request, response, body, authorization, maxAge);
     }
     contentType(request, List.of(Frames.MEDIA_TYPE));
     Gate.Caller caller = gate.admit(body.channel(), authorization);
@@ -92,15 +109,68 @@ public final class GroupHandler implements Endpoint.Handler {
       // It must neither displace a connection of Raft, nor be displaced by idle ones.
       caller.protect();
     }
-    return new ServerExchange(gate, caller, authorization, endpoint == Endpoint.FORWARD)
-        .run(request, response);
+    if (maxAge != null) {
+      response.header(GroupProtocol.MAX_AGE, Long.toString(maxAge.toMillis()));
+    }
+    ServerExchange exchange =
+        new ServerExchange(gate, caller, authorization, endpoint == Endpoint.FORWARD);
+    return supervise(exchange.run(request, response), request, maxAge, exchange::isAuthenticated);
+  }
+
+  // Without jitter, the clients of a host that has restarted would keep reconnecting together.
+  private @Nullable Duration maxAge() {
+    Duration mean = gate.maxAge();
+    return mean == null
+        ? null
+        : mean.dividedBy(1000).multipliedBy(ThreadLocalRandom.current().nextInt(900, 1101));
+  }
+
+  /**
+   * Closes the connection of a response if its credentials are no longer accepted, or after the max
+   * age and a grace period. A client whose credentials were renewed then resumes on a new one.
+   */
+  private Mono<Void> supervise(
+      Mono<Void> response,
+      HttpServerRequest request,
+      @Nullable Duration maxAge,
+      BooleanSupplier authenticated) {
+    Channel channel = AcceptedConnection.channel(request);
+    long timeout = gate.timeout().toNanos();
+    long period = timeout / CHECKS_PER_TIMEOUT;
+    long maxChecks = maxAge == null ? Long.MAX_VALUE : (maxAge.toNanos() + 2 * timeout) / period;
+    AtomicLong checks = new AtomicLong();
+    Runnable task =
+        () -> {
+          long count = checks.incrementAndGet();
+          // The application's authenticator may be expensive, so it runs less often.
+          if (count > maxChecks
+              || !passes(request)
+              || (count % CHECKS_PER_TIMEOUT == 0 && !authenticated.getAsBoolean())) {
+            LingeringClose.closeAtOnce(channel);
+          }
+        };
+    return Mono.using(
+        () ->
+            channel.eventLoop().scheduleWithFixedDelay(task, period, period, TimeUnit.NANOSECONDS),
+        timer -> response,
+        timer -> timer.cancel(false));
+  }
+
+  private boolean passes(HttpServerRequest request) {
+    try {
+      check.accept(request);
+      return true;
+    } catch (Refusal e) {
+      return false;
+    }
   }
 
   private Mono<Void> single(
       HttpServerRequest request,
       HttpServerResponse response,
       RequestBody body,
-      @Nullable String authorization) {
+      @Nullable String authorization,
+      @Nullable Duration maxAge) {
     GroupRequest head = GroupProtocol.readHead(request.uri(), request.requestHeaders());
     Kind kind = head.kind();
     HttpMethod method = GroupProtocol.method(kind);
@@ -138,10 +208,26 @@ public final class GroupHandler implements Endpoint.Handler {
                             }
                             return one;
                           });
-              return kind == Kind.WATCH
-                  ? watch(responses, body.channel(), response)
-                  : responses.next().flatMap(one -> send(one, type, response));
+              if (kind != Kind.WATCH) {
+                return responses.next().flatMap(one -> send(one, type, response));
+              }
+              // An anonymous client has nothing that could expire, and curl would not resume.
+              Duration limit = caller.isAnonymous(authorization) ? null : maxAge;
+              return supervise(
+                  watch(
+                      limit == null ? responses : expiring(responses, limit),
+                      body.channel(),
+                      response),
+                  request,
+                  limit,
+                  () -> caller.isAcceptedAs(Set.of(caller.principal()), authorization));
             });
+  }
+
+  private static Flux<GroupResponse> expiring(Flux<GroupResponse> values, Duration maxAge) {
+    return values
+        .transform(TakeUntil.other(Mono.delay(maxAge, TransportThreads.TIMER).then()))
+        .concatWithValues(GroupProtocol.EXPIRED);
   }
 
   // A browser sends none of these types to another site without a preflight request, which fails.

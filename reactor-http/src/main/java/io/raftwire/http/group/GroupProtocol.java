@@ -47,6 +47,16 @@ final class GroupProtocol {
    */
   static final String DUPLEX = "Raftwire-Duplex";
 
+  /** For how long a client may add requests to an exchange, in milliseconds. */
+  static final String MAX_AGE = "Raftwire-Max-Age";
+
+  /** Terminates a watch at the max age of its HTTP request. */
+  static final GroupResponse EXPIRED =
+      GroupResponse.failure(
+          GroupResponse.Status.NOT_RUNNING,
+          false,
+          "the connection has reached its max age; resume the watch");
+
   private static final String REQUEST_ID = "Idempotency-Key";
   private static final String SESSION = "Raftwire-Session";
   private static final String MIN_INDEX = "Raftwire-Min-Index";

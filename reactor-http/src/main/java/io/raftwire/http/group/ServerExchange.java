@@ -28,11 +28,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.BaseSubscriber;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.netty.http.server.HttpServerRequest;
@@ -137,6 +139,16 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
         // The status may be sent already, so only the missing last chunk can report the failure.
         .onErrorResume(
             cause -> Mono.fromRunnable(() -> abort(cause.toString())).then(Mono.never()));
+  }
+
+  /** Returns whether the latest credentials are still those of all watches. */
+  boolean isAuthenticated() {
+    return caller.isAcceptedAs(
+        calls.values().stream()
+            .map(call -> call.watcher)
+            .filter(Objects::nonNull)
+            .collect(Collectors.toSet()),
+        authorization);
   }
 
   private void beginResponse() {
@@ -348,6 +360,8 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
     // Whether the client has asked for another value of a watch, and whether the service may emit
     // it.
     boolean wanted;
+    // The principal of a watch.
+    @Nullable String watcher;
     private boolean requested = true;
     private boolean responded;
     private boolean last;
@@ -402,7 +416,9 @@ final class ServerExchange implements FrameReader.Listener, FrameWriter.Source {
             GroupResponse.failure(
                 Status.HOST_OVERLOADED, false, "too many sessions on one connection"));
       } else {
-        caller.exchange(request, authorization).subscribe(this);
+        Flux<GroupResponse> served = caller.exchange(request, authorization);
+        watcher = kind == Kind.WATCH ? caller.principal() : null;
+        served.subscribe(this);
       }
     }
 

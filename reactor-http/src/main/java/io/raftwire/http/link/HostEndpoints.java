@@ -41,6 +41,7 @@ public final class HostEndpoints {
 
   private final RaftHttpConfig config;
   private final String clusterName;
+  private final RequestGuard guard;
   private final HostLinks hosts;
   private final SnapshotReceiver receiver;
   private final SnapshotHandler snapshots;
@@ -53,6 +54,7 @@ public final class HostEndpoints {
       HostLinks hosts) {
     this.config = config;
     this.clusterName = context.clusterName();
+    this.guard = guard;
     this.hosts = hosts;
     this.receiver = context.snapshotReceiver();
     this.snapshots =
@@ -82,8 +84,12 @@ public final class HostEndpoints {
                 new FloodLimiter(System::nanoTime),
                 config.maxMessageBytes(),
                 TransportRecorder.noop(),
-                config.linkTimeout()),
-            this::checkName),
+                config.linkTimeout(),
+                null),
+            request -> {
+              guard.checkTrust(request);
+              checkName(request);
+            }),
         Endpoint.HOST_CONTROL_STREAM,
         (request, response, body) -> stream(request, response, body.channel(), PeerChannel.MESSAGE),
         Endpoint.HOST_DATA_STREAM,

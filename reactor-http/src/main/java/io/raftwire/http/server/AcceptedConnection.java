@@ -84,6 +84,7 @@ public final class AcceptedConnection {
 
   private final Channel channel;
   private final LongSupplier nanoTime;
+  private final long acceptedNanos;
   private final long limitNanos;
   private final int maxPipelinedBytes;
   private final ScheduledFuture<?> ticks;
@@ -125,7 +126,8 @@ public final class AcceptedConnection {
     // Queued requests are not authenticated yet. At a client port, they could otherwise use up the
     // memory of all principals.
     this.maxPipelinedBytes = budget.hasOwners() ? ReceiveBudget.FREE_BYTES : MAX_PIPELINED_BYTES;
-    this.lastActivityNanos = now();
+    this.acceptedNanos = now();
+    this.lastActivityNanos = acceptedNanos;
     long period = limitNanos / 4;
     this.ticks =
         channel.eventLoop().scheduleAtFixedRate(this::tick, period, period, TimeUnit.NANOSECONDS);
@@ -207,6 +209,11 @@ public final class AcceptedConnection {
   /** Returns the underlying channel. */
   public Channel channel() {
     return channel;
+  }
+
+  /** Returns for how long the connection has been open. */
+  public long ageNanos() {
+    return now() - acceptedNanos;
   }
 
   /** Returns the time of the last read or write, by {@link System#nanoTime}. */

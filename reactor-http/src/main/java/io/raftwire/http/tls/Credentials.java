@@ -8,6 +8,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -36,7 +37,7 @@ record Credentials(
   private static final String VERDICT = Credentials.class.getName();
 
   /** The verification result, cached in the session so that its certificates are verified once. */
-  private record Verdict(Credentials by, @Nullable String refusal) {}
+  private record Verdict(Credentials by, @Nullable String refusal, Instant notAfter) {}
 
   static Credentials given(
       @Nullable SslContext server, @Nullable SslContext client, X509Certificate... own) {
@@ -71,27 +72,33 @@ record Credentials(
     if (session == null) {
       return "the connection has no TLS (expected: TLS with a client certificate)";
     }
-    if (session.getValue(VERDICT) instanceof Verdict verdict && verdict.by.equals(this)) {
-      return verdict.refusal;
-    }
-    String refusal = verify(session);
-    session.putValue(VERDICT, new Verdict(this, refusal));
-    return refusal;
+    Verdict verdict =
+        session.getValue(VERDICT) instanceof Verdict cached && cached.by.equals(this)
+            ? cached
+            : verify(session);
+    // A connection, or a session that is resumed, may outlive its certificate.
+    return verdict.refusal == null && Instant.now().isAfter(verdict.notAfter)
+        ? "the peer's certificate has expired at " + verdict.notAfter
+        : verdict.refusal;
   }
 
-  private @Nullable String verify(SSLSession session) {
+  private Verdict verify(SSLSession session) {
+    String refusal = null;
+    Instant notAfter = Instant.MAX;
     try {
       Certificate[] presented = session.getPeerCertificates();
+      X509Certificate[] chain = Arrays.copyOf(presented, presented.length, X509Certificate[].class);
+      notAfter = chain[0].getNotAfter().toInstant();
       if (peers != null) {
-        X509Certificate[] chain =
-            Arrays.copyOf(presented, presented.length, X509Certificate[].class);
         peers.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
       }
-      return null;
     } catch (SSLPeerUnverifiedException e) {
-      return "the peer presented no certificate (expected: a client certificate)";
+      refusal = "the peer presented no certificate (expected: a client certificate)";
     } catch (CertificateException e) {
-      return "the peer's certificate is not trusted: " + e.getMessage();
+      refusal = "the peer's certificate is not trusted: " + e.getMessage();
     }
+    Verdict verdict = new Verdict(this, refusal, notAfter);
+    session.putValue(VERDICT, verdict);
+    return verdict;
   }
 }

@@ -25,7 +25,9 @@ import reactor.core.Disposable;
  * The TLS configuration of peer connections. Immutable; transports may share an instance.
  *
  * <p>With PEM files, new connections use the most recently loaded contents. A started transport
- * reloads the files every {@link #checkInterval()}. Open connections are not affected.
+ * reloads the files every {@link #checkInterval()}. A client's certificate is checked again for
+ * each further request, and while its exchange or watch at a client port runs. Open streams between
+ * peers are not affected.
  */
 public final class PeerTls {
 
@@ -146,7 +148,8 @@ public final class PeerTls {
    * Checks whether the client of an inbound connection is authorized as a peer. Intended for
    * connections to the application's own server, whose TLS configuration may be less strict.
    * Accepts every client unless client certificates are required. Call it on the connection's event
-   * loop. Repeated calls are cheap: the result is cached in the session until the files change.
+   * loop. Repeated calls are cheap: the result is cached in the session until the files change. An
+   * expired certificate is rejected.
    *
    * <p>Contexts passed to {@link #of} do not expose their trust managers. With them, any
    * certificate that the application's server has accepted is sufficient.
@@ -208,7 +211,7 @@ public final class PeerTls {
 
   /**
    * Replaces the contexts that were passed to {@link #of}, for new connections. Open connections
-   * are not affected. May be called from any thread.
+   * are not affected, but those of a client port have a max age. May be called from any thread.
    *
    * @param server null only if this configuration has no server context, like that of a client
    * @param own the certificates that the new contexts present, as for {@link #of}

@@ -27,7 +27,10 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,6 +49,7 @@ class PeerResolverTest {
   private final EventLoop loop = loops.onServer(LoopResources.DEFAULT_NATIVE).next();
   private Channel server;
   private volatile byte lastByte;
+  private volatile int records = 1;
 
   @BeforeEach
   void startServer() {
@@ -93,6 +97,30 @@ class PeerResolverTest {
   }
 
   @Test
+  void aClientStaysAtAnAddressUntilItFailsAndThenTriesEachOtherOne() {
+    lastByte = 1;
+    records = 3;
+    try (PeerResolver names =
+        new PeerResolver(
+            loops,
+            TIMEOUT,
+            new SingletonDnsServerAddressStreamProvider(
+                (InetSocketAddress) server.localAddress()))) {
+      List<String> used = new ArrayList<>();
+      for (int i = 0; i < 3; i++) {
+        // All connections to an address fail together.
+        List<Runnable> connections =
+            Stream.generate(() -> names.failover("etcd-0.example.org")).limit(3).toList();
+        used.add(resolve(names));
+        assertThat(resolve(names)).isEqualTo(used.get(i));
+        connections.forEach(Runnable::run);
+      }
+
+      assertThat(used).containsExactlyInAnyOrder("127.0.0.1", "127.0.0.2", "127.0.0.3");
+    }
+  }
+
+  @Test
   void theSecondServerIsAskedBeforeTheQueryToTheFirstTimesOut() throws IOException {
     lastByte = 7;
     try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress());
@@ -131,6 +159,7 @@ class PeerResolverTest {
   }
 
   private final class DnsHandler extends SimpleChannelInboundHandler<DatagramDnsQuery> {
+    private int queries;
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, DatagramDnsQuery query) {
@@ -138,11 +167,15 @@ class PeerResolverTest {
       var response = new DatagramDnsResponse(query.recipient(), query.sender(), query.id());
       response.addRecord(DnsSection.QUESTION, question);
       if (question.type().equals(DnsRecordType.A)) {
-        byte[] address = {127, 0, 0, lastByte};
-        response.addRecord(
-            DnsSection.ANSWER,
-            new DefaultDnsRawRecord(
-                question.name(), DnsRecordType.A, AN_HOUR, Unpooled.wrappedBuffer(address)));
+        // Like many name servers, it rotates its records.
+        queries++;
+        for (int i = 0; i < records; i++) {
+          byte[] address = {127, 0, 0, (byte) (lastByte + (queries + i) % records)};
+          response.addRecord(
+              DnsSection.ANSWER,
+              new DefaultDnsRawRecord(
+                  question.name(), DnsRecordType.A, AN_HOUR, Unpooled.wrappedBuffer(address)));
+        }
       }
       context.writeAndFlush(response);
     }

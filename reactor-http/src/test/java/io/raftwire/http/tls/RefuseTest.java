@@ -16,6 +16,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -116,6 +117,18 @@ class RefuseTest {
         .isEqualTo(
             "the peer's certificate is not trusted: the peer's certificate is for the common name"
                 + " \"other\" (expected: one of [member, second])");
+  }
+
+  // The server accepts any certificate, as a connection does that was opened before the expiry.
+  @Test
+  void anExpiredCertificateIsRefusedAlsoIfOnlyTheHandshakeVerifiesIt() throws Exception {
+    Instant expiry = Instant.parse("2020-01-02T00:00:00Z");
+    X509Bundle expired =
+        leaf().notBefore(expiry.minusSeconds(60)).notAfter(expiry).ecp256().buildIssuedBy(ca);
+    tls = PeerTls.of(server(ClientAuth.REQUIRE), null);
+
+    assertThat(responseBody(clientWith(expired)))
+        .isEqualTo("the peer's certificate has expired at " + expiry);
   }
 
   @Test
