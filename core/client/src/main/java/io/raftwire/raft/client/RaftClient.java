@@ -15,6 +15,8 @@ import io.raftwire.raft.client.internal.DefaultRaftGroup;
 import io.raftwire.raft.client.internal.Router;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
+import reactor.util.context.Context;
 
 /**
  * Reaches the groups of a cluster from a process that is not a member, through the members' client
@@ -42,7 +45,12 @@ import reactor.core.scheduler.Scheduler;
  * <p>The client learns the other URLs and each group's leader from the responses, and refreshes the
  * URLs twice per request timeout. So it survives the replacement of all hosts, one at a time. It
  * sends a request only to a URL that has responded. If a configured URL is https, it ignores the
- * learned ones that are not. One client serves any number of groups and threads.
+ * learned ones that are not. It prefers a group's leader, and otherwise the URLs in a random order
+ * of its own. One client serves any number of groups and threads.
+ *
+ * <p>A request fails with {@code OVERLOADED}, and is not sent, if the link is so busy that it would
+ * wait for a third of the request timeout. So does a command while the pending ones take a quarter
+ * of the heap.
  *
  * <p>A client stays with the first cluster that it has reached. A restored or forced cluster has a
  * new id and may have an older state, so it needs a new client.
@@ -76,8 +84,13 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
     this.learnable = url -> discovery && (url.secure() || !secure);
     // A SecureRandom may read a file, which would block an event loop.
     Random jitter = new Random(builder.random.nextLong());
-    router = new Router(new Hosts(), timers, jitter, builder.requestTimeout);
-    session = new ClientSession(builder.random.nextLong(), router, timers, builder.requestTimeout);
+    router =
+        new Router(
+            new Hosts(jitter, builder.requestTimeout), timers, jitter, builder.requestTimeout);
+    long maxBytes = Runtime.getRuntime().maxMemory() / 4;
+    session =
+        new ClientSession(
+            builder.random.nextLong(), router, timers, builder.requestTimeout, maxBytes);
     GroupRequest ping = GroupRequest.of(GroupRequest.Kind.PING, 0, ByteString.EMPTY);
     refresh =
         router
@@ -165,9 +178,25 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
   /** The cluster as the router sees it. */
   private final class Hosts implements Router.Destinations {
 
+    private final Random random;
+    private final Context maxWait;
     private volatile GroupResponse.Cluster cluster = new GroupResponse.Cluster(0, Map.of());
     // The URLs in the order of preference, for each leader that may be dialled, and under 0.
-    private volatile Map<Long, List<PeerUrl>> routes = Map.of(0L, seeds);
+    private volatile Map<Long, List<PeerUrl>> routes;
+
+    Hosts(Random random, Duration timeout) {
+      this.random = random;
+      // The rest of the timeout is for the socket's buffer, the transfer and the group.
+      this.maxWait = Context.of(GroupConnector.MAX_WAIT, timeout.dividedBy(3));
+      this.routes = Map.of(0L, shuffled(seeds.stream()));
+    }
+
+    // Clients with the same configuration would otherwise all send their watches to one host.
+    private List<PeerUrl> shuffled(Stream<PeerUrl> urls) {
+      List<PeerUrl> all = new ArrayList<>(urls.distinct().toList());
+      Collections.shuffle(all, random);
+      return all;
+    }
 
     @Override
     public List<PeerUrl> urls(GroupRequest request, long leader) {
@@ -179,7 +208,8 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
     @Override
     public Flux<GroupResponse> send(PeerUrl url, GroupRequest request) {
       // Any address, also a configured one, may have been given to another cluster.
-      Flux<GroupResponse> responses = connector.exchange(url, request.asAttempt(cluster.id()));
+      Flux<GroupResponse> responses =
+          connector.exchange(url, request.asAttempt(cluster.id())).contextWrite(maxWait);
       return request.kind() == GroupRequest.Kind.PING || request.kind() == GroupRequest.Kind.LOCATE
           ? responses.doOnNext(this::learn)
           : responses;
@@ -192,9 +222,8 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
       }
       cluster = described;
       List<PeerUrl> all =
-          Stream.concat(seeds.stream(), described.urls().values().stream().filter(learnable))
-              .distinct()
-              .toList();
+          shuffled(
+              Stream.concat(seeds.stream(), described.urls().values().stream().filter(learnable)));
       Map<Long, List<PeerUrl>> next = new HashMap<>(Map.of(0L, all));
       described
           .urls()
@@ -238,7 +267,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
     }
 
     /**
-     * Sets the client URLs of one or more members, comma-separated.
+     * Sets the client URLs of one or more members, comma-separated. Their order has no meaning.
      *
      * @throws IllegalArgumentException if a URL is malformed
      */
@@ -282,8 +311,8 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
     }
 
     /**
-     * Replaces the timers, the clock and the source of the session's id and of jitter, for a
-     * simulation.
+     * Replaces the timers, the clock and the source of the session's id, of jitter and of the order
+     * of the URLs, for a simulation.
      */
     public Builder<C, R, Q, V> environment(Scheduler scheduler, RandomGenerator random) {
       this.scheduler = Objects.requireNonNull(scheduler, "scheduler");

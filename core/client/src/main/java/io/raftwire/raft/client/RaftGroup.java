@@ -22,7 +22,7 @@ import reactor.core.publisher.Mono;
  * <p>Methods may be called from any thread, and none blocks. Their publishers are cold. They signal
  * on a host's results thread, or on a client's event loop or worker, so a subscriber must not
  * block. They try other replicas until the request timeout, also if a host is full. Only an
- * overloaded group refuses them at once with {@code OVERLOADED}. They fail with:
+ * overloaded group or client refuses them at once with {@code OVERLOADED}. They fail with:
  *
  * <ul>
  *   <li>a {@link CommandRejectedException} with the message of the state machine's rejection;

@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
+import io.raftwire.group.GroupConnector;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.publisher.Flux;
@@ -28,7 +32,7 @@ class DiscoveryTest {
     "http://given:1,  https://leader:1, true,  https://leader:1",
     "https://given:1, https://leader:1, true,  https://leader:1",
     "https://given:1, http://leader:1,  true,  https://given:1",
-    "'https://given:1,http://other:1', http://leader:1, true, https://given:1",
+    "'https://given:1,http://silent:1', http://leader:1, true, https://given:1",
     "http://given:1,  http://leader:1,  false, http://given:1",
     "http://given:1,  http://silent:1,  true,  http://given:1"
   })
@@ -65,7 +69,7 @@ class DiscoveryTest {
   @CsvSource({
     "a new host is learned,           a,        9, a leader, leader",
     "fewer hosts are no news,         a leader, 9, a,        leader",
-    "another cluster is not believed, a,        8, a leader, given"
+    "another cluster is not believed, a,        8, a leader, given|a"
   })
   void aLocationAddsToWhatThePingsHaveDescribed(
       String name, String pinged, long cluster, String located, String used) {
@@ -88,7 +92,59 @@ class DiscoveryTest {
       client.group(0).propose(1L).subscribe();
     }
 
-    assertThat(commands).containsExactly(used + " of cluster 9");
+    assertThat(commands).singleElement().asString().matches("(" + used + ") of cluster 9");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'http://a:1,http://b:1,http://c:1', false", "http://a:1, true"})
+  void theWatchesOfAFleetAreSpreadOverTheHosts(String given, boolean discovery) {
+    Map<MemberId, PeerUrl> urls = new LinkedHashMap<>();
+    for (String host : List.of("a", "b", "c")) {
+      urls.put(MemberId.parse(host), PeerUrl.parse("http://" + host + ":1"));
+    }
+    var pong = new GroupResponse(Status.OK, false, null, 0, 0, new GroupResponse.Cluster(9, urls));
+    Map<String, Integer> watches = new HashMap<>();
+    Random random = new Random(1);
+    for (int i = 0; i < 150; i++) {
+      try (var client =
+          RaftClient.builder(new Codecs<>(Codec.LONG, Codec.LONG, Codec.LONG, Codec.LONG))
+              .urls(given)
+              .discovery(discovery)
+              .environment(VirtualTimeScheduler.create(), random)
+              .connector(
+                  (url, request) -> {
+                    if (request.kind() == Kind.PING) {
+                      return Flux.just(pong);
+                    }
+                    watches.merge(url.host(), 1, Integer::sum);
+                    return Flux.never();
+                  })
+              .build()) {
+        client.group(0).watch(1L).subscribe().dispose();
+      }
+    }
+
+    assertThat(watches.values()).hasSize(3).allMatch(count -> count > 30);
+  }
+
+  @Test
+  void theConnectorLearnsHowLongARequestMayWaitForTheLink() {
+    List<Object> waits = new ArrayList<>();
+    RaftClient.builder(Codecs.withoutQueries(Codec.LONG, Codec.LONG))
+        .urls("http://a:1")
+        .requestTimeout(Duration.ofSeconds(30))
+        .environment(VirtualTimeScheduler.create(), new Random(1))
+        .connector(
+            (url, request) ->
+                Flux.deferContextual(
+                    context -> {
+                      waits.add(context.get(GroupConnector.MAX_WAIT));
+                      return Flux.never();
+                    }))
+        .build()
+        .close();
+
+    assertThat(waits).containsExactly(Duration.ofSeconds(10));
   }
 
   private static GroupResponse describe(long cluster, String hosts) {

@@ -48,13 +48,22 @@ public final class ClientSession implements GroupService {
   private final GroupService router;
   private final Scheduler clock;
   private final Duration timeout;
+  private final long maxPendingBytes;
+  private final AtomicLong pendingBytes = new AtomicLong();
   private final Sinks.Empty<Void> stopped = Sinks.empty();
   private final Map<Long, Sequences> groups = new ConcurrentHashMap<>();
   // The pending request for each group's index, which all its commands share.
   private final Map<Long, Mono<GroupResponse>> locating = new ConcurrentHashMap<>();
 
-  /** Creates a session with a random id, given the router's timeout. */
+  /** Creates a session with a random id, given the router's timeout. Its bytes have no limit. */
   public ClientSession(long id, GroupService router, Scheduler clock, Duration timeout) {
+    this(id, router, clock, timeout, Long.MAX_VALUE);
+  }
+
+  /** Creates a session whose pending commands have a max size, unless there is only one. */
+  public ClientSession(
+      long id, GroupService router, Scheduler clock, Duration timeout, long maxPendingBytes) {
+    this.maxPendingBytes = maxPendingBytes;
     this.timeout = timeout;
     this.id = id;
     this.router = router;
@@ -267,7 +276,22 @@ public final class ClientSession implements GroupService {
       return response;
     }
 
+    // While no host responds, a caller without back-pressure would otherwise fill the heap.
     private Mono<GroupResponse> start() {
+      int bytes = request.body().size();
+      return Mono.using(
+          () -> pendingBytes.getAndAdd(bytes),
+          held -> held == 0 || held + bytes <= maxPendingBytes ? locateAndSend() : refuse(held),
+          held -> pendingBytes.addAndGet(-bytes));
+    }
+
+    private Mono<GroupResponse> refuse(long held) {
+      String problem =
+          "the pending commands take %d of %d bytes; retry later".formatted(held, maxPendingBytes);
+      return Mono.just(GroupResponse.failure(Status.OVERLOADED, number != null, problem));
+    }
+
+    private Mono<GroupResponse> locateAndSend() {
       Sequences known = groups.get(request.group());
       if (known != null && (number != null || known.hasRecentIndex())) {
         return send(known, 0);

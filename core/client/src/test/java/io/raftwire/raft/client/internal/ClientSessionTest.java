@@ -259,4 +259,26 @@ class ClientSessionTest {
     assertThat(sent).hasSize(Session.WINDOW);
     assertThat(responses).extracting(GroupResponse::status).containsExactly(Status.OVERLOADED);
   }
+
+  @Test
+  void pendingCommandsHaveAMaxSizeWhichASingleOneMayExceed() {
+    ClientSession bounded = new ClientSession(7, this::route, time, Duration.ofSeconds(10), 10);
+    GroupRequest large = GroupRequest.of(Kind.COMMAND, 0, ByteString.copyFrom(new byte[11]));
+    Flux<GroupResponse> unknown = bounded.exchange(large);
+    script.add(Flux.just(parse("TIMEOUT?")));
+    unknown.subscribe();
+    Sinks.One<GroupResponse> slow = Sinks.one();
+    script.add(slow.asMono().flux());
+    bounded.exchange(large).subscribe();
+
+    bounded.exchange(large).subscribe(responses::add);
+    unknown.subscribe(responses::add);
+    slow.tryEmitValue(OK);
+    bounded.exchange(large).subscribe(responses::add);
+
+    assertThat(responses)
+        .extracting(one -> one.status() + (one.indeterminate() ? "?" : ""))
+        .containsExactly("OVERLOADED", "OVERLOADED?", "OK");
+    assertThat(sent).extracting(Session::sequence).containsExactly(1L, 2L, 3L);
+  }
 }
