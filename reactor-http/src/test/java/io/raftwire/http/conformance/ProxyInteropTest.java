@@ -30,12 +30,14 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -87,7 +89,11 @@ class ProxyInteropTest {
     }
   }
 
-  private static final List<Integer> PORTS = Stream.generate(Ports::free).limit(4).toList();
+  private static final List<Integer> PORTS = Stream.generate(Ports::free).limit(5).toList();
+
+  // The kernel accepts its connections, as it does those of a paused host.
+  private static ServerSocket paused;
+  private static final String TO_PAUSED = "http://127.0.0.1:" + PORTS.get(4);
 
   /** Sums the lengths of its commands. */
   private static final class Length
@@ -143,9 +149,16 @@ class ProxyInteropTest {
         "server { listen %s; location / { proxy_pass %s; } }"
             .formatted(address(Proxy.NGINX_WITH_DEFAULTS.url()), clients.get(0));
     String unbuffered =
-        documented("nginx", Proxy.NGINX_UNBUFFERED, clients)
+        documented("nginx", Proxy.NGINX_UNBUFFERED.url(), clients)
             .replace("raftwire", "unbuffered")
-            .replace("location / {", "location / { proxy_request_buffering off;");
+            .replace("proxy_pass", "proxy_request_buffering off; proxy_pass");
+    paused = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    String toPaused =
+        documented(
+                "nginx",
+                TO_PAUSED,
+                Collections.nCopies(3, "http://127.0.0.1:" + paused.getLocalPort()))
+            .replace("raftwire", "paused");
     Files.writeString(
         directory.resolve("nginx.conf"),
         """
@@ -165,10 +178,11 @@ class ProxyInteropTest {
         %s
         }
         """
-            .formatted(documented("nginx", Proxy.NGINX, clients), unbuffered, defaults));
+            .formatted(
+                documented("nginx", Proxy.NGINX.url(), clients), unbuffered + toPaused, defaults));
     Files.writeString(
         directory.resolve("haproxy.cfg"),
-        "global\n  maxconn 100\n" + documented("haproxy", Proxy.HAPROXY, clients));
+        "global\n  maxconn 100\n" + documented("haproxy", Proxy.HAPROXY.url(), clients));
     Path log = directory.resolve("proxies.log");
     run(log, nginx, "-p", directory.toString(), "-e", "stderr", "-c", "nginx.conf");
     run(log, haproxy, "-db", "-f", directory.resolve("haproxy.cfg").toString());
@@ -178,9 +192,12 @@ class ProxyInteropTest {
   }
 
   @AfterAll
-  static void stop() {
+  static void stop() throws IOException {
     processes.forEach(process -> process.destroyForcibly().onExit().join());
     Flux.fromIterable(hosts).flatMap(RaftHost::kill).blockLast(WAIT);
+    if (paused != null) {
+      paused.close();
+    }
   }
 
   @ParameterizedTest
@@ -248,6 +265,29 @@ class ProxyInteropTest {
     }
   }
 
+  // Otherwise nginx would not notice the failure, and would go on choosing that host.
+  @Test
+  @Tag("extended")
+  void nginxGivesUpAPausedHostBeforeAClientDoesButWaitsForASlowSingleRequest() throws IOException {
+    RaftHttpConnector connector = RaftHttpConnector.builder().duplex(false).build();
+    try {
+      GroupRequest query = GroupRequest.of(Kind.QUERY, 1, ByteString.EMPTY);
+      var exchange = connector.exchange(PeerUrl.parse(TO_PAUSED), query).next().toFuture();
+      long start = System.nanoTime();
+      var http =
+          (HttpURLConnection) URI.create(TO_PAUSED + "/groups/1/queries").toURL().openConnection();
+      http.setDoOutput(true);
+      http.getOutputStream().write('q');
+
+      assertThat(http.getResponseCode()).isEqualTo(504);
+      // That is the default requestTimeout of a host.
+      assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(7));
+      assertThatThrownBy(exchange::join).hasMessageContaining("status 504");
+    } finally {
+      connector.close().block(WAIT);
+    }
+  }
+
   @Test
   void behindAProxyThatBuffersTheErrorNamesTheSetting() {
     try (var client = client(Proxy.NGINX_WITH_DEFAULTS, true, Duration.ofSeconds(1))) {
@@ -311,7 +351,7 @@ class ProxyInteropTest {
   }
 
   /** Returns the README's block in a language, with the addresses of this test. */
-  private static String documented(String language, Proxy proxy, List<String> clients)
+  private static String documented(String language, String url, List<String> clients)
       throws IOException {
     Matcher block =
         Pattern.compile("(?s)```" + language + "\n(.*?)```")
@@ -319,7 +359,7 @@ class ProxyInteropTest {
     assertThat(block.find()).as("the README's block for %s", language).isTrue();
     return block
         .group(1)
-        .replace("*:8080", address(proxy.url()))
+        .replace("*:8080", address(url))
         .replace("a:2379", address(clients.get(0)))
         .replace("b:2379", address(clients.get(1)))
         .replace("c:2379", address(clients.get(2)));
