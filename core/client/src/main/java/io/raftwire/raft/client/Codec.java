@@ -49,6 +49,28 @@ public interface Codec<T> {
     return 0;
   }
 
+  /**
+   * Returns the max size in bytes of a command or a query from a remote client; by default there is
+   * no such limit. The client port refuses a larger one with {@link CommandTooLargeException},
+   * before it is decoded. The limit applies neither to a member's own commands nor to a committed
+   * entry, so members may differ in it. It must be constant. Not called for results.
+   */
+  default int maxRequestBytes() {
+    return Integer.MAX_VALUE;
+  }
+
+  /**
+   * Returns what the log stores for a command that a handle or a remote client has encoded; by
+   * default the received bytes. A codec that accepts several forms of a command returns one that
+   * every release with the command's {@linkplain #applicationVersion version} can decode. An
+   * exception refuses the command. Called on an apply thread.
+   *
+   * @param command what {@link #decode} has returned for the received bytes
+   */
+  default ByteString normalize(T command, ByteString received) throws IOException {
+    return received;
+  }
+
   /** Returns a codec of two functions. */
   static <T> Codec<T> of(Conversion<T, ByteString> encoder, Conversion<ByteString, T> decoder) {
     Objects.requireNonNull(encoder, "encoder");

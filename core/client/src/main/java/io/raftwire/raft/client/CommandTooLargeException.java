@@ -3,8 +3,9 @@
 package io.raftwire.raft.client;
 
 /**
- * The failure of a proposal whose encoded command exceeds the member's {@code maxCommandBytes}. The
- * command has no effect.
+ * The failure of a proposal whose encoded command exceeds the member's {@code maxCommandBytes}, or
+ * of a remote client's request that exceeds {@link Codec#maxRequestBytes}. The command has no
+ * effect.
  */
 public final class CommandTooLargeException extends IllegalArgumentException {
 

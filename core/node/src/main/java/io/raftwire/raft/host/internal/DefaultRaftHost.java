@@ -581,6 +581,11 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
     }
 
     @Override
+    public List<Codecs<?, ?, ?, ?>> allCodecs() {
+      return groups.types().stream().<Codecs<?, ?, ?, ?>>map(GroupType::codecs).toList();
+    }
+
+    @Override
     public boolean isCutOff() {
       return reconciler.node().status().leader().isEmpty() && !groups.isAnyReady();
     }

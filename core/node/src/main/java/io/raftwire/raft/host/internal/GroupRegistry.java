@@ -104,6 +104,10 @@ final class GroupRegistry {
     }
   }
 
+  List<GroupType<?, ?, ?>> types() {
+    return types;
+  }
+
   /** Returns the end of the operations that have been subscribed to. */
   Mono<Void> idle() {
     return Mono.when(new TreeMap<>(operations).values().stream().map(Sinks.Empty::asMono).toList());

@@ -8,6 +8,7 @@ import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.group.GroupService;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.internal.ClientSession;
@@ -61,6 +62,11 @@ public final class GroupAccess {
 
     /** Returns the codecs of a group, which need not exist. It may run the application's code. */
     Codecs<?, ?, ?, ?> codecs(long group);
+
+    /** Returns the codecs of all types of groups. */
+    default List<Codecs<?, ?, ?, ?>> allCodecs() {
+      return List.of(codecs(0));
+    }
 
     /** Returns whether no replica of this process has a leader. */
     boolean isCutOff();
@@ -130,6 +136,15 @@ public final class GroupAccess {
 
   Codecs<?, ?, ?, ?> codecs(long group) {
     return directory.codecs(group);
+  }
+
+  /** Returns the size up to which every codec accepts a remote client's request. */
+  int minRequestLimit() {
+    return directory.allCodecs().stream()
+        .flatMap(codecs -> Stream.of(codecs.commands(), codecs.queries()))
+        .mapToInt(Codec::maxRequestBytes)
+        .min()
+        .orElseThrow();
   }
 
   /** Returns this process's handle of a group. */

@@ -10,6 +10,7 @@ import io.raftwire.group.GroupRequest.Session;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.group.GroupService;
+import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.node.internal.Host;
 import io.raftwire.raft.node.internal.apply.Digests;
 import io.raftwire.raft.node.internal.apply.SessionCommand.Caller;
@@ -42,20 +43,28 @@ public final class PrincipalService implements GroupService {
   private final ClientPort.@Nullable Authorizer authorizer;
   private final Host host;
   private final GroupAccess access;
+  private final int minRequestLimit;
   // A connection usually has one session, and a digest for each command would cost a few per cent.
   private volatile @Nullable SessionId lastSession;
 
   /** Returns the services of a host's client port. */
   public static ClientPort.Services all(Host host, GroupAccess access) {
-    return (principal, authorizer) -> new PrincipalService(principal, authorizer, host, access);
+    int limit = access.minRequestLimit();
+    return (principal, authorizer) ->
+        new PrincipalService(principal, authorizer, host, access, limit);
   }
 
   private PrincipalService(
-      String principal, ClientPort.@Nullable Authorizer authorizer, Host host, GroupAccess access) {
+      String principal,
+      ClientPort.@Nullable Authorizer authorizer,
+      Host host,
+      GroupAccess access,
+      int minRequestLimit) {
     this.principal = principal;
     this.authorizer = authorizer;
     this.host = host;
     this.access = access;
+    this.minRequestLimit = minRequestLimit;
   }
 
   @Override
@@ -72,7 +81,9 @@ public final class PrincipalService implements GroupService {
 
   private Flux<GroupResponse> authorize(GroupRequest request) {
     Kind kind = request.kind();
-    if (authorizer == null || (kind != Kind.COMMAND && kind != Kind.QUERY && kind != Kind.WATCH)) {
+    // Finding a group's own limit runs the application's code, which needs another thread.
+    boolean unchecked = authorizer == null && request.body().size() <= minRequestLimit;
+    if (unchecked || (kind != Kind.COMMAND && kind != Kind.QUERY && kind != Kind.WATCH)) {
       return access.serveClient(scoped(request));
     }
     GroupResponse tooNew = ReplicaService.checkVersion(request, host.config);
@@ -81,13 +92,18 @@ public final class PrincipalService implements GroupService {
     }
     return access
         .authorizerQueue(principal)
-        .call(principal, () -> allows(authorizer, request))
+        .call(principal, () -> allows(request))
         .flatMapMany(allowed -> allowed ? access.serveClient(scoped(request)) : denied(request))
         .onErrorResume(e -> Flux.just(ReplicaService.failure(e)));
   }
 
-  private boolean allows(ClientPort.Authorizer authorizer, GroupRequest request) {
-    Object decoded = ReplicaService.decode(access.codecs(request.group()), request);
+  private boolean allows(GroupRequest request) {
+    Codecs<?, ?, ?, ?> codecs = access.codecs(request.group());
+    ReplicaService.checkClientSize(codecs, request);
+    if (authorizer == null) {
+      return true;
+    }
+    Object decoded = ReplicaService.decode(codecs, request);
     try {
       return authorizer.allows(principal, request.group(), request.kind(), decoded);
     } catch (Throwable e) {

@@ -70,11 +70,7 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
   /** Returns why the fields of a request are invalid, or null. No replica would serve it then. */
   static @Nullable GroupResponse validate(GroupRequest request, int maxBodyBytes) {
     try {
-      if (request.body().size() > maxBodyBytes) {
-        throw new CommandTooLargeException(
-            "%s: %d bytes (expected: at most maxCommandBytes, %d)"
-                .formatted(noun(request), request.body().size(), maxBodyBytes));
-      }
+      checkSize(request, request.body(), "maxCommandBytes", maxBodyBytes);
       // The authorizer does not see such a request, so any client could load the links with it.
       if (BODILESS.contains(request.kind()) && !request.body().isEmpty()) {
         throw new IllegalArgumentException(
@@ -163,20 +159,35 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
   private Mono<GroupResponse> command(GroupRequest request) {
     Codec<C> commands = replica.spec.codecs().commands();
     ByteString id = ByteString.copyFromUtf8(request.requestId());
-    // A committed command that cannot be decoded would stop every replica.
     return codecs
-        .call(request.group(), () -> decode(commands, request))
+        .call(request.group(), () -> entryOf(commands, request))
         .flatMap(
-            decoded -> {
+            entry -> {
               Session number = request.session();
               return replica.propose(
                   id,
                   number == null ? null : new Caller(number, limits()),
-                  new EncodedCommand(request.body(), request.applicationVersion()),
+                  new EncodedCommand(entry, request.applicationVersion()),
                   id.isEmpty() ? null : replica.lookup(id));
             })
         .map(this::result)
         .defaultIfEmpty(NO_RESULT);
+  }
+
+  // A committed command that cannot be decoded would stop every replica.
+  private ByteString entryOf(Codec<C> commands, GroupRequest request) {
+    C command = decode(commands, request);
+    ByteString entry;
+    try {
+      entry = commands.normalize(command, request.body());
+      if (!entry.equals(request.body())) {
+        Objects.requireNonNull(commands.decode(entry), "decode returned null");
+      }
+    } catch (Throwable e) {
+      throw new IllegalArgumentException("the codec cannot normalize the command: " + e, e);
+    }
+    checkSize(request, entry, "maxCommandBytes", replica.node.maxCommandBytes());
+    return entry;
   }
 
   /** Returns the refusal of a request that this release could misread, or null. */
@@ -331,8 +342,25 @@ record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R
 
   /** Returns a request's command or query. Called on an apply thread. */
   static Object decode(Codecs<?, ?, ?, ?> types, GroupRequest request) {
-    Codec<?> codec = request.kind() == Kind.COMMAND ? types.commands() : types.queries();
-    return decode(codec, request);
+    return decode(codecOf(types, request), request);
+  }
+
+  /** Refuses a remote client's request that would take too long to decode. */
+  static void checkClientSize(Codecs<?, ?, ?, ?> types, GroupRequest request) {
+    int max = codecOf(types, request).maxRequestBytes();
+    checkSize(request, request.body(), "the codec's maxRequestBytes", max);
+  }
+
+  private static void checkSize(GroupRequest request, ByteString body, String setting, int max) {
+    if (body.size() > max) {
+      throw new CommandTooLargeException(
+          "%s: %d bytes (expected: at most %s, %d)"
+              .formatted(noun(request), body.size(), setting, max));
+    }
+  }
+
+  private static Codec<?> codecOf(Codecs<?, ?, ?, ?> types, GroupRequest request) {
+    return request.kind() == Kind.COMMAND ? types.commands() : types.queries();
   }
 
   /** Runs a codec on a request's body. Whatever it throws makes the request invalid. */

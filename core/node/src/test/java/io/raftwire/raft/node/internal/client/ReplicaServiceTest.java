@@ -75,6 +75,29 @@ class ReplicaServiceTest {
     }
   }
 
+  /** Stores a command that has the form "given=stored" as its second part. */
+  private record Normalizing(Codec<String> text) implements Codec<String> {
+    @Override
+    public ByteString encode(String command) throws IOException {
+      return text.encode(command);
+    }
+
+    @Override
+    public String decode(ByteString bytes) throws IOException {
+      return text.decode(bytes);
+    }
+
+    @Override
+    public int applicationVersion(String command) {
+      return text.applicationVersion(command);
+    }
+
+    @Override
+    public ByteString normalize(String command, ByteString received) {
+      return received.substring(command.indexOf('=') + 1);
+    }
+  }
+
   @BeforeEach
   void serveQueries() {
     replica.machine = new Echo();
@@ -158,6 +181,8 @@ class ReplicaServiceTest {
     "COMMAND, reject,      0, COMMAND_REJECTED",
     "COMMAND, unencodable, 0, RESULT_UNAVAILABLE?",
     "COMMAND, undecodable, 0, INVALID",
+    "COMMAND, a=b,         0, OK b",
+    "COMMAND, a=undecodable, 0, INVALID",
     "COMMAND, v1,          0, INVALID",
     "COMMAND, a,           2, REJECTED",
     "QUERY,   v1,          1, OK v1",
@@ -348,7 +373,7 @@ class ReplicaServiceTest {
               decodedQueries++;
               return text.decode(bytes);
             });
-    var codecs = new Codecs<>(text, VALUES, queries, VALUES);
+    var codecs = new Codecs<>(new Normalizing(text), VALUES, queries, VALUES);
     var queryable =
         new DefaultRaftNode<>(
             new NodeSpec<>(
