@@ -55,6 +55,11 @@
       </dependency>
       <dependency>
         <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-json</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
         <artifactId>raftwire-node</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -63,6 +63,11 @@
     </dependency>
 
     <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-json</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

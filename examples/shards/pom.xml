@@ -23,15 +23,15 @@
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-json</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
       <artifactId>raftwire-reactor-http</artifactId>
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
       <artifactId>raftwire-metrics</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -25,6 +25,11 @@
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-json</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
       <artifactId>raftwire-testing</artifactId>
       <scope>test</scope>
     </dependency>

@@ -41,6 +41,10 @@
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-json</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
       <artifactId>raftwire-reactor-http</artifactId>
     </dependency>
     <dependency>
@@ -63,21 +67,10 @@
       <scope>provided</scope>
     </dependency>
 
-    <!-- The application brings its web stack and its Jackson. -->
+    <!-- The application brings its web stack. -->
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-web</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <version>${jackson3.version}</version>
       <optional>true</optional>
     </dependency>
 

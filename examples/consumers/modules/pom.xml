@@ -27,6 +27,11 @@
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-json</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
       <artifactId>raftwire-metrics</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -3,6 +3,9 @@
 /** A user's module. It requires only Raftwire, which brings the types that its API names. */
 module io.raftwire.it.modules {
   requires io.raftwire.http;
+  requires io.raftwire.json;
   requires io.raftwire.metrics;
   requires io.raftwire.node;
+
+  opens io.raftwire.it.modules;
 }

@@ -97,7 +97,7 @@ abstract class StarterTest {
   }
 
   @Test
-  void theLogHasTheSameJsonWithEitherJackson() throws Exception {
+  void theLogHasTheSameJsonWithEitherSpringBoot() throws Exception {
     String json =
         """
         {"count":0,"length":"PT1M","map":{"a":1,"b":2,"c":3},"note":"n",\

@@ -3,6 +3,8 @@
 package io.raftwire.spring;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.RaftwireException;
+import io.raftwire.json.Json;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.SimpleStateMachine;
 import java.io.IOException;
@@ -13,8 +15,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.ResolvableType;
 
 /**
- * A state machine whose whole state is one mutable object, which its snapshots store as JSON. It
- * needs neither snapshot code nor a codec, and also works outside an application context.
+ * A state machine whose whole state is one mutable object, which its snapshots store with {@link
+ * Json#state(Class)}. It needs neither snapshot code nor a codec, and also works outside an
+ * application context.
  *
  * <p><b>A state that JSON would not restore as it is never replaces the log.</b> The constructor
  * checks the state's declared types and its initial value. Each snapshot is decoded and compared
@@ -37,8 +40,8 @@ public abstract class JsonStateMachine<C, R extends @Nullable Object, T>
       new ClassValue<>() {
         @Override
         protected Codec<?> computeValue(Class<?> machine) {
-          return new StateCodec<>(
-              ResolvableType.forClass(JsonStateMachine.class, machine).getGeneric(2));
+          ResolvableType own = ResolvableType.forClass(JsonStateMachine.class, machine);
+          return Json.state(BeanCodecs.resolve(own.getGeneric(2)).getType());
         }
       };
 
@@ -49,7 +52,7 @@ public abstract class JsonStateMachine<C, R extends @Nullable Object, T>
    * Creates a state machine.
    *
    * @param initial the state before the first command, which no other state machine may share
-   * @throws io.raftwire.RaftwireException if JSON would not restore the state; it names the field
+   * @throws RaftwireException if JSON would not restore the state; it names the field
    */
   protected JsonStateMachine(T initial) {
     this(initial, new LateCodec<>());
@@ -58,13 +61,16 @@ public abstract class JsonStateMachine<C, R extends @Nullable Object, T>
   @SuppressWarnings("unchecked") // The codec is made for this class's own type argument.
   private JsonStateMachine(T initial, LateCodec<T> late) {
     super(initial, late);
-    codec = (Codec<T>) CODECS.get(getClass());
-    late.target = codec;
     try {
+      codec = (Codec<T>) CODECS.get(getClass());
       var unused = codec.encode(initial);
-    } catch (IOException e) {
-      throw StateCodec.invalid("state", e);
+    } catch (IOException | RaftwireException e) {
+      throw new InvalidSetupException(
+          String.valueOf(e.getMessage()),
+          "Declare each field with the class of its value, such as a record or a TreeMap. Or extend"
+              + " SimpleStateMachine, and supply a codec.");
     }
+    late.target = codec;
   }
 
   @Override

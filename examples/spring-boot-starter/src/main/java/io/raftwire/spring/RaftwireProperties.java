@@ -90,9 +90,14 @@ public record RaftwireProperties(
    *     host name replaced by all addresses.
    * @param sslBundle Name of the SSL bundle of the port. If the bundle has a trust store, clients
    *     must present a certificate.
+   * @param maxRequestSize Maximum size of a client's command or query in JSON, which is the codec's
+   *     maxRequestBytes. It does not apply to a member's own commands, or to a Codec bean.
    */
   public record ClientPort(
-      @Nullable String url, @Nullable String listenUrl, @Nullable String sslBundle) {}
+      @Nullable String url,
+      @Nullable String listenUrl,
+      @Nullable String sslBundle,
+      @DefaultValue("64KB") DataSize maxRequestSize) {}
 
   /**
    * The properties with the prefix {@code raftwire.client}.

@@ -4,8 +4,11 @@ package io.raftwire.spring;
 
 import static io.raftwire.spring.Fixtures.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftwire.raft.client.CommandTooLargeException;
 import io.raftwire.raft.client.RaftClient;
+import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.RaftNode;
 import java.net.URI;
@@ -28,6 +31,10 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 class ClientJsonTest {
 
   private final HttpClient http = HttpClient.newHttpClient();
+
+  private final List<String> urls =
+      Fixtures.freePorts(2).stream().map(n -> "http://127.0.0.1:" + n).toList();
+  private final String url = urls.get(1);
 
   record Add(String job) {}
 
@@ -58,13 +65,74 @@ class ClientJsonTest {
 
   @Test
   void anInvalidCommandGets400AndTheGroupGoesOn(@TempDir Path directory) throws Exception {
-    List<String> urls = Fixtures.freePorts(2).stream().map(n -> "http://127.0.0.1:" + n).toList();
-    String url = urls.get(1);
-    new ApplicationContextRunner()
+    application(directory)
+        .withBean(Jobs.class)
+        .run(
+            context -> {
+              @SuppressWarnings("unchecked")
+              RaftNode<Add, Result, Jobs> node = context.getBean(RaftNode.class);
+              node.found().block();
+              eventually().until(() -> node.status().readyToLead());
+
+              HttpResponse<String> response = post(url, "{}");
+              assertThat(response.statusCode()).as(response.body()).isEqualTo(400);
+              assertThat(response.body()).contains("job: missing or null (expected: ");
+              for (String body : List.of("", "null", "{\"job\":null}")) {
+                assertThat(post(url, body).statusCode()).as(body).isEqualTo(400);
+              }
+
+              for (String job : List.of("\\uD800", "k".repeat(60_000))) {
+                assertThat(post(url, "{\"job\":\"" + job + "\"}").statusCode()).isEqualTo(200);
+              }
+              String large = "k".repeat(70_000);
+              response = post(url, "{\"job\":\"" + large + "\"}");
+              assertThat(response.statusCode()).isEqualTo(413);
+              assertThat(response.body()).contains("70010 bytes", "maxRequestBytes, 65536");
+              assertThat(node.snapshot().block()).isNotNull();
+              var group = context.getBean(Application.class).client().group(0);
+              assertThat(group.propose(new Add("a")).block()).isEqualTo(new Result(3, null));
+              assertThat(group.read(new Size()).block()).isEqualTo(new Result(3, null));
+              assertThatThrownBy(() -> group.propose(new Add(large)).block())
+                  .isInstanceOf(CommandTooLargeException.class);
+
+              // A member's own command is trusted.
+              assertThat(node.propose(new Add(large)).block()).isEqualTo(new Result(4, null));
+            });
+  }
+
+  static final class Factory implements StateMachineFactory<Jobs> {
+    @Override
+    public Jobs create(long group) {
+      return new Jobs();
+    }
+  }
+
+  @Test
+  void aHostLimitsTheRequestsOfClientsButNotThoseOfItsOwnHandles(@TempDir Path directory) {
+    application(directory)
+        .withBean(Factory.class)
+        .withPropertyValues("raftwire.client-port.max-request-size=11B")
+        .run(
+            context -> {
+              @SuppressWarnings("unchecked")
+              RaftHost<Add, Result, Jobs> host = context.getBean(RaftHost.class);
+              host.found().block();
+              var own = host.createGroup(0).block();
+              var remote = context.getBean(Application.class).client().group(0);
+
+              assertThat(own.propose(new Add("ab")).block()).isEqualTo(new Result(1, null));
+              assertThat(remote.propose(new Add("a")).block()).isEqualTo(new Result(2, null));
+              assertThatThrownBy(() -> remote.propose(new Add("ab")).block())
+                  .hasMessage(
+                      "command: 12 bytes (expected: at most the codec's maxRequestBytes, 11)");
+            });
+  }
+
+  private ApplicationContextRunner application(Path directory) {
+    return new ApplicationContextRunner()
         .withConfiguration(
             AutoConfigurations.of(
                 RaftwireAutoConfiguration.class, RaftwireClientAutoConfiguration.class))
-        .withBean(Jobs.class)
         .withBean(Application.class)
         .withPropertyValues(
             "raftwire.directory=" + directory,
@@ -74,28 +142,7 @@ class ClientJsonTest {
             "raftwire.client.urls=" + url,
             "raftwire.client.request-timeout=1m",
             "raftwire.request-timeout=1m",
-            "raftwire.exit-on-termination=false")
-        .run(
-            context -> {
-              RaftNode<?, ?, ?> node = context.getBean(RaftNode.class);
-              node.found().block();
-              eventually().until(() -> node.status().readyToLead());
-
-              HttpResponse<String> response = post(url, "{}");
-              assertThat(response.statusCode()).as(response.body()).isEqualTo(400);
-              assertThat(response.body()).contains("Add.job: missing or null (expected: ");
-              for (String body : List.of("", "null", "{\"job\":null}")) {
-                assertThat(post(url, body).statusCode()).as(body).isEqualTo(400);
-              }
-
-              for (String job : List.of("\\uD800", "k".repeat(60_000))) {
-                assertThat(post(url, "{\"job\":\"" + job + "\"}").statusCode()).isEqualTo(200);
-              }
-              assertThat(node.snapshot().block()).isNotNull();
-              var group = context.getBean(Application.class).client().group(0);
-              assertThat(group.propose(new Add("a")).block()).isEqualTo(new Result(3, null));
-              assertThat(group.read(new Size()).block()).isEqualTo(new Result(3, null));
-            });
+            "raftwire.exit-on-termination=false");
   }
 
   private HttpResponse<String> post(String url, String body) throws Exception {

@@ -99,6 +99,7 @@ class RaftwireAutoConfigurationTest {
           client-port.url=https://a:1  | client-port.ssl-bundle | not set
           client-port.ssl-bundle=absent | client-port.url   | not set
           client-port.listen-url=http://a:1 | client-port.url | not set
+          client-port.max-request-size=0 | client-port.max-request-size | at least 1B
           observations=true            | observations       | ObservationRegistry
           """)
   void aWrongPropertyIsNamed(String setting, String property, String problem) {

@@ -12,6 +12,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.raftwire.RaftTransport;
 import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.json.Json;
 import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.raft.RawNode;
 import io.raftwire.raft.node.RaftNode;
@@ -41,6 +42,7 @@ class ProjectArchitectureTest {
               RaftTransport.class,
               RawNode.class,
               DiskStorage.class,
+              Json.class,
               RaftNode.class,
               TestCluster.class,
               RaftHttpTransport.class,

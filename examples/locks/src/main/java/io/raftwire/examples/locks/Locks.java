@@ -8,10 +8,10 @@ import com.google.protobuf.ByteString;
 import io.raftwire.examples.locks.Command.Acquire;
 import io.raftwire.examples.locks.Command.Release;
 import io.raftwire.examples.locks.Command.Renew;
+import io.raftwire.json.Json;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.node.StateMachine;
-import io.raftwire.spring.JsonCodecs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ import org.springframework.stereotype.Component;
 @Component
 class Locks implements StateMachine<Command, Lock> {
 
-  private static final Codec<Lock[]> SNAPSHOT = JsonCodecs.lenient(Lock[].class);
+  private static final Codec<Lock[]> SNAPSHOT = Json.state(Lock[].class);
 
   private final Map<String, Lock> byName = new HashMap<>();
   // Without the token, the set would keep only one of two locks with the same expiry.

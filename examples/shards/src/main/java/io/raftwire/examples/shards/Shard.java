@@ -4,6 +4,8 @@ package io.raftwire.examples.shards;
 
 import io.raftwire.examples.shards.Api.Add;
 import io.raftwire.examples.shards.Api.Get;
+import io.raftwire.json.Json;
+import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.Queryable;
 import io.raftwire.raft.node.SimpleStateMachine;
 import java.util.HashMap;
@@ -15,8 +17,10 @@ final class Shard extends SimpleStateMachine<Add, Long, Shard.State>
 
   record State(Map<String, Long> counters) {}
 
+  static final Codec<State> SNAPSHOTS = Json.state(State.class);
+
   Shard() {
-    super(new State(new HashMap<>()), Api.json(State.class));
+    super(new State(new HashMap<>()), SNAPSHOTS);
   }
 
   @Override

@@ -48,14 +48,13 @@ class ShardsTest {
       delimiter = '|',
       textBlock =
           """
-          {"amount": 1}                         | Missing creator property 'key'
-          {"key": null, "amount": 1}            | Null value for creator property 'key'
-          {"key": "a"}                          | Missing creator property 'amount'
+          {"amount": 1}                         | key: missing or null
+          {"key": null, "amount": 1}            | key: missing or null
+          {"key": "a"}                          | amount: missing or null
           {"key": "a", "amount": null}          | amount
           {"key": "a", "amount": 19.99}         | 19.99
-          {"key": "a", "key": "b", "amount": 1} | Duplicate field 'key'
+          {"key": "a", "key": "b", "amount": 1} | Duplicate
           {"key": "a", "amount": 1} {}          | Trailing token
-          {"key": "\\uD800", "amount": 1}       | lone surrogate
           """)
   void anInvalidCommandCannotBeDecoded(String json, String message) {
     assertThatThrownBy(() -> Api.CODECS.commands().decode(ByteString.copyFromUtf8(json)))
@@ -63,9 +62,9 @@ class ShardsTest {
   }
 
   @Test
-  void aSnapshotRestoresALongKey() throws IOException {
-    var state = new Shard.State(Map.of("k".repeat(60_000), 1L));
-    var codec = Api.json(Shard.State.class);
+  void aSnapshotRestoresAnyKey() throws IOException {
+    var state = new Shard.State(Map.of("k".repeat(60_000), 1L, "\uD800", 2L));
+    var codec = Shard.SNAPSHOTS;
     assertThat(codec.decode(codec.encode(state))).isEqualTo(state);
   }
 

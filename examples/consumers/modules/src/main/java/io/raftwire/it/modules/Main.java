@@ -5,6 +5,7 @@ package io.raftwire.it.modules;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.json.Json;
 import io.raftwire.metrics.RaftwireMetrics;
 import io.raftwire.metrics.dashboard.RaftwireDashboard;
 import io.raftwire.raft.client.Codec;
@@ -24,13 +25,15 @@ import reactor.core.publisher.Flux;
 /**
  * Commits a command on two members, and loads the dashboard. The argument is a scratch directory.
  */
-public final class Main implements StateMachine<Long, Long> {
+public final class Main implements StateMachine<Main.Negate, Long> {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
+  record Negate(long value) {}
+
   @Override
-  public Long apply(Long command, Context context) {
-    return -command;
+  public Long apply(Negate command, Context context) {
+    return -command.value();
   }
 
   @Override
@@ -65,21 +68,21 @@ public final class Main implements StateMachine<Long, Long> {
       second = "http://127.0.0.1:" + two.getLocalPort();
     }
     String members = first + "," + second;
-    List<RaftNode<Long, Long, Main>> nodes =
+    List<RaftNode<Negate, Long, Main>> nodes =
         List.of(
             node(directory.resolve("1"), first, members, registry),
             node(directory.resolve("2"), second, members, new SimpleMeterRegistry()));
     Flux.fromIterable(nodes).flatMap(RaftNode::start).blockLast(TIMEOUT);
     nodes.get(0).found().retry(20).block(TIMEOUT);
-    Long result = nodes.get(0).propose("once", 7L).retry(20).block(TIMEOUT);
+    Long result = nodes.get(0).propose("once", new Negate(7)).retry(20).block(TIMEOUT);
     Flux.fromIterable(nodes).flatMap(RaftNode::stop).blockLast(TIMEOUT);
     require(result == -7, "result: " + result + " (expected: -7)");
     System.out.println("Committed a command with " + RaftNode.class.getModule());
   }
 
-  private static RaftNode<Long, Long, Main> node(
+  private static RaftNode<Negate, Long, Main> node(
       Path directory, String url, String members, MeterRegistry registry) {
-    return RaftNode.builder(new Main(), Codec.LONG, Codec.LONG)
+    return RaftNode.builder(new Main(), Json.command(Negate.class), Codec.LONG)
         .directory(directory)
         .url(url)
         .initialMembers(members)

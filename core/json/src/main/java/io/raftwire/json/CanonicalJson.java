@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.spring;
+package io.raftwire.json;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -17,21 +17,7 @@ import java.util.List;
 final class CanonicalJson extends ByteArrayOutputStream {
 
   private final BitSet setStarts = new BitSet();
-  private final long maxBytes;
   private int position;
-
-  CanonicalJson(long maxBytes) {
-    this.maxBytes = maxBytes;
-  }
-
-  @Override
-  public synchronized void write(byte[] bytes, int offset, int length) {
-    if ((long) count + length > maxBytes) {
-      throw new IllegalArgumentException(
-          "request: too large with all its fields (expected: at most " + maxBytes + " bytes)");
-    }
-    super.write(bytes, offset, length);
-  }
 
   /** Notes that the bracket that was written last opens a set. */
   void markSet() {

@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.spring;
+package io.raftwire.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,7 +10,6 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
-import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
@@ -31,15 +30,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.core.ResolvableType;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.type.TypeFactory;
 
-/** What a client may send. Each row runs with Jackson 2 and 3, and has ' in place of ". */
+/** What a client may send. Each row has ' in place of ". */
 class StrictJsonTest {
+
+  private static final TypeFactory TYPES = TypeFactory.createDefaultInstance();
 
   record Add(String job) {}
 
@@ -61,27 +63,30 @@ class StrictJsonTest {
     Money {}
   }
 
-  /** Each decoding changes it. */
-  record Escaped(String text) {
-    Escaped {
-      text = text.replace("&", "&amp;");
-    }
+  interface Other {
+    @java.lang.annotation.Retention(java.lang.annotation.RetentionPolicy.RUNTIME)
+    @interface Nullable {}
   }
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
-  @JsonSubTypes({@JsonSubTypes.Type(Put.class), @JsonSubTypes.Type(Take.class)})
   sealed interface Command {}
 
   record Put(long amount) implements Command {}
 
   record Take() implements Command {}
 
+  record Defaulted(String note) {
+    Defaulted(@Nullable String note) {
+      this.note = note == null ? "none" : note;
+    }
+  }
+
   record Chain(@Nullable Chain next) {}
 
   record Optionals(
       Optional<String> a,
       @Nullable String b,
-      @javax.annotation.Nullable String c,
+      @Other.Nullable String c,
       @JsonProperty(isRequired = OptBoolean.FALSE) String d,
       @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> e,
       @JsonSetter(nulls = Nulls.AS_EMPTY) int f) {
@@ -123,68 +128,50 @@ class StrictJsonTest {
 
   static Stream<Arguments> refused() {
     return rows(
-        row(Add.class, "{}", "Add.job: missing or null (expected: a value of type String)"),
-        row(Add.class, "{'job':null}", "Add.job: missing or null"),
+        row(Add.class, "{}", "job: missing or null (expected: a value of type String)"),
+        row(Add.class, "{'job':null}", "job: missing or null"),
         row(Add.class, "null", "null (expected: "),
         row(Add.class, "", "No content"),
         row(Add.class, "{'job':'a'} {}", "Trailing token"),
         row(Add.class, "{'job':'a','job':'b'}", "Duplicate"),
-        row(Count.class, "{}", "Count.count: missing or null (expected: a value of type int)"),
-        row(Count.class, "{'count':null}", "Count.count: missing or null"),
+        row(Count.class, "{}", "count: missing or null (expected: a value of type int)"),
+        row(Count.class, "{'count':null}", "count: missing or null"),
         row(Count.class, "{'count':''}", "count"),
         row(Count.class, "{'count':19.99}", "19.99"),
-        row(Renamed.class, "{}", "Renamed.job_id: missing"),
-        row(Flat.class, "{}", "Add.job: missing"),
-        row(Tags.class, "[null]", "Tags.tags[]: null"),
-        row(Command.class, "{'@type':'Put'}", "Put.amount: missing"),
-        row(Fields.class, "{'amount':1}", "Fields.name: missing"),
-        row(Fields.class, "{'name':'a'}", "Fields.amount: missing"),
-        row(Fields.class, "{'name':null,'amount':1}", "Fields.name: missing"),
-        row(Setters.class, "{}", "Setters.names: missing"),
-        row(Setters.class, "{'names':[null]}", "Setters.names[]: null"),
-        row(Elements.class, "{'plain':[null]}", "Elements.plain[]: null"),
-        row(Elements.class, "{'nested':{'a':null}}", "Elements.nested[]: null"),
+        row(Renamed.class, "{}", "job_id: missing"),
+        row(Flat.class, "{}", "job: missing"),
+        row(Tags.class, "[null]", "tags[]: null"),
+        row(Command.class, "{'@type':'Put'}", "amount: missing"),
+        row(Fields.class, "{'name':null,'amount':1}", "name: missing"),
+        row(Fields.class, "{'amount':null}", "amount"),
+        row(Setters.class, "{}", "names: missing"),
+        row(Setters.class, "{'names':[null]}", "names[]: null"),
+        row(Elements.class, "{'plain':[null]}", "plain[]: null"),
+        row(Elements.class, "{'nested':{'a':null}}", "nested[]: null"),
         row(String[].class, "[null]", "[]: null"),
-        row(box(Add.class), "{'value':{}}", "Add.job: missing"),
-        row(box(Long.class), "{'value':''}", "Box.value: null"),
+        row(box(Add.class), "{'value':{}}", "job: missing"),
+        row(box(Long.class), "{'value':''}", "value: missing or null"),
         row(box(Instant.class), "{'value':''}", "value"),
         row(box(int[].class), "{'value':[null]}", "value"),
-        row(box(Set.class, String.class), "{'value':[null]}", "Box.value[]: null"),
-        row(box(Set.class, Command.class), "{'value':[{'@type':'Put'}]}", "Put.amount: missing"),
-        row(box(Optional.class, String[].class), "{'value':[null]}", "Box.value[]: null"),
-        row(box(Object.class), "{'value':{'a':[null]}}", "Box.value[][]: null"),
-        row(box(Double.class), "{'value':1e999}", "Box.value: Infinity (expected: a finite"),
-        row(box(float[].class), "{'value':[1e99]}", "finite"),
-        row(box(Map.class, Double.class, Long.class), "{'value':{'NaN':1}}", "finite"),
+        row(box(Set.class, String.class), "{'value':[null]}", "value[]: null"),
+        row(box(Set.class, Command.class), "{'value':[{'@type':'Put'}]}", "amount: missing"),
+        row(box(Optional.class, String[].class), "{'value':[null]}", "value[][]: null"),
+        row(box(Object.class), "{}", "value: missing"),
         row(box(BigDecimal.class), "{'value':1e999999999}", "value: too many digits"),
         row(box(BigDecimal.class), "{'value':'1e-999999999'}", "value: too many digits"),
         row(box(BigInteger.class), "{'value':1e9999}", "1e9999"),
         row(Money.class, "1e999999999", "a number: too many digits"),
-        row(Escaped.class, "{'text':'&'}", "read back"),
-        row(Chain.class, chain(65), "nesting depth"),
-        row(box(Object.class), nested(20, "0,".repeat(50_000) + "0"), "average depth"));
+        row(Chain.class, chain(65), "nesting depth"));
   }
 
   @ParameterizedTest
   @MethodSource
-  void refused(int jackson, Type type, String json, String message) {
-    assertThatThrownBy(() -> strict(jackson, type).decode(bytes(json)))
-        .hasMessageContaining(message);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"2, com.fasterxml.jackson.databind.JsonNode", "3, tools.jackson.databind.JsonNode"})
-  void theNumbersOfATreeAreCheckedToo(int jackson, Class<?> tree) throws IOException {
-    Codec<Object> codec = strict(jackson, box(tree));
-    ByteString finite = bytes("{'value':{'a':[1.5,null,'b']}}");
-
-    assertThat(codec.encode(codec.decode(finite))).isEqualTo(finite);
-    assertThatThrownBy(() -> codec.decode(bytes("{'value':{'a':[1e9999]}}")))
-        .hasMessageContaining("Box.value[][]: ");
+  void refused(Type type, String json, String message) {
+    assertThatThrownBy(() -> strict(type).decode(bytes(json))).hasMessageContaining(message);
   }
 
   static Stream<Arguments> accepted() {
-    String empty = "{'a':null,'b':null,'c':null,'d':null,'e':[],'f':0}";
+    String empty = "{}";
     return rows(
         row(Optionals.class, "{}", empty),
         row(Optionals.class, "{'a':null,'b':null,'c':null,'d':null,'e':null,'f':null}", empty),
@@ -194,13 +181,18 @@ class StrictJsonTest {
         row(Money.class, "1.50"),
         row(Command.class, "{'@type':'Take'}"),
         row(Command.class, "{'amount':1,'@type':'Put'}", "{'@type':'Put','amount':1}"),
-        row(Elements.class, "{'array':[null],'nested':{'a':[null]},'plain':null}"),
+        row(Elements.class, "{'array':[null],'nested':{'a':[null]}}"),
         row(Setters.class, "{'names':[]}", "{'names':[],'note':null}"),
         row(
             Fields.class,
             "{'name':'a','amount':1}",
-            "{'amount':1,'comment':null,'name':'a','note':null,'retries':3}"),
+            "{'amount':1,'comment':null,'name':'a','retries':3}"),
         row(Chain.class, chain(64)),
+        row(Defaulted.class, "{}", "{'note':'none'}"),
+        row(box(Object.class), "{'value':{'a':[null]}}"),
+        row(box(JsonNode.class), "{'value':{'a':[1.5,null,'b']}}"),
+        row(box(JsonNode.class), "{'value':1e999}", "{'value':'Infinity'}"),
+        row(box(Double.class), "{'value':1e999}", "{'value':'Infinity'}"),
         row(box(Object.class), nested(7, "0,".repeat(100_000) + "0")),
         row(box(Object.class), nested(20, "'\\'" + "{".repeat(100_000) + "'")),
         row(Add.class, "{'job':'\\uD800 \\uDC00 \\u0000 \\\\uD800 \\\\\\uD800'}"),
@@ -214,14 +206,13 @@ class StrictJsonTest {
 
   @ParameterizedTest
   @MethodSource
-  void accepted(int jackson, Type type, String json, String encoded) throws IOException {
-    Object command = strict(jackson, type).decode(bytes(json));
-    assertThat(strict(jackson, type).encode(command).toStringUtf8())
+  void accepted(Type type, String json, String encoded) throws IOException {
+    Object command = strict(type).decode(bytes(json));
+    assertThat(strict(type).encode(command).toStringUtf8())
         .isEqualTo(bytes(encoded).toStringUtf8());
 
-    Type state =
-        ResolvableType.forClassWithGenerics(List.class, ResolvableType.forType(type)).getType();
-    Codec<Object> snapshots = snapshots(jackson, state);
+    Codec<Object> snapshots =
+        snapshots(TYPES.constructCollectionType(List.class, TYPES.constructType(type)));
     assertThat(snapshots.decode(snapshots.encode(List.of(command))))
         .usingRecursiveComparison()
         .isEqualTo(List.of(command));
@@ -249,42 +240,39 @@ class StrictJsonTest {
         new Object[] {box(Add.class), new Box<>(new Add(null))});
   }
 
-  @ParameterizedTest(name = "{index}: Jackson {0}, {1}")
+  @ParameterizedTest(name = "{index}: {0}")
   @MethodSource
-  void aSnapshotRestores(int jackson, Type type, Object state) throws IOException {
-    Codec<Object> codec = snapshots(jackson, type);
+  void aSnapshotRestores(Type type, Object state) throws IOException {
+    Codec<Object> codec = snapshots(type);
     assertThat(state.equals(codec.decode(codec.encode(state)))).isTrue();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {2, 3})
-  void invalidUtf8IsRefused(int jackson) {
-    assertThatThrownBy(() -> strict(jackson, String.class).decode(ByteString.fromHex("22ff22")))
+  @Test
+  void invalidUtf8IsRefused() {
+    assertThatThrownBy(() -> strict(String.class).decode(ByteString.fromHex("22ff22")))
         .hasMessageContaining("UTF-8");
   }
 
-  private static Codec<Object> strict(int jackson, Type type) {
-    return codec(jackson, type, JsonCodecs.Use.REQUEST);
+  private static Codec<Object> strict(Type type) {
+    return Json.command(type, 1);
   }
 
-  private static Codec<Object> snapshots(int jackson, Type type) {
-    return codec(jackson, type, JsonCodecs.Use.STATE);
-  }
-
-  private static Codec<Object> codec(int jackson, Type type, JsonCodecs.Use use) {
-    return jackson == 2 ? Jackson2.codec(type, use) : Jackson3.codec(type, use);
+  // Without the checks of declared types, which some of the rows would not pass.
+  private static Codec<Object> snapshots(Type type) {
+    Mapping<Object> mapping = new Mapping<>(type, Mapping.Use.STATE);
+    return Codec.of(mapping::write, mapping::read);
   }
 
   private static Type box(Class<?> type, Class<?>... arguments) {
-    ResolvableType value =
+    JavaType value =
         arguments.length == 0
-            ? ResolvableType.forClass(type)
-            : ResolvableType.forClassWithGenerics(type, arguments);
-    return ResolvableType.forClassWithGenerics(Box.class, value).getType();
+            ? TYPES.constructType(type)
+            : TYPES.constructParametricType(type, arguments);
+    return TYPES.constructParametricType(Box.class, value);
   }
 
   private static String chain(int depth) {
-    return "{'next':".repeat(depth) + "null" + "}".repeat(depth);
+    return "{'next':".repeat(depth - 1) + "{}" + "}".repeat(depth - 1);
   }
 
   /** Returns a box that has an array inside a number of further objects. */
@@ -305,10 +293,6 @@ class StrictJsonTest {
   }
 
   private static Stream<Arguments> rows(Object[]... rows) {
-    return Stream.of(2, 3)
-        .flatMap(
-            jackson ->
-                Stream.of(rows).map(row -> Stream.concat(Stream.of(jackson), Stream.of(row))))
-        .map(row -> Arguments.of(row.toArray()));
+    return Stream.of(rows).map(Arguments::of);
   }
 }

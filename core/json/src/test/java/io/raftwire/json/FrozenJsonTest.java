@@ -1,12 +1,12 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.spring;
+package io.raftwire.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.json.Mapping.Use;
 import io.raftwire.raft.client.Codec;
-import io.raftwire.spring.JsonCodecs.Use;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -31,8 +31,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The JSON that 0.1.0 has stored in logs and snapshots. It has no version, so a release that reads
@@ -109,27 +111,79 @@ class FrozenJsonTest {
               TIME.getZone()));
 
   @ParameterizedTest
-  @CsvSource({"2,REQUEST", "3,REQUEST", "2,RESULT", "3,RESULT", "2,STATE", "3,STATE"})
-  void aValueKeepsItsBytes(int jackson, Use use) throws IOException {
-    Codec<Stored> codec = codec(jackson, Stored.class, use);
+  @EnumSource
+  void aValueKeepsItsBytes(Use use) throws IOException {
+    Codec<Stored> codec = codec(Stored.class, use);
 
-    assertThat(codec.encode(VALUE).toStringUtf8()).isEqualTo(JSON);
+    // Earlier builds wrote every null.
+    assertThat(codec.encode(VALUE).toStringUtf8())
+        .isEqualTo(use == Use.RESULT ? JSON : JSON.replace(",\"e\":null", ""));
     assertThat(codec.decode(ByteString.copyFromUtf8(JSON))).isEqualTo(VALUE);
   }
 
   @ParameterizedTest
-  @CsvSource({"2,REQUEST,xy", "3,REQUEST,xy", "2,STATE,yx", "3,STATE,yx"})
-  void aCommandIteratesInSortedOrderAndAStateInItsStoredOrder(int jackson, Use use, String order)
+  @CsvSource({"COMMAND,xy", "STATE,yx"})
+  void aCommandIteratesInSortedOrderAndAStateInItsStoredOrder(Use use, String order)
       throws IOException {
     String json = "{\"a\":[],\"b\":[\"y\",\"x\"],\"c\":{\"2\":\"y\",\"1\":\"x\"},\"d\":1,\"e\":1}";
 
-    Containers value = codec(jackson, Containers.class, use).decode(ByteString.copyFromUtf8(json));
+    Containers value = codec(Containers.class, use).decode(ByteString.copyFromUtf8(json));
 
     assertThat(String.join("", value.b())).isEqualTo(order);
     assertThat(String.join("", value.c().values())).isEqualTo(order);
   }
 
-  private static <T> Codec<T> codec(int jackson, Class<T> type, Use use) {
-    return jackson == 2 ? Jackson2.codec(type, use) : Jackson3.codec(type, use);
+  /** Its accessors have other names than its fields. */
+  static final class Bean {
+    private boolean isActive;
+    private String mName = "";
+    private int xCoord;
+    private String note;
+
+    public boolean isActive() {
+      return isActive;
+    }
+
+    public void setActive(boolean active) {
+      isActive = active;
+    }
+
+    public String getName() {
+      return mName;
+    }
+
+    public void setName(String name) {
+      mName = name;
+    }
+
+    public int getXCoord() {
+      return xCoord;
+    }
+
+    public @Nullable String getNote() {
+      return note;
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theAccessorsThatEarlierBuildsStoredBesideTheFieldsAreRead(Use use) throws IOException {
+    String json =
+        """
+        {"active":true,"isActive":true,"mName":"a","name":"a","note":null,"xCoord":7}\
+        """;
+
+    Bean bean = codec(Bean.class, use).decode(ByteString.copyFromUtf8(json));
+
+    assertThat(List.of(bean.isActive(), bean.getName(), bean.getXCoord()))
+        .isEqualTo(List.of(true, "a", 7));
+  }
+
+  private static <T> Codec<T> codec(Class<T> type, Use use) {
+    return switch (use) {
+      case COMMAND -> Json.command(type);
+      case RESULT -> Json.result(type);
+      case STATE -> Json.state(type);
+    };
   }
 }

@@ -1,15 +1,15 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.spring;
+package io.raftwire.json;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.RaftwireException;
 import io.raftwire.raft.client.Codec;
 import java.io.IOException;
 import java.lang.reflect.Array;
-import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
@@ -35,10 +35,10 @@ import java.util.concurrent.PriorityBlockingQueue;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.ResolvableType;
-import org.springframework.util.ReflectionUtils;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.exc.InvalidDefinitionException;
 
-/** The codec of a {@link JsonStateMachine}, which refuses what it would not decode as it is. */
+/** The codec of {@link Json#state(Type)}, which refuses what it would not decode as it is. */
 final class StateCodec<T> implements Codec<T> {
 
   // A copy of another kind would have another order, or would accept duplicates.
@@ -56,27 +56,11 @@ final class StateCodec<T> implements Codec<T> {
   private static final Pattern WRAPPER =
       Pattern.compile("java\\.util\\.Collections\\$(Synchronized|Checked|SetFromMap)");
 
-  private static final ClassValue<List<Field>> FIELDS =
-      new ClassValue<>() {
-        @Override
-        protected List<Field> computeValue(Class<?> type) {
-          List<Field> fields = new ArrayList<>();
-          ReflectionUtils.doWithFields(
-              type,
-              fields::add,
-              field ->
-                  (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0
-                      && !JsonCodecs.isOfJdk(field.getDeclaringClass())
-                      && field.trySetAccessible());
-          return List.copyOf(fields);
-        }
-      };
+  private final Mapping<T> json;
 
-  private final Codec<T> json;
-
-  StateCodec(ResolvableType type) {
-    checkType("state", type, new HashSet<>());
-    json = JsonCodecs.ofType(BeanCodecs.resolve(type).getType(), JsonCodecs.Use.STATE);
+  StateCodec(Type type) {
+    json = new Mapping<>(type, Mapping.Use.STATE);
+    checkType("state", json.type, new HashSet<>());
   }
 
   @Override
@@ -84,9 +68,9 @@ final class StateCodec<T> implements Codec<T> {
     ByteString bytes;
     T copy;
     try {
-      bytes = json.encode(state);
-      copy = json.decode(bytes);
-    } catch (IOException | RuntimeException e) {
+      bytes = json.write(state);
+      copy = json.read(bytes);
+    } catch (IOException e) {
       throw invalid("state", e);
     }
     compare("state", state, copy, new IdentityHashMap<>());
@@ -95,36 +79,39 @@ final class StateCodec<T> implements Codec<T> {
 
   @Override
   public T decode(ByteString bytes) throws IOException {
-    return json.decode(bytes);
+    return json.read(bytes);
   }
 
   /** Checks the declared types, since an initial state has no values of most of them. */
-  private static void checkType(String path, ResolvableType type, Set<String> seen) {
-    Class<?> raw = type.toClass();
+  private void checkType(String path, JavaType type, Set<JavaType> seen) {
+    Class<?> raw = type.getRawClass();
     if (raw == Object.class || raw == Number.class) {
-      throw invalid(path, "its type is " + type + " (expected: a specific type)");
-    } else if (raw.isArray()) {
-      checkType(path + "[]", type.getComponentType(), seen);
-    } else if (JsonCodecs.isOfJdk(raw)) {
-      Stream.of(type.getGenerics()).forEach(element -> checkType(path + "[]", element, seen));
-    } else if (!raw.isEnum() && seen.add(type.toString())) {
+      throw invalid(path, "its type is " + raw.getName() + " (expected: a specific type)");
+    } else if (raw.isArray() || StoredField.isOfJdk(raw)) {
+      Stream.concat(
+              Stream.ofNullable(type.getContentType()),
+              type.getBindings().getTypeParameters().stream())
+          .forEach(element -> checkType(path + "[]", element, seen));
+    } else if (!raw.isEnum() && seen.add(type)) {
       try {
-        var unused = JsonCodecs.lenient(raw).decode(ByteString.copyFromUtf8("{}"));
-      } catch (IOException | RuntimeException e) {
-        // Jackson 2 and 3 both have this class. Other errors only concern the missing values.
-        if (e.getClass().getSimpleName().equals("InvalidDefinitionException")) {
+        var unused = json.mapper.readValue("{}", type);
+      } catch (RuntimeException e) {
+        // Other errors only concern the missing values.
+        if (e instanceof InvalidDefinitionException) {
           throw invalid(path, e);
         }
       }
-      for (Field field : FIELDS.get(raw)) {
+      for (StoredField stored : StoredField.of(raw)) {
         // An annotation can give a field its type information or its own deserializer.
-        if (Stream.of(field.getAnnotations()).noneMatch(a -> a.toString().contains(".jackson."))) {
-          checkType(path + "." + field.getName(), ResolvableType.forField(field, type), seen);
+        if (Stream.of(stored.field.getAnnotations())
+            .noneMatch(a -> a.toString().contains(".jackson."))) {
+          JavaType own = stored.typeIn(type, json.mapper.getTypeFactory());
+          checkType(path + "." + stored.field.getName(), own, seen);
         }
       }
       for (Class<?> subclass : raw.isSealed() ? raw.getPermittedSubclasses() : new Class<?>[0]) {
         if (subclass.getTypeParameters().length == 0) {
-          checkType(path, ResolvableType.forClass(subclass), seen);
+          checkType(path, json.mapper.constructType(subclass), seen);
         }
       }
     }
@@ -143,7 +130,7 @@ final class StateCodec<T> implements Codec<T> {
     }
     Class<?> type = value.getClass();
     boolean container =
-        JsonCodecs.isOfJdk(type) && (value instanceof Collection || value instanceof Map);
+        StoredField.isOfJdk(type) && (value instanceof Collection || value instanceof Map);
     boolean mayChangeClass = container && !needsSameClass(value);
     if (mayChangeClass
         ? KINDS.stream().anyMatch(kind -> kind.isInstance(value) && !kind.isInstance(copy))
@@ -158,14 +145,15 @@ final class StateCodec<T> implements Codec<T> {
         !isBounded(value) && !isBounded(copy),
         path,
         "JSON does not store its capacity (expected: an unbounded queue, and a limit in apply)");
-    List<Field> fields = FIELDS.get(type);
+    List<StoredField> fields = StoredField.of(type);
     if (!fields.isEmpty()) {
       Object earlier = copies.put(value, copy);
       if (earlier == copy) {
         return;
       }
       require(
-          earlier == null || fields.stream().allMatch(f -> Modifier.isFinal(f.getModifiers())),
+          earlier == null
+              || fields.stream().allMatch(f -> Modifier.isFinal(f.field.getModifiers())),
           path,
           "a mutable object in two places would become two objects (expected: its id in one)");
     }
@@ -190,17 +178,13 @@ final class StateCodec<T> implements Codec<T> {
       for (int i = 0; i < Array.getLength(value); i++) {
         compare(element, Array.get(value, i), Array.get(copy, i), copies);
       }
-    } else if (JsonCodecs.isOfJdk(type) || value instanceof Path) {
+    } else if (StoredField.isOfJdk(type) || value instanceof Path) {
       // An AtomicLong, for example, has no equals.
       boolean same = value.equals(copy) || value.toString().equals(copy.toString());
       require(same, path, "it would have another value");
     }
-    for (Field field : fields) {
-      compare(
-          path + "." + field.getName(),
-          ReflectionUtils.getField(field, value),
-          ReflectionUtils.getField(field, copy),
-          copies);
+    for (StoredField stored : fields) {
+      compare(path + "." + stored.field.getName(), stored.get(value), stored.get(copy), copies);
     }
   }
 
@@ -227,7 +211,7 @@ final class StateCodec<T> implements Codec<T> {
   // A HashSet or Set.copyOf, as in a record's constructor, may give an equal set another order.
   private static boolean isUnordered(Object copy) {
     return copy instanceof Set<?> set
-        && JsonCodecs.isOfJdk(set.getClass())
+        && StoredField.isOfJdk(set.getClass())
         && !set.spliterator().hasCharacteristics(Spliterator.ORDERED);
   }
 
@@ -253,10 +237,7 @@ final class StateCodec<T> implements Codec<T> {
     }
   }
 
-  static InvalidSetupException invalid(String path, Object problem) {
-    return new InvalidSetupException(
-        "JSON cannot restore " + path + ": " + problem,
-        "Declare each field with the class of its value, such as a record or a TreeMap. Or extend"
-            + " SimpleStateMachine, and supply a codec.");
+  private static RaftwireException invalid(String path, Object problem) {
+    return new RaftwireException("JSON cannot restore " + path + ": " + problem);
   }
 }

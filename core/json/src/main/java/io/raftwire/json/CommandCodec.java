@@ -1,0 +1,96 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.json;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.raft.client.Codec;
+import java.io.IOException;
+import java.lang.reflect.Type;
+import java.util.Set;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.util.JsonGeneratorDelegate;
+
+/** The codec of {@link Json#command(Type, int)}. */
+final class CommandCodec<T> implements Codec<T> {
+
+  private final Mapping<T> mapping;
+  private final int maxRequestBytes;
+
+  CommandCodec(Type type, int maxRequestBytes) {
+    this.mapping = new Mapping<>(type, Mapping.Use.COMMAND);
+    this.maxRequestBytes = maxRequestBytes;
+  }
+
+  @Override
+  public ByteString encode(T command) throws IOException {
+    CanonicalJson json = new CanonicalJson();
+    try (JsonGenerator generator =
+        new JsonGeneratorDelegate(mapping.writer.createGenerator(json), false) {
+          @Override
+          public JsonGenerator writeStartArray(Object array, int size) {
+            super.writeStartArray(array, size);
+            if (array instanceof Set) {
+              flush();
+              json.markSet();
+            }
+            return this;
+          }
+        }) {
+      mapping.writer.writeValue(generator, command);
+    } catch (RuntimeException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    return ByteString.copyFrom(json.sorted());
+  }
+
+  @Override
+  public T decode(ByteString bytes) throws IOException {
+    if (!bytes.isValidUtf8()) {
+      throw new IOException("invalid bytes (expected: UTF-8)");
+    }
+    T command = mapping.read(bytes);
+    try {
+      if (command == null) {
+        throw Guards.invalid("request", "null", "a value");
+      }
+      Guards.checkElements("request", command, mapping.type, null);
+    } catch (IllegalArgumentException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    // A set or a map iterates in sorted order, also if a client has written it in another one.
+    ByteString sorted = Contents.of(command).hasOrder ? encode(command) : bytes;
+    return sorted.equals(bytes) ? command : mapping.read(sorted);
+  }
+
+  @Override
+  public int applicationVersion(T command) {
+    return Contents.of(command).version;
+  }
+
+  @Override
+  public int maxRequestBytes() {
+    return maxRequestBytes;
+  }
+
+  // A client may spell out the default of a new field, or use the new name of a renamed one.
+  // Neither
+  // needs a version, but an older member would stop at it. Other requests stay as they are, because
+  // what an older client has written is what older members understand.
+  @Override
+  public ByteString normalize(T command, ByteString received) throws IOException {
+    ByteString own = encode(command);
+    if (!own.equals(received) && !mapping.newNames.isEmpty()) {
+      try (JsonParser parser = mapping.mapper.createParser(Mapping.text(received))) {
+        while (parser.nextToken() != null) {
+          if (parser.hasToken(JsonToken.PROPERTY_NAME)
+              && mapping.newNames.contains(parser.currentName())) {
+            return own;
+          }
+        }
+      }
+    }
+    return received;
+  }
+}

@@ -1,0 +1,318 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.json;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.StreamWriteConstraints;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.PropertyName;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.cfg.ConstructorDetector;
+import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
+import tools.jackson.databind.exc.InvalidNullException;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedField;
+import tools.jackson.databind.introspect.AnnotatedMethod;
+import tools.jackson.databind.introspect.AnnotatedParameter;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.databind.introspect.VisibilityChecker;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.BeanPropertyWriter;
+import tools.jackson.databind.ser.ValueSerializerModifier;
+
+/** Jackson, configured for one type and one use. Its settings are the format of the log. */
+@SuppressWarnings("serial")
+final class Mapping<T> {
+
+  enum Use {
+    COMMAND,
+    RESULT,
+    STATE
+  }
+
+  // Jackson recurses. With 1,000 levels, a restore can overflow the stack on every replica.
+  static final int MAX_DEPTH = 128;
+
+  /** An escaped surrogate, or an escaped backslash, which does not start another escape. */
+  private static final Pattern ESCAPE =
+      Pattern.compile("\\\\(?:u([dD][89a-fA-F]\\p{XDigit}{2})|\\\\)");
+
+  final JsonMapper mapper;
+  final JavaType type;
+  final ObjectWriter writer;
+
+  /** The names that an older release may not know, in the classes that have been written. */
+  final Set<String> newNames = ConcurrentHashMap.newKeySet();
+
+  private final Use use;
+  private final ObjectReader reader;
+
+  Mapping(Type type, Use use) {
+    this.use = use;
+    this.mapper = mapper();
+    this.type = mapper.constructType(type);
+    this.writer = mapper.writerFor(this.type);
+    this.reader = mapper.readerFor(this.type);
+  }
+
+  private JsonMapper mapper() {
+    boolean isCommand = use == Use.COMMAND;
+    var factory =
+        JsonFactory.builder()
+            // The table of names would retain the clients' map keys, and fail if too many collide.
+            .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+            .configure(StreamReadFeature.STRICT_DUPLICATE_DETECTION, isCommand)
+            .streamReadConstraints(
+                StreamReadConstraints.builder()
+                    // A state needs some levels of its own around the commands that it stores.
+                    .maxNestingDepth(isCommand ? MAX_DEPTH / 2 : MAX_DEPTH)
+                    .maxNumberLength(isCommand ? Guards.MAX_DIGITS : Integer.MAX_VALUE)
+                    .maxNameLength(Integer.MAX_VALUE)
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .build())
+            .streamWriteConstraints(
+                StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
+            .build();
+    // A HashSet of enums would iterate differently on each member, and an EnumMap is reordered.
+    var module =
+        new SimpleModule()
+            .addAbstractTypeMapping(Set.class, LinkedHashSet.class)
+            .addAbstractTypeMapping(Map.class, LinkedHashMap.class)
+            .setSerializerModifier(new OnlyFields());
+    TextForm.ALL.forEach(form -> form.addTo(module));
+    if (isCommand) {
+      module.setDeserializerModifier(new Guards());
+    }
+    return JsonMapper.builder(factory)
+        .annotationIntrospector(new Annotations())
+        .findAndAddModules()
+        .addModule(module)
+        .changeDefaultVisibility(any -> new FieldsAndCreators())
+        .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
+        .disable(MapperFeature.INFER_PROPERTY_MUTATORS)
+        // A constructor that a release adds for convenience must not change how the log is read.
+        .constructorDetector(
+            ConstructorDetector.DEFAULT.withAllowImplicitWithDefaultConstructor(false))
+        .configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, use != Use.RESULT)
+        .addHandler(new UnknownNulls())
+        .configure(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, isCommand)
+        // A client's 19.99 would otherwise be acknowledged, and applied as 19.
+        .configure(DeserializationFeature.ACCEPT_FLOAT_AS_INT, !isCommand)
+        // An ordinal in the log would change its meaning when a release inserts a constant.
+        .enable(EnumFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+        .configure(EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE, use == Use.RESULT)
+        .disable(EnumFeature.WRITE_ENUMS_USING_TO_STRING, EnumFeature.READ_ENUMS_USING_TO_STRING)
+        // A time would otherwise be applied in UTC, where it may have another date.
+        .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+        .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+        // Double.toString has changed in Java 19.
+        .enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
+        .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+        .build();
+  }
+
+  ByteString write(T value) throws IOException {
+    try {
+      return ByteString.copyFrom(writer.writeValueAsBytes(value));
+    } catch (RuntimeException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  T read(ByteString json) throws IOException {
+    try {
+      return reader.readValue(text(json));
+    } catch (InvalidNullException e) {
+      String expected =
+          e.getTargetType() == null ? "" : " of type " + e.getTargetType().getSimpleName();
+      throw new IOException(
+          e.getPropertyName() + ": missing or null (expected: a value" + expected + ")", e);
+    } catch (RuntimeException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Returns JSON with its surrogates unescaped. Jackson writes a lone one in a map's key as an
+   * escape, but refuses to read that.
+   */
+  static String text(ByteString json) {
+    String text = json.toStringUtf8();
+    return !text.contains("\\u")
+        ? text
+        : ESCAPE
+            .matcher(text)
+            .replaceAll(
+                escape ->
+                    escape.group(1) == null
+                        ? "$0"
+                        : Character.toString(Integer.parseInt(escape.group(1), 16)));
+  }
+
+  /** A newer release may write a field that it does not use. */
+  private static final class UnknownNulls extends DeserializationProblemHandler {
+    @Override
+    public boolean handleUnknownProperty(
+        DeserializationContext context,
+        JsonParser parser,
+        ValueDeserializer<?> deserializer,
+        Object bean,
+        String name) {
+      return parser.hasToken(JsonToken.VALUE_NULL);
+    }
+  }
+
+  private static final class FieldsAndCreators extends VisibilityChecker {
+    FieldsAndCreators() {
+      super(
+          Visibility.ANY,
+          Visibility.NONE,
+          Visibility.NONE,
+          Visibility.NONE,
+          Visibility.ANY,
+          Visibility.NON_PRIVATE);
+    }
+
+    // Earlier builds also stored a getter with a setter, such as "active" beside a field isActive.
+    @Override
+    public boolean isSetterVisible(AnnotatedMethod setter) {
+      Class<?> owner = setter.getDeclaringClass();
+      String name = setter.getName().replaceFirst("^set", "");
+      return StoredField.of(owner).stream().noneMatch(f -> f.field.getName().equalsIgnoreCase(name))
+          && Stream.of(owner.getMethods())
+              .anyMatch(
+                  getter ->
+                      getter.getName().matches("(get|is)" + Pattern.quote(name))
+                          && getter.getReturnType() == setter.getRawParameterType(0));
+    }
+  }
+
+  private final class Annotations extends JacksonAnnotationIntrospector {
+
+    // A renamed field keeps its stored name, or members of the older release would stop at it.
+    @Override
+    public @Nullable PropertyName findNameForSerialization(
+        MapperConfig<?> config, Annotated member) {
+      PropertyName name = super.findNameForSerialization(config, member);
+      JsonAlias alias = member.getAnnotation(JsonAlias.class);
+      if (member instanceof AnnotatedField
+          && alias != null
+          && alias.value().length > 0
+          && (name == null || name.isEmpty())) {
+        String stored = alias.value()[0];
+        Stream.concat(Stream.of(member.getName()), Stream.of(alias.value()))
+            .filter(other -> !other.equals(stored))
+            .forEach(newNames::add);
+        return PropertyName.construct(stored);
+      }
+      return name;
+    }
+
+    @Override
+    public JsonSetter.Value findSetterInfo(MapperConfig<?> config, Annotated member) {
+      JsonSetter.Value declared = super.findSetterInfo(config, member);
+      StoredField stored = null;
+      if (member instanceof AnnotatedField field) {
+        stored = StoredField.find(field.getDeclaringClass(), field.getName());
+      } else if (member instanceof AnnotatedParameter p && p.getMember() instanceof Executable of) {
+        String name = StoredField.nameOf(of.getParameters()[p.getIndex()]);
+        stored = StoredField.find(p.getDeclaringClass(), name);
+      }
+      // A result or a state may have nulls anywhere, and Guards checks the fields of a plain class.
+      boolean mayFail = use == Use.COMMAND && member instanceof AnnotatedParameter;
+      return stored == null || (stored.nulls == Nulls.FAIL && !mayFail)
+          ? declared
+          : declared.withValueNulls(stored.nulls);
+    }
+  }
+
+  /** Leaves out annotated getters, and the fields that a command or a state does not use. */
+  private final class OnlyFields extends ValueSerializerModifier {
+    @Override
+    public List<BeanPropertyWriter> changeProperties(
+        SerializationConfig config, BeanDescription.Supplier bean, List<BeanPropertyWriter> all) {
+      List<BeanPropertyWriter> writers = new ArrayList<>();
+      Map<String, BeanPropertyDefinition> properties = new LinkedHashMap<>();
+      bean.get().findProperties().forEach(one -> properties.put(one.getName(), one));
+      for (BeanPropertyWriter writer : all) {
+        BeanPropertyDefinition property = properties.get(writer.getName());
+        StoredField stored =
+            property != null && property.hasField()
+                ? StoredField.find(bean.getBeanClass(), property.getField().getName())
+                : null;
+        if (stored != null && use != Use.RESULT && !writer.isUnwrapping() && !writer.isRequired()) {
+          writers.add(new UnlessUnused(writer, writer.getFullName(), stored));
+          if (stored.since > 0 || stored.nulls == Nulls.AS_EMPTY) {
+            newNames.add(writer.getName());
+          }
+        } else if (property == null
+            || property.couldDeserialize()
+            || writer.getMember().equals(bean.get().findAnyGetter())) {
+          writers.add(writer);
+        }
+      }
+      return writers;
+    }
+  }
+
+  private final class UnlessUnused extends BeanPropertyWriter {
+    private final StoredField stored;
+
+    UnlessUnused(BeanPropertyWriter writer, PropertyName name, StoredField stored) {
+      super(writer, name);
+      this.stored = stored;
+    }
+
+    @Override
+    protected BeanPropertyWriter _new(PropertyName name) {
+      return new UnlessUnused(this, name, stored);
+    }
+
+    @Override
+    public void serializeAsProperty(Object bean, JsonGenerator out, SerializationContext context)
+        throws Exception {
+      if (!stored.isUnused(bean, use == Use.COMMAND)) {
+        super.serializeAsProperty(bean, out, context);
+      }
+    }
+  }
+}
