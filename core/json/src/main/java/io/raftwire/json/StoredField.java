@@ -226,7 +226,7 @@ final class StoredField {
     } else if (value instanceof Number) {
       return value.toString().equals(other.toString());
     }
-    return isOfJdk(value.getClass()) || value.getClass().isArray()
+    return (isOfJdk(value.getClass()) || value.getClass().isArray())
         ? isEmpty(value) && isEmpty(other)
         : of(value.getClass()).stream().allMatch(one -> isSame(one.get(value), one.get(other)));
   }
