@@ -2,24 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.locks;
 
+import static io.raftwire.examples.locks.Members.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -27,6 +21,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,9 +38,6 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("extended")
 @Timeout(900)
 class FencingTest {
-
-  private static final List<Integer> MEMBERS = List.of(1, 2, 3);
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   /** An acquisition, with the positions of its request and its response among all such events. */
   private record Grant(long token, long requested, long received) {
@@ -82,36 +74,32 @@ class FencingTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path directory;
 
-  // On a loopback address of its own, no other socket takes the port of a killed member.
-  private final long pid = ProcessHandle.current().pid();
-  private final String address = "127.76." + (pid / 250 % 250) + "." + (1 + pid % 250);
-
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final Map<Integer, Process> processes = new ConcurrentHashMap<>();
+  private Members members;
   private final ExecutorService clients = Executors.newCachedThreadPool();
   private final AtomicLong events = new AtomicLong();
   private final Queue<Grant> grants = new ConcurrentLinkedQueue<>();
   private final Resource resource = new Resource();
   private volatile boolean done;
 
+  @BeforeEach
+  void create() {
+    members = new Members(directory);
+  }
+
   @AfterEach
   void stop() throws InterruptedException {
     clients.shutdownNow();
-    for (Process process : processes.values()) {
-      process.destroyForcibly().waitFor();
-    }
+    members.killAll();
   }
 
   @Test
   void tokensOnlyGrowAndAFormerHolderIsFencedOff() throws Exception {
-    System.out.println("The members' logs are in " + directory);
-    for (int member : MEMBERS) {
-      start(member);
+    for (int member : Members.IDS) {
+      members.start(member);
     }
-    assertThat(send(1, "POST", "/init").statusCode()).isEqualTo(200);
+    assertThat(members.send(1, "POST", "/init").statusCode()).isEqualTo(200);
     List<Future<?>> competitors = new ArrayList<>();
-    for (int member : MEMBERS) {
+    for (int member : Members.IDS) {
       competitors.add(clients.submit(() -> compete(member)));
     }
 
@@ -123,8 +111,8 @@ class FencingTest {
       if (fault == Fault.PAUSE_LEADER) {
         signal("STOP", leader);
       } else {
-        for (int member : fault == Fault.KILL_ALL ? MEMBERS : List.of(leader)) {
-          processes.get(member).destroyForcibly().waitFor();
+        for (int member : fault == Fault.KILL_ALL ? Members.IDS : List.of(leader)) {
+          members.process(member).destroyForcibly().waitFor();
         }
       }
       long injected = events.incrementAndGet();
@@ -139,7 +127,7 @@ class FencingTest {
 
       assertThat(resource.write(former)).as("%s: the former holder's write", fault).isFalse();
       // A leader that was paused may still have the former holder in its state.
-      assertThat(send(leader, "PUT", "/locks/a?ttl=1&token=" + former.token()).statusCode())
+      assertThat(members.send(leader, "PUT", "/locks/a?ttl=1&token=" + former.token()).statusCode())
           .as("%s: the former holder's renewal", fault)
           .isEqualTo(422);
     }
@@ -162,12 +150,12 @@ class FencingTest {
     System.out.println(grants.size() + " holders, " + accepted.size() + " accepted writes");
 
     Grant last = acquire(1, 3600);
-    HttpRequest watch = request(2, "GET", "/locks/a");
+    HttpRequest watch = members.request(2, "GET", "/locks/a");
     await()
         .atMost(PATIENCE)
         .untilAsserted(
             () -> {
-              try (Stream<String> lines = http.send(watch, BodyHandlers.ofLines()).body()) {
+              try (Stream<String> lines = members.http.send(watch, BodyHandlers.ofLines()).body()) {
                 assertThat(lines.findFirst().orElse(""))
                     .startsWith("data:")
                     .contains("\"token\":" + last.token());
@@ -180,7 +168,7 @@ class FencingTest {
     while (!done) {
       Grant grant = acquire(member);
       resource.write(grant);
-      assertThat(send(member, "DELETE", "/locks/a?token=" + grant.token()).statusCode())
+      assertThat(members.send(member, "DELETE", "/locks/a?token=" + grant.token()).statusCode())
           .isIn(200, 422);
       // Gives the other clients their turn, and limits the load.
       Thread.sleep(100);
@@ -194,7 +182,8 @@ class FencingTest {
 
   private Grant acquire(int member, int ttl) throws InterruptedException {
     long requested = events.incrementAndGet();
-    var response = send(member, "POST", "/locks/a/wait?ttl=" + ttl + "&owner=" + UUID.randomUUID());
+    var response =
+        members.send(member, "POST", "/locks/a/wait?ttl=" + ttl + "&owner=" + UUID.randomUUID());
     assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
     long token = JsonMapper.shared().readValue(response.body(), Lock.class).token();
     Grant grant = new Grant(token, requested, events.incrementAndGet());
@@ -205,9 +194,9 @@ class FencingTest {
   /** Returns the member that reports itself as the leader. */
   private int leader() throws InterruptedException {
     while (true) {
-      for (int member : MEMBERS) {
+      for (int member : Members.IDS) {
         JsonNode status =
-            JsonMapper.shared().readTree(send(member, "GET", "/actuator/raftwire").body());
+            JsonMapper.shared().readTree(members.send(member, "GET", "/actuator/raftwire").body());
         if (status.has("leader") && status.get("leader").equals(status.get("id"))) {
           return member;
         }
@@ -216,68 +205,16 @@ class FencingTest {
     }
   }
 
-  /** Repeats a request while the member is down or responds with 503 or 504. */
-  private HttpResponse<String> send(int member, String method, String path)
-      throws InterruptedException {
-    long start = System.nanoTime();
-    while (true) {
-      Object failure;
-      try {
-        var response = http.send(request(member, method, path), BodyHandlers.ofString());
-        if (response.statusCode() != 503 && response.statusCode() != 504) {
-          return response;
-        }
-        failure = response.body();
-      } catch (IOException e) {
-        failure = e;
-      }
-      assertThat(Duration.ofNanos(System.nanoTime() - start))
-          .as("%s %s on member %d: %s", method, path, member, failure)
-          .isLessThan(PATIENCE.multipliedBy(2));
-      Thread.sleep(200);
-    }
-  }
-
-  private HttpRequest request(int member, String method, String path) {
-    return HttpRequest.newBuilder(URI.create("http://" + address + ":810" + member + path))
-        .method(method, BodyPublishers.noBody())
-        .timeout(PATIENCE)
-        .build();
-  }
-
   private void startKilled() throws IOException {
-    for (int member : MEMBERS) {
-      if (!processes.get(member).isAlive()) {
-        start(member);
+    for (int member : Members.IDS) {
+      if (!members.process(member).isAlive()) {
+        members.start(member);
       }
     }
-  }
-
-  private void start(int member) throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            // These options only save processor time and memory.
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-XX:+UnlockDiagnosticVMOptions",
-            "-XX:-BytecodeVerificationRemote",
-            "-Xmx256m",
-            "-cp",
-            System.getProperty("java.class.path"),
-            LockService.class.getName(),
-            "--locks.id=" + member,
-            "--server.address=" + address);
-    builder
-        .directory(directory.toFile())
-        .redirectErrorStream(true)
-        .redirectOutput(
-            ProcessBuilder.Redirect.appendTo(directory.resolve(member + ".log").toFile()));
-    processes.put(member, builder.start());
   }
 
   private void signal(String name, int member) throws IOException, InterruptedException {
-    String command = "kill -" + name + " " + processes.get(member).pid();
+    String command = "kill -" + name + " " + members.process(member).pid();
     assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor()).isZero();
   }
 }
