@@ -8,8 +8,6 @@ import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.Set;
 import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
 import tools.jackson.core.util.JsonGeneratorDelegate;
 
 /** The codec of {@link Json#command(Type, int)}. */
@@ -74,23 +72,10 @@ final class CommandCodec<T> implements Codec<T> {
     return maxRequestBytes;
   }
 
-  // A client may spell out the default of a new field, or use the new name of a renamed one.
-  // Neither
-  // needs a version, but an older member would stop at it. Other requests stay as they are, because
-  // what an older client has written is what older members understand.
+  // An older member would stop at a form that only this release accepts, such as the default of a
+  // new field. And each member would run the initializer of a missing field by itself.
   @Override
   public ByteString normalize(T command, ByteString received) throws IOException {
-    ByteString own = encode(command);
-    if (!own.equals(received) && !mapping.newNames.isEmpty()) {
-      try (JsonParser parser = mapping.mapper.createParser(Mapping.text(received))) {
-        while (parser.nextToken() != null) {
-          if (parser.hasToken(JsonToken.PROPERTY_NAME)
-              && mapping.newNames.contains(parser.currentName())) {
-            return own;
-          }
-        }
-      }
-    }
-    return received;
+    return encode(command);
   }
 }

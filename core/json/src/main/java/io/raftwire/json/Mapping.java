@@ -16,7 +16,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -79,9 +78,6 @@ final class Mapping<T> {
   final JsonMapper mapper;
   final JavaType type;
   final ObjectWriter writer;
-
-  /** The names that an older release may not know, in the classes that have been written. */
-  final Set<String> newNames = ConcurrentHashMap.newKeySet();
 
   private final Use use;
   private final ObjectReader reader;
@@ -238,11 +234,7 @@ final class Mapping<T> {
           && alias != null
           && alias.value().length > 0
           && (name == null || name.isEmpty())) {
-        String stored = alias.value()[0];
-        Stream.concat(Stream.of(member.getName()), Stream.of(alias.value()))
-            .filter(other -> !other.equals(stored))
-            .forEach(newNames::add);
-        return PropertyName.construct(stored);
+        return PropertyName.construct(alias.value()[0]);
       }
       return name;
     }
@@ -281,9 +273,6 @@ final class Mapping<T> {
                 : null;
         if (stored != null && use != Use.RESULT && !writer.isUnwrapping() && !writer.isRequired()) {
           writers.add(new UnlessUnused(writer, writer.getFullName(), stored));
-          if (stored.since > 0 || stored.nulls == Nulls.AS_EMPTY) {
-            newNames.add(writer.getName());
-          }
         } else if (property == null
             || property.couldDeserialize()
             || writer.getMember().equals(bean.get().findAnyGetter())) {

@@ -32,6 +32,7 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.type.TypeFactory;
 
 /** A field of an application's class: whether it may be missing, and what it is if it is. */
@@ -74,6 +75,8 @@ final class StoredField {
   final Nulls nulls;
 
   private final Class<?> owner;
+  private final @Nullable Executable creator;
+  // The value in a new object, if the decoder starts with such an object.
   private final @Nullable Object initial;
 
   private StoredField(Class<?> owner, Field field) {
@@ -108,7 +111,11 @@ final class StoredField {
     } else {
       nulls = mayBeMissing || optional ? Nulls.SET : Nulls.FAIL;
     }
-    initial = since > 0 || nulls == Nulls.AS_EMPTY ? initialValue() : null;
+    creator = owner.isRecord() ? null : creatorOf(owner);
+    initial =
+        nulls == Nulls.FAIL || owner.isRecord() || creator != null
+            ? null
+            : construct(new Class<?>[0]);
   }
 
   /** Returns the fields of a class and its superclasses, except for those of the JDK. */
@@ -163,12 +170,19 @@ final class StoredField {
    */
   boolean isUnused(Object object, boolean isCommand) {
     Object value = get(object);
-    if (initial != null) {
+    if (nulls == Nulls.FAIL) {
+      return value == null && owner.isRecord();
+    }
+    Object start = creator == null ? initial : initialAfter(creator, object);
+    if (start != null) {
       // Without @Since, a release may change the initializer, so only an empty value is omitted.
-      return (since > 0 || isEmpty(value)) && isSame(value, initial);
+      return (since > 0 || (nulls == Nulls.AS_EMPTY && isEmpty(value))) && isSame(value, start);
     } else if (value == null) {
-      // An initializer of a plain class would replace an omitted null.
-      return since > 0 || owner.isRecord();
+      // A command keeps its bytes, so that its request id can be repeated on an upgraded member.
+      // But a builder might replace an omitted null by a default of its own.
+      return since > 0
+          || owner.isRecord()
+          || (isCommand && !owner.isAnnotationPresent(JsonDeserialize.class));
     } else if (nulls == Nulls.AS_EMPTY && isEmpty(value)) {
       // A final field gets its value from a parameter, for which Jackson supplies the empty value.
       return isCommand || Modifier.isFinal(field.getModifiers()) || field.getType().isPrimitive();
@@ -195,16 +209,27 @@ final class StoredField {
         Stream.of(components).map(RecordComponent::getType).toArray(Class<?>[]::new), arguments);
   }
 
-  /** Returns the field's value in a new object, if the decoder starts with such an object. */
-  private @Nullable Object initialValue() {
-    boolean hasCreator =
-        executables(owner)
-            .anyMatch(
-                one ->
-                    one.isAnnotationPresent(JsonCreator.class)
-                        || Stream.of(one.getParameters())
-                            .anyMatch(p -> p.isAnnotationPresent(JsonProperty.class)));
-    return owner.isRecord() || hasCreator ? null : construct(new Class<?>[0]);
+  /** Returns the constructor or factory that decodes a class, unless it starts without values. */
+  private static @Nullable Executable creatorOf(Class<?> type) {
+    Constructor<?>[] all = type.getDeclaredConstructors();
+    return executables(type)
+        .filter(
+            one ->
+                one.isAnnotationPresent(JsonCreator.class)
+                    || Stream.of(one.getParameters())
+                        .anyMatch(p -> p.isAnnotationPresent(JsonProperty.class)))
+        .findFirst()
+        .orElse(all.length == 1 && all[0].getParameterCount() > 0 ? all[0] : null);
+  }
+
+  /** Returns the value that a creator leaves in this field, if no parameter supplies it. */
+  private @Nullable Object initialAfter(Executable creator, Object object) {
+    List<StoredField> supplied =
+        Stream.of(creator.getParameters()).map(one -> find(owner, nameOf(one))).toList();
+    return supplied.contains(this) || supplied.contains(null)
+        ? null
+        : construct(
+            creator.getParameterTypes(), supplied.stream().map(one -> one.get(object)).toArray());
   }
 
   private @Nullable Object construct(Class<?>[] types, @Nullable Object... arguments) {
@@ -226,7 +251,12 @@ final class StoredField {
     } else if (value instanceof Number) {
       return value.toString().equals(other.toString());
     }
-    return (isOfJdk(value.getClass()) || value.getClass().isArray())
+    boolean isOpaque =
+        value instanceof Collection
+            || value instanceof Map
+            || isOfJdk(value.getClass())
+            || value.getClass().isArray();
+    return isOpaque
         ? isEmpty(value) && isEmpty(other)
         : of(value.getClass()).stream().allMatch(one -> isSame(one.get(value), one.get(other)));
   }
@@ -245,10 +275,12 @@ final class StoredField {
     List<Annotation> all = new ArrayList<>(List.of(field.getAnnotations()));
     Collections.addAll(all, field.getAnnotatedType().getAnnotations());
     String name = field.getName();
+    Executable creator = creatorOf(field.getDeclaringClass());
     for (Executable one : executables(field.getDeclaringClass()).toList()) {
       boolean isAccessor =
           Stream.of("get", "is", "set").anyMatch(p -> one.getName().equalsIgnoreCase(p + name));
-      boolean isCreator = one instanceof Constructor || one.isAnnotationPresent(JsonCreator.class);
+      // A constructor that a release adds for convenience must not change how the log is read.
+      boolean isCreator = one.equals(creator);
       if (isAccessor) {
         Collections.addAll(all, one.getAnnotations());
         Collections.addAll(all, one.getAnnotatedReturnType().getAnnotations());

@@ -164,6 +164,9 @@ class ReleasesTest {
 
     @Since(3)
     Plain nested = new Plain();
+
+    @Since(2)
+    Labels labels = new Labels();
   }
 
   public static final class PlainWithMethods extends Plain {
@@ -204,6 +207,27 @@ class ReleasesTest {
     }
   }
 
+  static final class WithInitializer {
+    final String key;
+    final long amount;
+
+    @Since(2)
+    boolean overwrite = true;
+
+    WithInitializer(String key, long amount) {
+      this.key = key;
+      this.amount = amount;
+    }
+
+    WithInitializer keeping() {
+      overwrite = false;
+      return this;
+    }
+  }
+
+  @SuppressWarnings("serial")
+  static final class Labels extends TreeMap<String, String> {}
+
   static Stream<Object> compatible() {
     return Stream.of(
         new WithNullable("a", 1, null),
@@ -226,6 +250,7 @@ class ReleasesTest {
         new PlainAliased(),
         new PlainWithFields(),
         new PlainWithMethods(),
+        new WithInitializer("a", 1),
         new Immutable("a", 1, List.of()));
   }
 
@@ -244,7 +269,7 @@ class ReleasesTest {
 
   @Test
   void aCommandKeepsItsBytesSoThatItsRequestIdCanBeRepeatedOnAnUpgradedMember() throws IOException {
-    for (Object next : compatible().filter(Record.class::isInstance).toList()) {
+    for (Object next : compatible().toList()) {
       assertThat(command(next).encode(next)).isEqualTo(command(OLD).encode(OLD));
     }
   }
@@ -268,6 +293,8 @@ class ReleasesTest {
         arguments(new WithNullableList("a", 1, List.of()), 2),
         arguments(new WithDefaults("a", 1, Color.RED, 3), 2),
         arguments(new WithDefaults("a", 1, Color.GREEN, 4), 2),
+        arguments(new WithInitializer("a", 1).keeping(), 2),
+        arguments(plain(one -> one.labels.put("a", "b")), 2),
         arguments(plain(one -> one.retries = 0), 2),
         arguments(plain(one -> one.queue.add("x")), 2),
         arguments(plain(one -> one.counter.set(1)), 2),
@@ -344,11 +371,20 @@ class ReleasesTest {
         arguments(PlainWithFields.class, "{'key':'a','amount':1,'retries':3}"),
         arguments(Aliased.class, "{'account':'a','amount':1}"),
         arguments(WithSecondName.class, "{'id':'a','amount':1}"),
-        arguments(PlainWithUnmarkedField.class, "{'key':'a','amount':1}"));
+        arguments(WithInitializer.class, "{'key':'a','amount':1,'overwrite':true}"),
+        arguments(WithMethods.class, "'a'"));
   }
 
-  static final class PlainWithUnmarkedField extends Plain {
-    int count;
+  static final class WithRandomId {
+    UUID id = UUID.randomUUID();
+  }
+
+  @Test
+  void anInitializerRunsOnceForAClientsCommand() throws IOException {
+    Codec<WithRandomId> codec = Json.command(WithRandomId.class);
+    ByteString entry = codec.normalize(codec.decode(bytes("{}")), bytes("{}"));
+
+    assertThat(codec.decode(entry).id).isEqualTo(codec.decode(entry).id);
   }
 
   @ParameterizedTest

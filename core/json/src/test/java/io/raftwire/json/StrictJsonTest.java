@@ -182,11 +182,8 @@ class StrictJsonTest {
         row(Command.class, "{'@type':'Take'}"),
         row(Command.class, "{'amount':1,'@type':'Put'}", "{'@type':'Put','amount':1}"),
         row(Elements.class, "{'array':[null],'nested':{'a':[null]}}"),
-        row(Setters.class, "{'names':[]}", "{'names':[],'note':null}"),
-        row(
-            Fields.class,
-            "{'name':'a','amount':1}",
-            "{'amount':1,'comment':null,'name':'a','retries':3}"),
+        row(Setters.class, "{'names':[]}"),
+        row(Fields.class, "{'name':'a','amount':1}", "{'amount':1,'name':'a','retries':3}"),
         row(Chain.class, chain(64)),
         row(Defaulted.class, "{}", "{'note':'none'}"),
         row(box(Object.class), "{'value':{'a':[null]}}"),
