@@ -139,6 +139,7 @@ record HttpApi(RaftDriver raft, RaftLoop loop, KeyValueStore store, RaftHttpTran
     return Mono.just(new Response(status, message + "\n"));
   }
 
+  @SuppressWarnings("AnnotateFormatMethod")
   static void require(boolean condition, String message, Object... values) {
     if (!condition) {
       throw new IllegalArgumentException(message.formatted(values));
