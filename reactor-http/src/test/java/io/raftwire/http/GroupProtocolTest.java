@@ -1017,7 +1017,7 @@ class GroupProtocolTest {
   @Tag("long")
   void anExchangeThatIgnoresItsMaxAgeIsClosed() {
     bind(
-        RaftHttpClientPort.builder(ANY_PORT).timeout(Duration.ofMillis(500)).maxAge(Duration.ZERO));
+        RaftHttpClientPort.builder(ANY_PORT).timeout(Duration.ofMillis(250)).maxAge(Duration.ZERO));
     service = any -> Flux.never();
 
     StepVerifier.create(

@@ -54,6 +54,8 @@ public final class GroupHandler implements Endpoint.Handler {
   private static final GroupResponse KEEPALIVE = GroupResponse.ok(null);
 
   private static final int CHECKS_PER_TIMEOUT = 5;
+  // A shorter grace period would fail a slow upload that has begun just before the max age.
+  private static final int GRACE_TIMEOUTS = 12;
 
   private final Endpoint endpoint;
   private final Gate gate;
@@ -137,7 +139,8 @@ public final class GroupHandler implements Endpoint.Handler {
     Channel channel = AcceptedConnection.channel(request);
     long timeout = gate.timeout().toNanos();
     long period = timeout / CHECKS_PER_TIMEOUT;
-    long maxChecks = maxAge == null ? Long.MAX_VALUE : (maxAge.toNanos() + 2 * timeout) / period;
+    long maxChecks =
+        maxAge == null ? Long.MAX_VALUE : (maxAge.toNanos() + GRACE_TIMEOUTS * timeout) / period;
     AtomicLong checks = new AtomicLong();
     Runnable task =
         () -> {
