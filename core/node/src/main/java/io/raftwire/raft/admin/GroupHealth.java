@@ -8,7 +8,7 @@ public enum GroupHealth {
   HEALTHY,
   /** Fewer replicas vote and run than it should have. */
   LACKS_REPLICA,
-  /** One more failure of a host or a zone would stop it, as always with fewer than three voters. */
+  /** One more failure would stop it. That is always so with fewer than three voters. */
   AT_RISK,
   /** No quorum of its voters runs, because their hosts are down or the replicas have failed. */
   STOPPED;

@@ -19,8 +19,8 @@ import java.util.TreeSet;
  * @param replicas the number of replicas that the group should have
  * @param pinned whether a caller has chosen the hosts, so that the group is not balanced
  * @param health the group's health, judged from the reports of all hosts. A voter runs unless its
- *     host is down, or has reported the replica as stopped or failed. A group with a fatal failure
- *     is always {@link GroupHealth#AT_RISK}.
+ *     host is down, or has reported the replica as stopped or failed. A group whose fatal failure
+ *     is a host is always {@link GroupHealth#AT_RISK}. Zones do not count here.
  * @param fatalFailure a host or a zone whose failure alone would stop the group's commands, such as
  *     {@code "host 3"} or {@code "zone c"}. It allows for cut links and for hosts that are short of
  *     space. A zone counts if the hosts have at least three, and a host without a zone may be in
@@ -41,6 +41,11 @@ public record Placement(
     voters = Collections.unmodifiableSet(new TreeSet<>(voters));
     joining = Collections.unmodifiableSet(new TreeSet<>(joining));
     leaving = Collections.unmodifiableSet(new TreeSet<>(leaving));
+  }
+
+  /** Returns whether the group runs, but one failure of a host or a zone would stop it. */
+  public boolean isAtRisk() {
+    return health == GroupHealth.AT_RISK || fatalFailure.isPresent();
   }
 
   /** Returns whether no replica is joining or leaving. */

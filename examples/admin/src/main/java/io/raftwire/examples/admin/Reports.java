@@ -98,7 +98,7 @@ final class Reports {
             // The hosts plan only the next moves, so the number of all is unknown.
             .put("nextMoves", moves.stream().filter(move -> !move.running()).count());
     list(result.putArray("stopped"), groups, place -> place.health() == GroupHealth.STOPPED);
-    list(result.putArray("atRisk"), groups, place -> place.health() == GroupHealth.AT_RISK);
+    list(result.putArray("atRisk"), groups, Placement::isAtRisk);
     list(result.putArray("lackingAReplica"), groups, Verdict::lacksReplica);
     // The catalog lacks a host that has yet to vote, and keeps a lost one while it has replicas.
     Map<MemberId, PeerUrls> urls = new TreeMap<>(listed);

@@ -224,7 +224,7 @@ final class Verdict {
           risks.computeIfAbsent(risk, any -> new HashMap<>()).put(id, group);
         });
     return risks.entrySet().stream()
-        .map(one -> ofGroups(one.getKey(), one.getValue(), group -> is(GroupHealth.AT_RISK, group)))
+        .map(one -> ofGroups(one.getKey(), one.getValue(), Placement::isAtRisk))
         .flatMap(List::stream)
         .toList();
   }

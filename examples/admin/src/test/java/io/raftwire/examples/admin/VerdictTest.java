@@ -174,7 +174,7 @@ class VerdictTest {
             Set.of(),
             3,
             false,
-            GroupHealth.AT_RISK,
+            GroupHealth.HEALTHY,
             Optional.of("zone a"));
     Map<MemberId, String> zones = Map.of(MemberId.of(1), "a", MemberId.of(2), "b");
 

@@ -69,6 +69,8 @@ record DefaultCatalogView(
     GroupHealth health = reconciler.health(group);
     Optional<String> fatal =
         health == GroupHealth.STOPPED ? Optional.empty() : failures.fatalFor(group);
+    // The voters that run do not show a cut link or a full volume.
+    boolean needsOneHost = fatal.filter(SingleFailures::isHost).isPresent();
     return new Placement(
         ClusterId.of(group.getClusterId()),
         GroupRecords.hostsOf(group.getVotersList()),
@@ -76,13 +78,13 @@ record DefaultCatalogView(
         GroupRecords.hostsOf(group.getLeavingList()),
         group.getReplicas(),
         group.getPinned(),
-        fatal.isPresent() ? GroupHealth.AT_RISK : health,
+        needsOneHost ? GroupHealth.AT_RISK : health,
         fatal);
   }
 
   List<HostRecorder.Risk> groupsAtRisk() {
     return placements().entrySet().stream()
-        .filter(group -> group.getValue().health() == GroupHealth.AT_RISK)
+        .filter(group -> group.getValue().isAtRisk())
         .map(group -> new HostRecorder.Risk(group.getKey(), group.getValue().fatalFailure()))
         .toList();
   }

@@ -60,8 +60,8 @@ public interface HostRecorder {
   record Risk(long group, Optional<String> fatalFailure) {}
 
   /**
-   * Provides all hosts' groups that are {@linkplain io.raftwire.raft.admin.GroupHealth#AT_RISK at
-   * risk}, in order. Called once; the supplier may be called on any thread.
+   * Provides all hosts' groups that are {@linkplain Placement#isAtRisk at risk}, in order. Called
+   * once; the supplier may be called on any thread.
    */
   default void groupsAtRisk(Supplier<List<Risk>> groups) {}
 

@@ -25,6 +25,7 @@ import java.util.function.Predicate;
 public final class SingleFailures {
 
   private static final int MIN_ZONES = 3;
+  private static final String HOST = "host ";
 
   private final Map<MemberId, HostFacts> hosts = new HashMap<>();
   private final Map<MemberId, String> zoneOf = new HashMap<>();
@@ -52,11 +53,11 @@ public final class SingleFailures {
         running.stream().filter(host -> host.state() != State.SHORT_OF_SPACE).toList();
     // The group takes no commands as it is, and must not look safe for that reason.
     if (serving.isEmpty()) {
-      return running.stream().findFirst().map(host -> "host " + host.id());
+      return running.stream().findFirst().map(host -> HOST + host.id());
     }
     for (HostFacts failed : serving) {
       if (!serves(group, serving, id -> !id.equals(failed.id()))) {
-        return Optional.of("host " + failed.id());
+        return Optional.of(HOST + failed.id());
       }
     }
     return zones.values().stream()
@@ -64,6 +65,11 @@ public final class SingleFailures {
         .filter(zone -> !serves(group, serving, id -> !zoneOf.getOrDefault(id, zone).equals(zone)))
         .findFirst()
         .map(zone -> "zone " + zone);
+  }
+
+  /** Returns whether a result of {@link #fatalFor} names a host. */
+  public static boolean isHost(String failure) {
+    return failure.startsWith(HOST);
   }
 
   private static boolean serves(
