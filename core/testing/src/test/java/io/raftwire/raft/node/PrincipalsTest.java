@@ -424,7 +424,11 @@ class PrincipalsTest extends HostFixture {
     memoryBytes = 1 << 20;
     startTwo();
     RaftGroup<Long, Long, Long, Long> group = group("alice", 1);
-    get(Flux.range(0, 3000).flatMap(id -> group.propose("key-" + id, 1L), 16).then());
+    for (int first = 0; first < 3000; first += 1000) {
+      // The earlier ids are then old enough to be forgotten.
+      millis.addAndGet(31_000);
+      get(Flux.range(first, 1000).flatMap(id -> group.propose("key-" + id, 1L), 16).then());
+    }
 
     get(group.propose("key-2100", 1L));
     assertThat(read(1, 0)).isEqualTo(3000);

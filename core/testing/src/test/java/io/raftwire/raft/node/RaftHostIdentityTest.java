@@ -203,7 +203,7 @@ class RaftHostIdentityTest {
   @Test
   void aGroupThatFailsWhileItsHostIsForcedLeavesItsClusterToo() throws IOException {
     found();
-    get(hosts.get(1).kill());
+    killAll();
     ClusterId former = clusterOf(1, 0);
     RaftFiles.forceNewCluster(root.resolve("1"), clusterOf(1, Catalog.GROUP));
     RaftHost<Long, Long, Sum> copy =
