@@ -112,7 +112,7 @@ class LedgerApiTest {
   void aStalledClientOfTheFeedIsDisconnectedAndDelaysNothing() {
     int count = 2 * LedgerController.MAX_LAG;
     Flux<Receipt> load =
-        Flux.range(0, count).flatMap(i -> member.node().propose(new Open("load-" + i)));
+        Flux.range(0, count).flatMap(i -> member.node().propose(new Open("load-" + i)), 32);
     StepVerifier.create(new LedgerController(member.node()).events(), 0)
         .then(load::blockLast)
         .thenRequest(Long.MAX_VALUE)
