@@ -13,7 +13,7 @@ import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.core.instrument.step.StepCounter;
-import io.raftwire.metrics.report.Json;
+import io.raftwire.metrics.report.JsonText;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -209,12 +209,12 @@ final class MeterSampler {
     Meter.Id id = meter.getId();
     String tags =
         id.getTags().stream()
-            .map(tag -> Json.write(tag.getKey()) + ":" + Json.write(tag.getValue()))
+            .map(tag -> JsonText.write(tag.getKey()) + ":" + JsonText.write(tag.getValue()))
             .collect(joining(",", "{", "}"));
     String event = id.getTag("event");
     return new Source(
         new Series(
-            "\"name\":" + Json.write(id.getName() + suffix) + ",\"tags\":" + tags,
+            "\"name\":" + JsonText.write(id.getName() + suffix) + ",\"tags\":" + tags,
             !(meter instanceof Gauge),
             TIMELINE.contains(id.getName()) && (event == null || event.matches(TIMELINE_EVENTS))),
         value);

@@ -117,7 +117,7 @@ public final class Reports {
       report.put("gauges", gauges());
       details.forEach((name, value) -> report.put(name, value.get()));
     }
-    return Json.write(report);
+    return JsonText.write(report);
   }
 
   /**
@@ -142,7 +142,7 @@ public final class Reports {
         peer.refresh();
       }
     }
-    return Json.write(all);
+    return JsonText.write(all);
   }
 
   /** A dashboard may be given one part of the composite registry in which the member records. */

@@ -9,9 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Writes JSON in ASCII. */
-public final class Json {
+public final class JsonText {
 
-  private Json() {}
+  private JsonText() {}
 
   /** Writes maps, collections, numbers, booleans and null. Any other value becomes a string. */
   public static String write(@Nullable Object value) {
@@ -20,7 +20,7 @@ public final class Json {
           .map(entry -> write(entry.getKey().toString()) + ":" + write(entry.getValue()))
           .collect(joining(",", "{", "}"));
     } else if (value instanceof Collection<?> items) {
-      return items.stream().map(Json::write).collect(joining(",", "[", "]"));
+      return items.stream().map(JsonText::write).collect(joining(",", "[", "]"));
     } else if (value == null || value instanceof Number || value instanceof Boolean) {
       return String.valueOf(value);
     }
