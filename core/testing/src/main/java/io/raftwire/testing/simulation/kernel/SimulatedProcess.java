@@ -162,6 +162,11 @@ public final class SimulatedProcess implements Environment {
     return Math.max(pausedUntil, stalledUntil);
   }
 
+  /** Returns whether a Raft thread has stalled, and has since run for at most some nanoseconds. */
+  public boolean hasStalledWithin(long duration) {
+    return stalledUntil >= 0 && loop.now() - raftBlockedUntil() <= duration;
+  }
+
   /** Runs a task of this process now, or after its pause. */
   public void run(Runnable task) {
     if (!alive) {

@@ -201,6 +201,8 @@ public final class HostIncarnation extends Incarnation implements HostRecorder {
               });
     } else if (!excuses.isEmpty()
         && !excuses.contains(now)
+        && !(now.equals(NodeStatus.Condition.STALLED.label())
+            && process.hasStalledWithin(cluster.timeouts(5)))
         && (!now.startsWith("catalog: ")
             || raft.replicas().values().stream().anyMatch(node -> node.status().ready()))) {
       process.violation("was ready and can serve, but reports: " + now);
