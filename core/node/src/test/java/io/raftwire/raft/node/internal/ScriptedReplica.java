@@ -122,7 +122,7 @@ public final class ScriptedReplica implements AutoCloseable {
   public final Settings settings = new Settings().memoryBytes(256 << 10).maxLogBytes(1 << 20);
 
   /** The values of {@link Environment#limit}. */
-  public final Map<String, Integer> limits = new HashMap<>(Map.of("overload", 1));
+  public final Map<String, Integer> limits = new HashMap<>();
 
   public long id = 1;
   public long group;
@@ -151,9 +151,6 @@ public final class ScriptedReplica implements AutoCloseable {
 
   /** The random part of the next election timeouts, in ticks. */
   public int randomTicks;
-
-  /** Whether the Raft worker is overloaded. */
-  public boolean overloaded;
 
   /** The messages that the transport does not accept. */
   public Predicate<Message> refused = message -> false;
@@ -1054,8 +1051,7 @@ public final class ScriptedReplica implements AutoCloseable {
           return;
         }
         tasks.remove(next);
-        // A burst that has waited for more than a nanosecond exceeds the limit "overload".
-        now = Math.max(now, next.time()) + (overloaded && next.pool() == Pool.RAFT ? 2 : 0);
+        now = Math.max(now, next.time());
         next.action().run();
       }
       throw new AssertionError("the replica does not come to rest");

@@ -141,15 +141,6 @@ public final class Leadership implements Reconfiguration.Succession {
     previousCommit = state.commitIndex;
   }
 
-  /** Replaces a {@link #tick} if this member is ready and the hosts' facts are unchanged. */
-  public boolean trySkipTick() {
-    boolean skips = isCurrent();
-    if (skips) {
-      previousCommit = state.commitIndex;
-    }
-    return skips;
-  }
-
   private boolean isCurrent() {
     return settledRevision == monitor.revision() && isSettled();
   }

@@ -96,7 +96,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Drives the Raft algorithm on the Raft thread: feeds it ticks, messages and requests, and after
  * each burst distributes its {@link Ready} to the transport, the log and the applier. It waits for
- * none of them; their results return as tasks, or through {@link ApplyBatches}.
+ * none of them; their results return as tasks.
  */
 final class ReadyLoop {
 
@@ -150,7 +150,6 @@ final class ReadyLoop {
   private final CatchUp catchUp;
   private final NonBlockingLog raftLog;
   private final MemoryBudget.Share applying;
-  private final ApplyBatches batches;
 
   private volatile boolean refusesSnapshots;
 
@@ -158,9 +157,6 @@ final class ReadyLoop {
   private int ticksSinceRemoval;
   // For how many more ticks this member tries to be the first leader.
   private int foundingTicks;
-  // How many more ticks may be short ones, and the applied index at the previous tick.
-  private int shortTicks;
-  private long appliedAtTick;
   private @Nullable NodeStatus lastStatus;
 
   ReadyLoop(
@@ -193,7 +189,6 @@ final class ReadyLoop {
         new RaftState(new RawNode(raftConfig(snapshot.getIndex())), storage.hardState(), snapshot);
     appender = new LogAppender(writer, memory.unwritten(), storage, raftThread);
     applying = memory.applying().share();
-    batches = new ApplyBatches(() -> raftThread.execute(this::collectApplied));
     catchUp = new CatchUp(node, shared.reader(), state, peers, storage, raftThread, onFailure);
     state.raft.paceBacklogs(catchUp);
     long earlierPromise = parts.restarted() ? writer.directory().promiseNanos() : 0;
@@ -351,34 +346,8 @@ final class ReadyLoop {
       node.recorder().cluster(node.id(), () -> ClusterViews.toStatus(view()));
     }
     if (quiescence.tick()) {
-      tickParts();
-    }
-  }
-
-  // A ready replica that keeps applying entries has not stalled. So an overloaded host looks for
-  // stalls, expired requests and snapshot work only twice per election timeout.
-  private void tickParts() {
-    long applied = applier.appliedIndex();
-    if (shortTicks > 0 && applied > appliedAtTick && savesWork() && leadership.trySkipTick()) {
-      node.probe("TICK_SHORTENED", true);
-      shortTicks--;
-      tickRaft();
-      reconfiguration.tick();
-      proposals.tick();
-      appender.tick();
-      reads.retry();
-    } else {
       periodic.forEach(part -> part.tick().run());
-      shortTicks = savesWork() && snapshots.isIdle() ? node.electionTicks() / 2 - 1 : 0;
     }
-    appliedAtTick = applied;
-  }
-
-  /** Returns whether this is one of the application's groups on an overloaded worker of a host. */
-  private boolean savesWork() {
-    return worker.isOverloaded()
-        && node.group() >= 0
-        && node.settings().addressing() == Addressing.BY_HOST;
   }
 
   private void tickRaft() {
@@ -577,7 +546,6 @@ final class ReadyLoop {
    * Sends and processes what a burst of tasks has caused. Timeouts and clean-up wait for a tick.
    */
   void afterBurst() {
-    collectApplied();
     process();
     // A ready member decides at most on its ticks. Any other should become ready without a delay.
     if (leadership.condition() != Condition.READY) {
@@ -589,42 +557,17 @@ final class ReadyLoop {
     } while (process());
     logReads.serve(state.dispatchedIndex);
     node.recorder().pending(proposals.size());
-    if (!batches.isEmpty()) {
-      boolean awaited = !savesWork() || awaitsApplier();
-      node.probe("APPLIER_NOT_AWAITED", !awaited);
-      batches.setAwaited(awaited);
-    }
-  }
-
-  /** Returns whether anything on the Raft thread waits for the applier's progress. */
-  private boolean awaitsApplier() {
-    return state.appliedTerm != state.term
-        || state.dispatchedIndex < state.commitIndex
-        || leadership.condition() != Condition.READY
-        || proposals.hasQueued()
-        || forwarded.hasQueued()
-        || reads.awaitsApplier()
-        // A deadline that is still due after its entry must get the next one at once.
-        || timekeeper.hasDeadline()
-        // Batches that are finished would otherwise keep the memory from other groups.
-        || memory.applying().usedBytes() > memory.applying().maxBytes() / 4;
   }
 
   private boolean sendOwn() {
-    if (!mayAppend() || collectsProposals()) {
-      return mayAppend();
+    if (!mayAppend()) {
+      return false;
     }
     // Followers without space would drop the entry, and nothing after it could be committed.
     if (!leadership.leaderRefuses()) {
       timekeeper.propose();
     }
     return (!proposals.hasQueued() || timekeeper.prepare()) && proposals.send();
-  }
-
-  // On an overloaded host, one round per proposal would cost more than waiting for the round that
-  // is in progress. With many groups, each has too few proposals to find others in its burst.
-  private boolean collectsProposals() {
-    return worker.isOverloaded() && state.isLeader() && proposals.canWaitForCommit();
   }
 
   private boolean mayAppend() {
@@ -786,14 +729,14 @@ final class ReadyLoop {
     }
     List<Applier.Item> items = new ArrayList<>(entries.size());
     long bytes = 0;
-    boolean hasChange = false;
+    int changes = 0;
     for (Entry entry : entries) {
       reachTerm(entry.getTerm());
       state.dispatchedIndex = entry.getIndex();
       bytes += entry.getSerializedSize();
       if (entry.getType() != EntryType.EntryNormal) {
         items.add(change(entry));
-        hasChange = true;
+        changes++;
       } else if (entry.getData().isEmpty()) {
         items.add(new Applier.RaftEntry(entry, peers.members(), () -> {}));
       } else if (clusterMode.hasTime() && Timestamps.isAlone(entry.getData())) {
@@ -802,12 +745,14 @@ final class ReadyLoop {
         addCommands(entry, items);
       }
     }
+    boolean hasChange = changes > 0;
     if (hasChange) {
       membersChanged();
     }
     long heap = memory.applyCharge(bytes + (long) ENTRY_OVERHEAD_BYTES * items.size());
     applying.add(heap);
-    applier.apply(items, batches.add(entries, heap, hasChange)::progressed);
+    Runnable onApplied = () -> applied(entries, heap, hasChange);
+    applier.apply(items, all -> raftThread.execute(all ? onApplied : reads::applied));
     peers.reached(state.dispatchedIndex);
     snapshots.dispatched(items.size(), bytes);
   }
@@ -874,19 +819,14 @@ final class ReadyLoop {
         entry, next, proposal == null ? () -> {} : () -> proposal.resolve(entry.getIndex(), null));
   }
 
-  private void collectApplied() {
-    if (batches.isEmpty()) {
-      return;
-    }
-    for (ApplyBatches.Batch batch; (batch = batches.pollFinished()) != null; ) {
-      applying.release(batch.heapBytes);
-      state.raft.applied(batch.entries);
-      storage.evict(state.raft.releasableIndex());
-      state.appliedTerm = batch.entries.get(batch.entries.size() - 1).getTerm();
-      proposals.unblock();
-      if (batch.hasChange) {
-        campaignEarly();
-      }
+  private void applied(List<Entry> entries, long heapBytes, boolean hasChange) {
+    applying.release(heapBytes);
+    state.raft.applied(entries);
+    storage.evict(state.raft.releasableIndex());
+    state.appliedTerm = entries.get(entries.size() - 1).getTerm();
+    proposals.unblock();
+    if (hasChange) {
+      campaignEarly();
     }
     reads.applied();
   }

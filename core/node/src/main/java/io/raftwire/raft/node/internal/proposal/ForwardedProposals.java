@@ -58,10 +58,6 @@ public final class ForwardedProposals {
     } while (ahead > 0);
   }
 
-  public boolean hasQueued() {
-    return !queue.isEmpty();
-  }
-
   /** Drops the waiting messages, after a change of the leader. */
   public void clear() {
     queue.clear();

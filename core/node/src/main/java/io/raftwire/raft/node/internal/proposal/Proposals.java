@@ -77,10 +77,6 @@ public final class Proposals {
   // Beyond this number, the outcome of the oldest dormant proposal is given up.
   private static final int MAX_DORMANT = ProposalDelivery.WINDOW / 2;
 
-  // In a batch of either size, the cost of a round no longer matters.
-  private static final int MAX_COLLECTED = 64;
-  private static final int MAX_COLLECTED_BYTES = 64 << 10;
-
   /** A command that waits until all members have its application version. */
   private record Held(Proposal proposal, ByteString command, long deadline) {
     long bytes() {
@@ -270,20 +266,6 @@ public final class Proposals {
   /** Gives up the group's share of its link's window. */
   public void close() {
     window.leave();
-  }
-
-  /**
-   * Returns whether earlier proposals await their commit, and the queued ones are a small batch.
-   */
-  public boolean canWaitForCommit() {
-    if (queue.isEmpty() || queue.size() >= Math.min(pending.size(), MAX_COLLECTED)) {
-      return false;
-    }
-    long bytes = 0;
-    for (Proposal proposal : queue) {
-      bytes += proposal.data.size();
-    }
-    return bytes < MAX_COLLECTED_BYTES;
   }
 
   /**

@@ -148,11 +148,6 @@ public final class Reads {
     }
   }
 
-  /** Returns whether a request waits for an index to be applied. */
-  public boolean awaitsApplier() {
-    return !unapplied.isEmpty();
-  }
-
   /** Runs the actions whose index has been applied. */
   public void applied() {
     long applied = appliedIndex.getAsLong();

@@ -26,19 +26,11 @@ public final class RaftWorker implements Executor {
   // Under a backlog, a burst must contain several proposals of each group to batch them.
   private static final int MAX_BURST = 16_384;
 
-  // A worker is overloaded if the first task of a burst waits this long for the end of the burst.
-  private static final int OVERLOAD_NANOS = 1_000_000;
-
   /** Accessed on this worker. */
   public final Ticker ticker;
 
-  private final Environment environment;
-  private final int overloadNanos;
   private final SerialExecutor executor;
   private final Queue<GroupExecutor> touched = new ArrayDeque<>();
-
-  private volatile long scheduledAt;
-  private boolean overloaded;
 
   private volatile boolean progressed;
   private volatile boolean stalled;
@@ -46,18 +38,13 @@ public final class RaftWorker implements Executor {
   private int contrarySamples;
 
   public RaftWorker(HostConfig config, RunningClock clock, int number) {
-    environment = config.environment();
-    overloadNanos = environment.limit("overload", OVERLOAD_NANOS);
-    Scheduler thread = environment.scheduler(Environment.Pool.RAFT, number);
+    Scheduler thread = config.environment().scheduler(Environment.Pool.RAFT, number);
     // A single node has no other groups to wait for, so a later wake-up would only add latency.
     boolean isShared = config.addressing() == Addressing.BY_HOST;
     executor =
         new SerialExecutor(
-            burst -> {
-              scheduledAt = environment.nanoTime();
-              thread.schedule(isShared ? () -> Wakeups.batch(burst) : burst);
-            },
-            environment.limit("burst", MAX_BURST),
+            burst -> thread.schedule(isShared ? () -> Wakeups.batch(burst) : burst),
+            config.environment().limit("burst", MAX_BURST),
             this::afterBurst,
             config.environment()::escalate);
     // A tick queues behind the messages that have arrived, so a busy worker causes no election.
@@ -73,11 +60,6 @@ public final class RaftWorker implements Executor {
   /** Makes sure that the queued tasks run. From any thread. */
   public void schedule() {
     executor.schedule();
-  }
-
-  /** Returns whether the tasks of the latest complete burst had to wait. Only on this worker. */
-  public boolean isOverloaded() {
-    return overloaded;
   }
 
   /** Returns whether the {@link StallDetector} has found this thread stalled. From any thread. */
@@ -113,7 +95,6 @@ public final class RaftWorker implements Executor {
 
   private void afterBurst() {
     noteProgress();
-    overloaded = environment.nanoTime() - scheduledAt > overloadNanos;
     for (GroupExecutor group; (group = touched.poll()) != null; ) {
       group.isTouched = false;
       group.attempt(group.afterBurst);

@@ -130,55 +130,6 @@ class LeadershipTest {
     assertThat(leadership.condition()).isEqualTo(Condition.LAGGING);
   }
 
-  @ParameterizedTest(name = "{0}")
-  @CsvSource({
-    "nothing, true",
-    "report, false",
-    "stall, false",
-    "hostStops, false",
-    "volumeFull, false",
-    "transfer, false",
-    "vote, false",
-    "leaderLost, false"
-  })
-  void aReadyMemberSkipsTicksUntilSomethingChanges(String change, boolean skips)
-      throws IOException {
-    start("1 1 1");
-    follow();
-    tick(1);
-    switch (change) {
-      case "report" -> host.report(3, "slow: true");
-      case "hostStops" -> host.groups.markStopping();
-      case "volumeFull" -> host.setFreeBytes(0);
-      case "transfer" -> transfer(3);
-      case "vote" -> vote(3, 0, false);
-      case "stall" -> {
-        disk = Pace.STALLED;
-        tick(2);
-      }
-      case "leaderLost" -> {
-        responding.clear();
-        tick(11);
-      }
-      default -> tick(1);
-    }
-
-    assertThat(leadership.trySkipTick()).isEqualTo(skips);
-  }
-
-  @Test
-  void aLeaderSkipsNoTickWhileAMemberDoesNotRespond() throws IOException {
-    start("1 1 1");
-    responding.remove(3L);
-    lead();
-    tick(1);
-    assertThat(leadership.trySkipTick()).isFalse();
-
-    responding.add(3L);
-    tick(1);
-    assertThat(leadership.trySkipTick()).isTrue();
-  }
-
   // ---- who leads
 
   /** The members have the priorities 1, 2 and 1, to which their hosts add their own. */
@@ -216,7 +167,7 @@ class LeadershipTest {
     tick(20);
     state.commitIndex++;
     if (behind) {
-      assertThat(leadership.trySkipTick()).isTrue();
+      leadership.tick();
     }
     leadership.offer(SECOND);
 

@@ -34,9 +34,8 @@ class ForwardedProposalsTest {
   void aMessagePassesAtOnceUnlessItWouldOvertake() {
     capacity = 1;
     forwarded.offer(message(1));
-    assertThat(forwarded.hasQueued()).isFalse();
+    assertThat(log).containsExactly(1L);
     forwarded.offer(message(2));
-    assertThat(forwarded.hasQueued()).isTrue();
     capacity = 1;
     forwarded.offer(message(3));
     assertThat(log).containsExactly(1L);

@@ -131,7 +131,6 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
           a batch is bounded           | leader, propose a 15 + propose b 15 + propose c 15 | a#1/1+b#2/1 c#3/1
           small commands share an entry | leader, propose a + propose b + propose c 5 + propose d + propose e | a#1/1&b#2/1+c#3/1+d#4/1&e#5/1
           a dropped entry is sent again | leader, propose a + propose b, drop all, 1    | a#1/1&b#2/1 a#1/1&b#2/1
-          a small batch may wait       | leader, propose a + collects, propose b + collects, propose c 64 + collects, collects | false a#1/1 true b#2/1 false c#3/1 false
           the window counts commands   | window 2, leader, propose a + propose b + propose c, commit a | a#1/1&b#2/1 a=ok c#3/2
           the window counts bytes      | leader, propose a 99, propose b 99, propose c, commit a, propose d 99, propose e 99, propose f | a#1/1 b#2/1 a=ok c#3/2 d#4/2
           stored outcomes are bounded  | leader, propose a, overtake 65535, propose b, propose c, commit a | a#1/1 b#65536/1 a=ok c#65537/65536
@@ -291,7 +290,6 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
       case "committed" -> events.add(committed.toString());
       case "version" -> version = Integer.parseInt(name);
       case "window", "dormant" -> replica.limits.put(action, Integer.valueOf(name));
-      case "collects" -> events.add(String.valueOf(proposals.canWaitForCommit()));
       case "retries" ->
           events.add(
               String.valueOf(

@@ -58,7 +58,6 @@ class ReadsTest {
           another start's does not count | follow, read a, respond 0 1, respond 2 1, garbage   | ask
           a cancelled read is dropped    | follow, read a, await b 2, cancel a, cancel b, tick, apply 2 | ask
           an index is awaited            | await a 1, await b 3, await c 2, apply 5            | a@1 c@2 b@3
-          the applier is awaited until then | await a 2, awaits, apply 2, awaits                 | true a@2 false
           the commit index is requested  | follow, want, respond 1 1, tick                     | ask
           a low read index is divergence | follow, commit 2, read a, commit 1, respond 1 1     | ask refused
           unless the attempt is older    | follow, read a, commit 2, tick, respond 1 1         | ask ask a@1
@@ -124,7 +123,6 @@ class ReadsTest {
         applied = Long.parseLong(last);
         reads.applied();
       }
-      case "awaits" -> events.add(String.valueOf(reads.awaitsApplier()));
       case "recorded" -> events.add(replica.events.toString());
       case "want" -> reads.requestCommitIndex();
       case "attempts" -> replica.limits.put("read attempts", Integer.valueOf(last));

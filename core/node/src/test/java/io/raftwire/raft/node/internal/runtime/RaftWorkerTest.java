@@ -130,15 +130,6 @@ class RaftWorkerTest implements ElasticPool.Threads {
     assertThat(errors).containsExactly(error);
   }
 
-  @Test
-  void aWorkerIsOverloadedWhileItsBurstsTakeMoreThanAMillisecond() {
-    worker.execute(() -> replica.advance(2));
-    assertThat(worker.isOverloaded()).isTrue();
-
-    worker.execute(() -> replica.advance(1));
-    assertThat(worker.isOverloaded()).isFalse();
-  }
-
   @Override
   public Scheduler thread(Pool pool, int number) {
     return pool == Pool.APPLY ? Schedulers.fromExecutor(applyThread::add) : replica.timers;
