@@ -241,17 +241,17 @@ class DirectorySnapshotStoreTest {
     slow.save(snapshot(1), body.flux().doOnRequest(requested::addAndGet)).subscribe(saved::set);
     assertThat(requested).as("before there is a file").hasValue(0);
     runAll(disk);
-    assertThat(requested).hasValue(8);
-    for (int i = 0; i < 8; i++) {
+    assertThat(requested).hasValue(32);
+    for (int i = 0; i < 32; i++) {
       body.next(random(10));
     }
-    assertThat(requested).as("while nothing is written").hasValue(8);
-    runAll(disk);
-    assertThat(requested).hasValue(16);
+    assertThat(requested).as("while nothing is written").hasValue(32);
+    disk.remove().run();
+    assertThat(requested).as("after one task, which writes all buffers").hasValue(64);
 
     body.complete();
     runAll(disk);
-    assertThat(saved).hasValue(80);
+    assertThat(saved).hasValue(320);
   }
 
   @Test
@@ -266,6 +266,7 @@ class DirectorySnapshotStoreTest {
         .then(() -> body.next(random(10), random(10), random(10)))
         .then(scheduler::dispose)
         .then(() -> runAll(disk))
+        .then(() -> body.next(random(10)))
         .expectError(IOException.class)
         .verify(WAIT);
 

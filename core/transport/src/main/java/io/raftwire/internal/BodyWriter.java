@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
@@ -22,17 +23,18 @@ import reactor.util.context.Context;
  * so those may block.
  */
 public abstract class BodyWriter extends BaseSubscriber<ByteBuf> {
-  private static final int PREFETCH = 8;
+  // With buffers of up to 64 KiB, a transfer holds at most 2 MiB.
+  private static final int PREFETCH = 32;
 
   private final MonoSink<Long> result;
   private final SerialTasks tasks;
   private final Queue<ByteBuf> buffers = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean writeScheduled = new AtomicBoolean();
   private volatile boolean aborted;
   private volatile @Nullable Throwable bodyFailure;
 
   // Accessed by steps only.
   private long bytes;
-  private int consumed;
 
   /** Creates a writer that passes the body's length to a sink once the body is durable. */
   protected BodyWriter(Scheduler scheduler, MonoSink<Long> result) {
@@ -93,8 +95,8 @@ public abstract class BodyWriter extends BaseSubscriber<ByteBuf> {
     buffers.add(buffer);
     if (aborted) {
       releaseBuffers();
-    } else {
-      tasks.add(this::writeNext);
+    } else if (!writeScheduled.getAndSet(true)) {
+      tasks.add(this::writeQueued);
     }
   }
 
@@ -107,6 +109,18 @@ public abstract class BodyWriter extends BaseSubscriber<ByteBuf> {
   protected final void hookOnError(Throwable cause) {
     bodyFailure = cause;
     tasks.add(() -> fail(cause));
+  }
+
+  // A step for each buffer would spend more time on waking threads than on writing.
+  private void writeQueued() throws IOException {
+    writeScheduled.set(false);
+    int count = buffers.size();
+    for (int i = 0; i < count; i++) {
+      writeNext();
+    }
+    if (count > 0) {
+      request(count);
+    }
   }
 
   private void writeNext() throws IOException {
@@ -125,10 +139,6 @@ public abstract class BodyWriter extends BaseSubscriber<ByteBuf> {
       }
     } finally {
       buffer.release();
-    }
-    // Each request schedules a task on the connection's event loop, so it is for several buffers.
-    if (++consumed % (PREFETCH / 2) == 0) {
-      request(PREFETCH / 2);
     }
   }
 
