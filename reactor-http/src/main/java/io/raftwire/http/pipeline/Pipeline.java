@@ -3,6 +3,7 @@
 package io.raftwire.http.pipeline;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.raftwire.DropReason;
 import io.raftwire.LinkException;
@@ -33,6 +34,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
@@ -225,7 +227,11 @@ public final class Pipeline {
     return new LinkException(member.id(), cause);
   }
 
-  private static Flux<ByteBuf> body(Message message) {
+  private static Publisher<ByteBuf> body(Message message) {
+    // Reactor Netty writes a Mono together with the request's head, which saves a system call.
+    if (message.getSerializedSize() <= PIECE_BYTES) {
+      return Mono.fromSupplier(() -> Unpooled.wrappedBuffer(message.toByteArray()));
+    }
     return Flux.defer(
         () -> {
           List<ByteBuf> pieces = new ArrayList<>();
