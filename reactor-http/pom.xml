@@ -126,7 +126,7 @@
   </dependencies>
 
   <profiles>
-    <!-- Runs the TLS tests again with OpenSSL. -->
+    <!-- Runs the TLS tests again with BoringSSL. -->
     <profile>
       <id>long</id>
       <dependencies>
@@ -155,9 +155,7 @@
                   <goal>test</goal>
                 </goals>
                 <configuration>
-                  <includes combine.self="override">
-                    <include>**/tls/*Test.java</include>
-                  </includes>
+                  <test>io/raftwire/http/tls/*Test,GroupProtocolTest#*Certificate*+*Tls*</test>
                   <systemPropertyVariables>
                     <raftwire.test.sslProvider>OPENSSL</raftwire.test.sslProvider>
                   </systemPropertyVariables>

@@ -98,6 +98,13 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <!-- Faster TLS, only for the runnable jar: it would change the TLS of a program that embeds this module. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
     <!-- Only for the command line; embedding programs bring their own logging. -->
     <dependency>
       <groupId>info.picocli</groupId>

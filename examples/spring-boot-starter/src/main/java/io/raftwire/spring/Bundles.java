@@ -5,6 +5,7 @@ package io.raftwire.spring;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.raftwire.http.tls.PeerTls;
 import java.io.UncheckedIOException;
 import java.security.KeyStore;
@@ -14,8 +15,8 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslOptions;
@@ -45,20 +46,34 @@ final class Bundles {
 
   /** Returns the certificate chain of the bundle's key, or of all keys if it names none. */
   private static X509Certificate[] certificates(SslBundle bundle) {
-    KeyStore store = Objects.requireNonNull(bundle.getStores().getKeyStore());
-    String selected = bundle.getKey().getAlias();
+    return certificates(bundle.getStores().getKeyStore(), bundle.getKey().getAlias(), false)
+        .toArray(X509Certificate[]::new);
+  }
+
+  /**
+   * Returns the chains of a store's keys, and optionally its trusted certificates.
+   *
+   * @param selected the only alias to read, or null for all
+   */
+  private static List<X509Certificate> certificates(
+      @Nullable KeyStore store, @Nullable String selected, boolean trusted) {
+    if (store == null) {
+      return List.of();
+    }
     List<Certificate> all = new ArrayList<>();
     try {
       for (String alias :
           selected != null ? List.of(selected) : Collections.list(store.aliases())) {
         if (store.isKeyEntry(alias) && store.getCertificate(alias) != null) {
           Collections.addAll(all, store.getCertificateChain(alias));
+        } else if (trusted && store.isCertificateEntry(alias)) {
+          all.add(store.getCertificate(alias));
         }
       }
     } catch (KeyStoreException e) {
       throw new IllegalArgumentException("an unreadable key store: " + e.getMessage(), e);
     }
-    return all.stream().map(X509Certificate.class::cast).toArray(X509Certificate[]::new);
+    return all.stream().map(X509Certificate.class::cast).toList();
   }
 
   private static SslContext context(SslBundle bundle, boolean server) {
@@ -69,8 +84,13 @@ final class Bundles {
     boolean mutual = bundle.getStores().getTrustStore() != null;
     SslContextBuilder builder =
         server ? SslContextBuilder.forServer(keys) : SslContextBuilder.forClient().keyManager(keys);
+    List<X509Certificate> known = new ArrayList<>(List.of(certificates(bundle)));
+    known.addAll(certificates(bundle.getStores().getTrustStore(), null, true));
+    // BoringSSL refuses some of the JDK's suites, and ignores a list that has none for TLS 1.2.
+    boolean hasCiphers = bundle.getOptions().getCiphers() != null;
     try {
       return builder
+          .sslProvider(hasCiphers ? SslProvider.JDK : PeerTls.providerFor(known))
           .trustManager(bundle.getManagers().getTrustManagerFactory())
           .clientAuth(server && mutual ? ClientAuth.REQUIRE : ClientAuth.NONE)
           .protocols(bundle.getOptions().getEnabledProtocols())

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
@@ -76,6 +77,15 @@ class SslBundleTest {
                               .isEqualTo(node.id());
                           assertRefused(url, client(first, second));
                         }));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ecp256, BoringSSL", "ed25519, JDK"})
+  void aBundleUsesBoringSslOnlyIfThatSupportsItsKey(CertificateBuilder.Algorithm key, String name)
+      throws Exception {
+    SslBundles bundles = new DefaultSslBundleRegistry("peers", bundle(certificate(key)));
+
+    assertThat(Bundles.member(bundles, "peers").providerName()).isEqualTo(name);
   }
 
   @Test
@@ -223,7 +233,12 @@ class SslBundleTest {
   }
 
   private static X509Bundle certificate() throws Exception {
+    return certificate(CertificateBuilder.Algorithm.ecp256);
+  }
+
+  private static X509Bundle certificate(CertificateBuilder.Algorithm key) throws Exception {
     return new CertificateBuilder()
+        .algorithm(key)
         .subject("CN=peer")
         .addSanIpAddress("127.0.0.1")
         .notBefore(Instant.now().minusSeconds(60))

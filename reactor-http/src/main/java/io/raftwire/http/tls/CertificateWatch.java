@@ -98,7 +98,11 @@ final class CertificateWatch {
       if (seen != tls.current()) {
         seen = tls.current();
         recorder.certificatesReloaded();
-        log.info("{}: the certificates have changed, new connections use them: {}", id, tls);
+        log.info(
+            "{}: the certificates have changed, new connections use them: {} (provider {})",
+            id,
+            tls,
+            tls.providerName());
       } else if (lastError != null) {
         log.info("{}: the previous certificate files were restored: {}", id, tls);
       }

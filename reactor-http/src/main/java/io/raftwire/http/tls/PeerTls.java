@@ -2,23 +2,34 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.tls;
 
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.ReferenceCountedOpenSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.raftwire.MemberId;
 import io.raftwire.TransportRecorder;
 import io.raftwire.http.ssl.CurrentSslContext;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 
 /**
@@ -28,8 +39,13 @@ import reactor.core.Disposable;
  * reloads the files every {@link #checkInterval()}. A client's certificate is checked again for
  * each further request, and while its exchange or watch at a client port runs. Open streams between
  * peers are not affected.
+ *
+ * <p>With {@code io.netty:netty-tcnative-boringssl-static} on the class path, connections use
+ * BoringSSL, which is faster than the JDK's TLS; see {@link #providerFor}.
  */
 public final class PeerTls {
+
+  private static final Logger log = LoggerFactory.getLogger(PeerTls.class);
 
   private final @Nullable PemFiles files;
   private final Duration checkInterval;
@@ -73,6 +89,42 @@ public final class PeerTls {
    */
   public static Builder fromPem(Path certificate, Path key) {
     return new Builder(certificate, key);
+  }
+
+  /**
+   * Returns the provider that {@link #fromPem} chooses. Use it to build the contexts for {@link
+   * #of}. It is BoringSSL or OpenSSL if Netty has loaded that, and if all keys are RSA, P-256 or
+   * P-384. Otherwise it is the JDK, because BoringSSL fails the handshake with a peer whose key is
+   * P-521 or Ed25519.
+   *
+   * <p>If only a peer has such a key, set {@link SslProvider#JDK} with {@link Builder#configure},
+   * or start the JVM with {@code -Dio.netty.handler.ssl.noOpenSsl=true}.
+   *
+   * @param certificates this member's certificates and those of the trusted CAs, whose keys suggest
+   *     those of the peers
+   */
+  public static SslProvider providerFor(Collection<X509Certificate> certificates) {
+    boolean supported =
+        certificates.stream().map(X509Certificate::getPublicKey).allMatch(PeerTls::suitsBoringSsl);
+    return supported ? SslContext.defaultServerProvider() : SslProvider.JDK;
+  }
+
+  private static boolean suitsBoringSsl(PublicKey key) {
+    return key instanceof ECPublicKey ec
+        ? Set.of(256, 384).contains(ec.getParams().getOrder().bitLength())
+        : key.getAlgorithm().equals("RSA");
+  }
+
+  /**
+   * Returns the name of the library that new connections use, such as {@code BoringSSL} or {@code
+   * JDK}. If the two contexts differ, it is both names, as in {@code BoringSSL and JDK}.
+   */
+  public String providerName() {
+    return Stream.of(current().server(), current().client())
+        .filter(Objects::nonNull)
+        .map(one -> one instanceof ReferenceCountedOpenSslContext ? OpenSsl.versionString() : "JDK")
+        .distinct()
+        .collect(Collectors.joining(" and "));
   }
 
   /**
@@ -196,14 +248,15 @@ public final class PeerTls {
    * disposed. A transport does this by itself; call it if another server uses {@link
    * #serverContext}. If a reload fails, it is logged and the previous credentials stay in use.
    *
-   * <p>It also checks the {@link #expiry}, at once and then every minute. It logs one warning when
-   * less than 7 days and less than a quarter of the certificate's validity period remain, and
-   * another when the certificate has expired.
+   * <p>It logs the {@link #providerName}. It also checks the {@link #expiry}, at once and then
+   * every minute. It logs one warning when less than 7 days and less than a quarter of the
+   * certificate's validity period remain, and another when the certificate has expired.
    *
    * @param id the member that the log lines name
    * @param recorder is notified of each change, each failure and the expiry
    */
   public Disposable watch(MemberId id, TransportRecorder recorder) {
+    log.info("{}: the TLS provider is {}, for {}", id, providerName(), this);
     CertificateWatch watch = new CertificateWatch(id, this, recorder);
     watch.start();
     return watch::stop;

@@ -3,7 +3,6 @@
 package io.raftwire.http.tls;
 
 import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
@@ -14,7 +13,6 @@ import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +35,6 @@ record PemFiles(
     boolean clientAuth,
     AllowedNames names,
     Consumer<SslContextBuilder> settings) {
-
-  // The only key algorithms that Netty's OpenSSL provider supports.
-  private static final Set<String> OPENSSL_KEYS = Set.of("RSA", "EC");
 
   /**
    * Loads the credentials. Blocks.
@@ -68,10 +63,9 @@ record PemFiles(
     PrivateKey clientPrivateKey = Pem.read(dialingSecret, clientChain[0].getPublicKey());
     X509Certificate[] authorities = ca == null ? new X509Certificate[0] : ca.certificates();
     X509CRL[] revoked = crl == null ? new X509CRL[0] : crl.revocationLists(authorities);
-    boolean openSsl =
-        OPENSSL_KEYS.containsAll(
-            List.of(privateKey.getAlgorithm(), clientPrivateKey.getAlgorithm()));
-    SslProvider provider = openSsl ? SslContext.defaultServerProvider() : SslProvider.JDK;
+    SslProvider provider =
+        PeerTls.providerFor(
+            Stream.of(chain, clientChain, authorities).flatMap(Stream::of).toList());
     try {
       PeerTrust peers = new PeerTrust(authorities, revoked, names);
       if (clientAuth) {
@@ -82,9 +76,9 @@ record PemFiles(
       for (SslContextBuilder context : List.of(server, client)) {
         // The key store is only in memory, and PKCS12 would derive a key from its empty password
         // with 10,000 hashes, to store the key and again to read it.
-        context.keyStoreType("JKS");
+        context.keyStoreType("JKS").sslProvider(provider);
         settings.accept(context);
-        context.sslProvider(provider).trustManager(peers);
+        context.trustManager(peers);
       }
       server.keyManager(privateKey, chain);
       client.keyManager(clientPrivateKey, clientChain);

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -60,6 +62,42 @@ class PemFilesTest {
     PeerTls tls = new PemDirectory(directory).identity(leaf).trust(ca).tls().build();
     assertThat(Handshake.between(tls, tls).succeeds().serverCertificate())
         .isEqualTo(leaf.getCertificate());
+  }
+
+  /** etcd generates such keys for {@code --auto-tls}. */
+  @Test
+  void acceptsP521Keys() throws Exception {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+    generator.initialize(521);
+    X509Bundle leaf = leaf().keyPair(generator.generateKeyPair()).buildIssuedBy(ca);
+    PeerTls tls = new PemDirectory(directory).identity(leaf).trust(ca).tls().build();
+
+    Handshake.assertMutuallyAccepted(tls, tls);
+    assertThat(tls.providerName()).isEqualTo("JDK");
+  }
+
+  @Test
+  void aCaWhoseKeyBoringSslLacksSelectsTheJdk() throws Exception {
+    X509Bundle edwards =
+        leaf()
+            .algorithm(CertificateBuilder.Algorithm.ed25519)
+            .setIsCertificateAuthority(true)
+            .buildSelfSigned();
+    X509Bundle leaf = leaf().ecp256().buildIssuedBy(edwards);
+    PeerTls own = new PemDirectory(directory).identity(leaf).trust(edwards).tls().build();
+    PeerTls peer = new PemDirectory(directory).identity(edwards).trust(edwards).tls().build();
+
+    Handshake.assertMutuallyAccepted(own, peer);
+  }
+
+  @Test
+  void boringSslIsUsedIfPresentUnlessTheJdkIsConfigured() throws Exception {
+    boolean present = "OPENSSL".equals(System.getProperty("raftwire.test.sslProvider"));
+    PeerTls.Builder builder = new PemDirectory(directory).identity(member).trust(ca).tls();
+    assertThat(builder.build().providerName()).isEqualTo(present ? "BoringSSL" : "JDK");
+
+    builder.configure(context -> context.sslProvider(SslProvider.JDK));
+    assertThat(builder.build().providerName()).isEqualTo("JDK");
   }
 
   /**

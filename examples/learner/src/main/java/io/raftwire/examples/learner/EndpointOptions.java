@@ -6,6 +6,7 @@ import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.raftwire.examples.etcd.cli.PeerTlsOptions;
 import io.raftwire.examples.etcd.util.Pem;
 import io.raftwire.examples.learner.cluster.EtcdApi;
@@ -109,7 +110,11 @@ final class EndpointOptions {
   }
 
   private SslContext sslContext() {
-    SslContextBuilder builder = SslContextBuilder.forClient().applicationProtocolConfig(HTTP_2);
+    // BoringSSL cannot verify the P-521 key of a member with --auto-tls.
+    SslContextBuilder builder =
+        SslContextBuilder.forClient()
+            .sslProvider(SslProvider.JDK)
+            .applicationProtocolConfig(HTTP_2);
     if (cert != null && key != null) {
       X509Certificate[] chain = Pem.certificates("--cert-file", cert);
       builder.keyManager(Pem.privateKey("--key-file", key, chain[0].getPublicKey()), chain);

@@ -3,6 +3,7 @@
 package io.raftwire.examples.etcd.cli;
 
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.raftwire.examples.etcd.rpc.server.ApiServer;
 import io.raftwire.examples.etcd.util.Pem;
@@ -67,8 +68,10 @@ final class AutoTlsOptions {
     X509Certificate[] chain = Pem.certificates("--peer-auto-tls", selfSigned.certificate());
     PrivateKey key = Pem.privateKey("--peer-auto-tls", selfSigned.key(), chain[0].getPublicKey());
     SslContextBuilder server = SslContextBuilder.forServer(key, chain);
+    // etcd generates P-521 keys, whose signatures BoringSSL cannot verify.
     SslContextBuilder client =
         SslContextBuilder.forClient()
+            .sslProvider(SslProvider.JDK)
             .trustManager(InsecureTrustManagerFactory.INSTANCE)
             .keyManager(key, chain);
     // As in PeerTls.fromPem: PKCS12 would spend time on protecting a key that stays in memory.

@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.etcd.cli;
 
+import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -61,7 +63,17 @@ final class TlsOptions {
               .formatted(cipherSuites));
     }
     Set<String> suites = suites(cipherSuites);
-    return context -> context.protocols(protocols).ciphers(suites);
+    Consumer<SslContextBuilder> settings = context -> context.protocols(protocols).ciphers(suites);
+    return suitBoringSsl(suites)
+        ? settings
+        : settings.andThen(context -> context.sslProvider(SslProvider.JDK));
+  }
+
+  // BoringSSL refuses a list with a suite that it lacks. Without a suite for TLS 1.2, it would keep
+  // its defaults, although the list excludes them.
+  private static boolean suitBoringSsl(Set<String> suites) {
+    List<String> older = suites.stream().filter(one -> !SUITES_OF_TLS_1_3.contains(one)).toList();
+    return !older.isEmpty() && older.stream().allMatch(OpenSsl::isCipherSuiteAvailable);
   }
 
   /**

@@ -38,6 +38,7 @@ class ClassLoadingTest {
           "io.netty.handler.codec.http3.",
           "io.netty.handler.codec.quic.",
           "io.netty.handler.ssl.JdkSsl",
+          "io.netty.internal.tcnative.",
           "io.prometheus.metrics.model.snapshots.MetricSnapshots", // The result of a scrape.
           "io.raftwire.examples.etcd.v2.",
           "org.bouncycastle.",

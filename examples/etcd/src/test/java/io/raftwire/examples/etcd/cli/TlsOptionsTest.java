@@ -4,18 +4,32 @@ package io.raftwire.examples.etcd.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslEngine;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
 import io.raftwire.http.tls.PeerTls;
 import java.nio.file.Path;
+import java.security.KeyPairGenerator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
+import reactor.netty.DisposableServer;
+import reactor.netty.http.client.HttpClient;
+import reactor.netty.http.client.HttpClientResponse;
+import reactor.netty.http.server.HttpServer;
 
 class TlsOptionsTest {
 
@@ -26,16 +40,32 @@ class TlsOptionsTest {
   @Test
   void versionsAndSuitesApplyToClientsAndPeers() {
     for (SSLEngine engine : engines()) {
-      assertThat(engine.getEnabledProtocols()).containsExactlyInAnyOrder("TLSv1.2", "TLSv1.3");
+      assertThat(protocols(engine)).containsExactlyInAnyOrder("TLSv1.2", "TLSv1.3");
     }
     for (SSLEngine engine : engines("--tls-min-version=TLS1.3")) {
-      assertThat(engine.getEnabledProtocols()).containsExactly("TLSv1.3");
+      assertThat(protocols(engine)).containsExactly("TLSv1.3");
     }
     for (SSLEngine engine : engines("--tls-max-version=TLS1.2", "--cipher-suites=" + SUITE)) {
-      assertThat(engine.getEnabledProtocols()).containsExactly("TLSv1.2");
+      assertThat(protocols(engine)).containsExactly("TLSv1.2");
       assertThat(engine.getEnabledCipherSuites())
           .filteredOn(suite -> suite.contains("_WITH_")) // The others are of TLS 1.3.
           .containsExactly(SUITE);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    SUITE + ", true",
+    "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA384, false",
+    "TLS_AES_256_GCM_SHA384, false"
+  })
+  void suitesThatBoringSslWouldRefuseOrIgnoreSelectTheJdk(String suite, boolean boringSsl) {
+    assumeTrue(OpenSsl.isAvailable(), "BoringSSL has no library for this platform");
+    for (SSLEngine engine : engines("--cipher-suites=" + suite)) {
+      assertThat(engine instanceof OpenSslEngine).isEqualTo(boringSsl);
+      assertThat(engine.getEnabledCipherSuites())
+          .filteredOn(enabled -> enabled.contains("_WITH_"))
+          .isSubsetOf(suite);
     }
   }
 
@@ -44,6 +74,47 @@ class TlsOptionsTest {
   void trustedCaImpliesClientAuth() {
     for (SSLEngine engine : engines()) {
       assertThat(engine.getNeedClientAuth()).isTrue();
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void peerAutoTlsConnectsToAnEtcdMemberWithItsP521Key() throws Exception {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+    generator.initialize(521);
+    X509Bundle etcd =
+        new CertificateBuilder()
+            .subject("O=etcd")
+            .addSanIpAddress("127.0.0.1")
+            .ecp256()
+            .keyPair(generator.generateKeyPair())
+            .buildIssuedBy(
+                new CertificateBuilder()
+                    .subject("O=ca")
+                    .setIsCertificateAuthority(true)
+                    .buildSelfSigned());
+    SslContext peer =
+        SslContextBuilder.forServer(etcd.getKeyPair().getPrivate(), etcd.getCertificate()).build();
+    PeerTls own =
+        CommandLine.populateCommand(new AutoTlsOptions(), "--peer-auto-tls")
+            .peers(directory, List.of("localhost"), context -> {});
+    DisposableServer server =
+        HttpServer.create()
+            .host("127.0.0.1")
+            .secure(spec -> spec.sslContext(peer))
+            .handle((request, response) -> response.send())
+            .bindNow();
+    try {
+      HttpClientResponse response =
+          HttpClient.newConnection()
+              .remoteAddress(server::address)
+              .secure(spec -> spec.sslContext(own.clientContext()))
+              .get()
+              .response()
+              .block();
+      assertThat(response.status().code()).isEqualTo(200);
+    } finally {
+      server.disposeNow();
     }
   }
 
@@ -77,6 +148,11 @@ class TlsOptionsTest {
                 "--peer-trusted-ca-file=" + made.certificate())
             .tls(settings);
     return List.of(engine(forClients), engine(forMembers));
+  }
+
+  /** Netty's engine for BoringSSL always lists SSLv2Hello, which is a format and no version. */
+  private static Stream<String> protocols(SSLEngine engine) {
+    return Stream.of(engine.getEnabledProtocols()).filter(name -> !name.equals("SSLv2Hello"));
   }
 
   private static SSLEngine engine(PeerTls tls) {
