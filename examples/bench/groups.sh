@@ -15,7 +15,7 @@ for run in 1 10 "1000 --failover" "10000 --restart" 100 "100 --contenders sofajr
   java -jar "$jar" groups --groups $run --in-flight 1024 --warmup "${WARMUP:-30}" "$@" || status=1
 done
 for groups in 100 1000; do
-  java -jar "$jar" groups --groups $groups --contenders raftwire,raftwire-parallel,dragonboat --per-group 1,8,32 --rate 2000 \
+  java -jar "$jar" groups --groups $groups --contenders raftwire,raftwire-tuned,dragonboat --per-group 1,8,32 --rate 2000 \
     --warmup "${WARMUP:-90}" "$@" || status=1
 done
 exit $status

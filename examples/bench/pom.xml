@@ -39,7 +39,7 @@
       <artifactId>raftwire-etcd</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- OpenSSL, which Netty uses for TLS when it is on the class path. -->
+    <!-- BoringSSL, as the TLS guide recommends. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-tcnative-boringssl-static</artifactId>

@@ -65,9 +65,14 @@ func main() {
 	}
 	work := os.Args[4]
 	sends := work != "receive"
-	e := newEndpoint(os.Args[1], os.Args[2], os.Args[3], sends)
+	e := newEndpoint(os.Args[1], os.Args[2], sends)
+	if peer, urls := types.ID(*e.peer), []string{os.Args[3]}; slices.Contains(os.Args[4:], "pipeline") {
+		e.transport.AddRemote(peer, urls)
+	} else {
+		e.transport.AddPeer(peer, urls)
+	}
 	send := e.sendSnapshot
-	if work == "msgapp" {
+	if work == "msgapp" || work == "pipeline" {
 		entries, data, window := number(os.Args[5]), make([]byte, number(os.Args[6])), number(os.Args[7])
 		send = func() int {
 			defer e.recordRoundTrip(time.Now())
@@ -86,7 +91,7 @@ func main() {
 	}
 }
 
-func newEndpoint(dir, localURL, peerURL string, sends bool) *endpoint {
+func newEndpoint(dir, localURL string, sends bool) *endpoint {
 	e := &endpoint{
 		dir:       dir,
 		id:        &receiver,
@@ -125,7 +130,6 @@ func newEndpoint(dir, localURL, peerURL string, sends bool) *endpoint {
 	listener, err := rafthttp.NewListener(e.transport.URLs[0], &e.transport.TLSInfo)
 	check(err)
 	go func() { check(http.Serve(listener, e.transport.Handler())) }()
-	e.transport.AddPeer(types.ID(*e.peer), []string{peerURL})
 	return e
 }
 

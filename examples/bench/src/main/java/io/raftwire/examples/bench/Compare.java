@@ -32,6 +32,7 @@ import picocli.CommandLine.Option;
       "  msgapp-64, -1k, -64k, -1m  MsgApp with one entry of that size",
       "  msgapp-64x128              MsgApp with 64 entries of 128 bytes",
       "  ping-64                    round trip of a MsgApp with 64 bytes, one at a time",
+      "  pipeline-64                such round trips as two POSTs, without streams",
       "  snapshot-1g                snapshots of 1 GiB, from file to file",
       "  heartbeat-1g               round trip of a heartbeat during such a snapshot",
       "  heartbeat-1g-limited       the same with snapshots limited to 100 MiB/s (Raftwire sends)",
@@ -80,15 +81,27 @@ final class Compare implements Callable<Integer> {
       description = "Run each endpoint in its own network namespace. Requires root.")
   private boolean separateNamespaces;
 
+  @Option(
+      names = "--jvm-option",
+      paramLabel = "OPTION",
+      description =
+          "An option for Raftwire's JVMs. -Dio.netty.handler.ssl.noOpenSsl=true selects the JDK's"
+              + " TLS. Repeatable.")
+  private List<String> jvmOptions = new ArrayList<>();
+
   private int invalidRuns;
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Testbed testbed = Testbed.prepare(rows, contenders, separateNamespaces);
+    List<String> options = new ArrayList<>(List.of("-Xmx256m"));
+    options.addAll(jvmOptions);
+    Testbed testbed = Testbed.prepare(rows, contenders, separateNamespaces, options);
     List<String> table = new ArrayList<>();
     for (Row row : rows) {
       table.addAll(compare(row, testbed));
     }
+    System.out.printf(
+        "%nRaftwire ran on Java %s with %s%n", Runtime.version(), String.join(" ", options));
     System.out.printf("%n| Row | Contender | Median of %d | To go-go | CPU |%n", runs);
     System.out.println("|---|---|---|---|---|");
     table.forEach(System.out::println);

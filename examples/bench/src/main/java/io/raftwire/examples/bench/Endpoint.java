@@ -22,8 +22,8 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
-import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -38,10 +38,11 @@ import reactor.core.publisher.Sinks;
  * and the workload:
  *
  * <pre>
- * receive                     print READY, and respond when the sender asks for it
- * msgapp ENTRIES SIZE WINDOW  send MsgApps, with at most WINDOW of them unacknowledged
- * snapshot                    send the file "snapshot" repeatedly
- * heartbeat [LIMIT]           the same, at most LIMIT bytes per second, and time heartbeats
+ * receive WORKLOAD...           print READY, and respond when the sender asks for it
+ * msgapp ENTRIES SIZE WINDOW    send MsgApps, with at most WINDOW of them unacknowledged
+ * pipeline ENTRIES SIZE WINDOW  the same without streams, so that each message is a POST
+ * snapshot                      send the file "snapshot" repeatedly
+ * heartbeat [LIMIT]             the same, at most LIMIT bytes per second, and time heartbeats
  * </pre>
  *
  * A sender reads a duration in seconds from standard input, sends for that long, and waits for all
@@ -67,6 +68,7 @@ final class Endpoint {
   private final Path directory;
   private final long id;
   private final long peer;
+  private final boolean posts;
   private final RaftHttpTransport transport;
 
   // Unbounded, because the sender's window already limits the messages in flight.
@@ -81,9 +83,9 @@ final class Endpoint {
   private long acknowledged;
   private long index = 1;
 
-  Endpoint(
-      Path directory, String localUrl, String peerUrl, boolean sends, OptionalLong snapshotLimit)
-      throws IOException {
+  Endpoint(Path directory, String localUrl, String peerUrl, List<String> work) throws IOException {
+    boolean sends = !work.get(0).equals("receive");
+    this.posts = work.contains("pipeline");
     this.directory = directory;
     this.id = sends ? SENDER : RECEIVER;
     this.peer = sends ? RECEIVER : SENDER;
@@ -91,33 +93,36 @@ final class Endpoint {
         RaftHttpConfig.builder(MemberId.of(id), ClusterId.of(1))
             .listenUrls(PeerUrls.of(localUrl))
             .snapshotStore(DirectorySnapshotStore.open(directory.resolve("received")));
-    snapshotLimit.ifPresent(config::snapshotBytesPerSecond);
+    if (work.get(0).equals("heartbeat") && work.size() > 1) {
+      config.snapshotBytesPerSecond(Long.parseLong(work.get(1)));
+    }
     if (localUrl.startsWith("https")) {
       Path certificate = directory.resolve("cert.pem");
-      config.tls(
-          PeerTls.fromPem(certificate, directory.resolve("key.pem"))
-              .trustedCa(certificate)
-              .build());
+      PeerTls tls =
+          PeerTls.fromPem(certificate, directory.resolve("key.pem")).trustedCa(certificate).build();
+      config.tls(tls);
+      System.err.printf("%s with %s, ", sends ? "sends" : "receives", tls.providerName());
     }
     transport = RaftHttpTransport.create(config.build());
     transport.inbound().subscribe(this::receive);
     transport.start().block();
-    transport.addPeer(MemberId.of(peer), PeerUrls.of(peerUrl));
-    transport.peer(MemberId.of(peer)).send(outbound.asFlux()).subscribe();
+    if (posts) {
+      transport.addRemote(MemberId.of(peer), PeerUrls.of(peerUrl));
+    } else {
+      transport.addPeer(MemberId.of(peer), PeerUrls.of(peerUrl));
+      transport.peer(MemberId.of(peer)).send(outbound.asFlux()).subscribe();
+    }
   }
 
   /** Runs one endpoint until its standard input is closed. */
   public static void main(String[] args) throws Exception {
     boolean sends = !args[3].equals("receive");
     boolean heartbeats = args[3].equals("heartbeat");
-    OptionalLong snapshotLimit =
-        heartbeats && args.length > 4
-            ? OptionalLong.of(Long.parseLong(args[4]))
-            : OptionalLong.empty();
-    Endpoint endpoint = new Endpoint(Path.of(args[0]), args[1], args[2], sends, snapshotLimit);
+    Endpoint endpoint =
+        new Endpoint(Path.of(args[0]), args[1], args[2], List.of(args).subList(3, args.length));
     Step work =
         heartbeats ? endpoint::sendHeartbeatsDuringSnapshot : roundTrips -> endpoint.sendSnapshot();
-    if (args[3].equals("msgapp")) {
+    if (args[3].equals("msgapp") || args[3].equals("pipeline")) {
       int entries = Integer.parseInt(args[4]);
       ByteString data = ByteString.copyFrom(new byte[Integer.parseInt(args[5])]);
       int window = Integer.parseInt(args[6]);
@@ -265,6 +270,10 @@ final class Endpoint {
   }
 
   private void send(Message message) {
-    outbound.emitNext(message, Sinks.EmitFailureHandler.FAIL_FAST);
+    if (posts) {
+      transport.send(message); // A remote has no sink. A dropped message causes a timeout.
+    } else {
+      outbound.emitNext(message, Sinks.EmitFailureHandler.FAIL_FAST);
+    }
   }
 }

@@ -4,6 +4,7 @@ package io.raftwire.examples.bench;
 
 import io.raftwire.PeerUrls;
 import io.raftwire.examples.bench.node.ClientCommand;
+import io.raftwire.examples.bench.node.ColdCommand;
 import io.raftwire.examples.bench.node.GroupsCommand;
 import io.raftwire.examples.bench.node.NodeCommand;
 import io.raftwire.examples.learner.cluster.ClusterException;
@@ -21,6 +22,7 @@ import picocli.CommandLine.TypeConversionException;
       NodeCommand.class,
       ClientCommand.class,
       GroupsCommand.class,
+      ColdCommand.class,
       Replica.class,
       Simulate.class
     },

@@ -26,6 +26,7 @@ record Row(String name, String format, List<String> work) {
           msgApp("msgapp-64k", 1, 64 << 10, 512),
           msgApp("msgapp-1m", 1, 1 << 20, 32),
           new Row("ping-64", LATENCY, List.of("msgapp", "1", "64", "1")),
+          new Row("pipeline-64", "%,.0f round trips/s", List.of("pipeline", "1", "64", "1")),
           new Row("snapshot-1g", "%,.0f MiB/s", List.of("snapshot")),
           new Row("heartbeat-1g", LATENCY, List.of("heartbeat")),
           new Row("heartbeat-1g-limited", LATENCY, List.of("heartbeat", "" + (100 << 20))));

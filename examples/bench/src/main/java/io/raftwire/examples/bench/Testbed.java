@@ -13,12 +13,16 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Starts both endpoints of a measurement, on the loopback interface or in separate network
  * namespaces. Their files are in a temporary directory, which is deleted on exit.
  */
 final class Testbed {
+
+  // In seconds. Go has no JIT compiler, so only its heap and the TCP windows have to grow.
+  private static final int MAX_GO_WARMUP = 2;
 
   private static final String GO = "go build -C ../../src/main/go -o \"$PWD/gopeer\" .";
 
@@ -49,19 +53,24 @@ final class Testbed {
 
   private final Path directory;
   private final boolean separateNamespaces;
+  private final List<String> jvmOptions;
   private final List<Integer> ports = List.of(Ports.free(), Ports.free());
 
-  private Testbed(Path directory, boolean separateNamespaces) {
+  private Testbed(Path directory, boolean separateNamespaces, List<String> jvmOptions) {
+    this.jvmOptions = jvmOptions;
     this.directory = directory;
     this.separateNamespaces = separateNamespaces;
   }
 
   /** Creates the programs, files and namespaces that the rows and contenders require. */
   static Testbed prepare(
-      Collection<Row> rows, Collection<Contender> contenders, boolean separateNamespaces)
+      Collection<Row> rows,
+      Collection<Contender> contenders,
+      boolean separateNamespaces,
+      List<String> jvmOptions)
       throws IOException, InterruptedException {
     Testbed testbed =
-        new Testbed(Files.createTempDirectory(target(), "compare"), separateNamespaces);
+        new Testbed(Files.createTempDirectory(target(), "compare"), separateNamespaces, jvmOptions);
     Runtime.getRuntime().addShutdownHook(new Thread(testbed::clean));
     if (contenders.stream().anyMatch(Contender::needsGo)) {
       testbed.shell(GO, "build the Go program (expected: Go 1.26)");
@@ -126,12 +135,13 @@ final class Testbed {
    */
   Result measure(Row row, Contender contender, int warmup, int seconds)
       throws IOException, InterruptedException {
-    Process receiver = start(2, contender.receivesByGo(), row.tls(), List.of("receive"));
+    List<String> receive = Stream.concat(Stream.of("receive"), row.work().stream()).toList();
+    Process receiver = start(2, contender.receivesByGo(), row.tls(), receive);
     try {
       readLine(receiver);
       Process sender = start(1, contender.sendsByGo(), row.tls(), row.work());
       try {
-        send(sender, warmup);
+        send(sender, contender == Contender.GO_GO ? Math.min(warmup, MAX_GO_WARMUP) : warmup);
         Duration before = cpu(sender).plus(cpu(receiver));
         String[] response = send(sender, seconds).split(" ", -1);
         Duration cpu = cpu(sender).plus(cpu(receiver)).minus(before);
@@ -159,7 +169,8 @@ final class Testbed {
       command.add(directory.resolve("gopeer").toString());
     } else {
       command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-      Collections.addAll(command, "-Xmx256m", "--enable-native-access=ALL-UNNAMED");
+      command.addAll(jvmOptions);
+      command.add("--enable-native-access=ALL-UNNAMED");
       command.add("-Draftwire.log=ERROR"); // the receiver dials before the sender listens
       Collections.addAll(command, "-cp", System.getProperty("java.class.path"));
       command.add(Endpoint.class.getName());

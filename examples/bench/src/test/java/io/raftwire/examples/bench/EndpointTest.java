@@ -13,7 +13,7 @@ import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.nio.file.Path;
-import java.util.OptionalLong;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,7 +43,7 @@ class EndpointTest {
     losing.inbound().subscribe(message -> losing.send(onlyOneArrived));
     losing.start().block();
     losing.addPeer(MemberId.of(1), PeerUrls.of(localUrl));
-    Endpoint sender = new Endpoint(directory, localUrl, peerUrl, true, OptionalLong.empty());
+    Endpoint sender = new Endpoint(directory, localUrl, peerUrl, List.of("msgapp"));
 
     assertThatThrownBy(sender::connect).hasMessage("timed out: 2 messages sent, 1 acknowledged");
     losing.stop().block();

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TestbedTest {
 
   @ParameterizedTest
-  @ValueSource(strings = {"msgapp-64x128", "ping-64-tls"})
+  @ValueSource(strings = {"msgapp-64x128", "ping-64-tls", "pipeline-64"})
   @Tag("long")
   @Tag("extended")
   void twoProcessesMeasureARow(String name) throws Exception {
@@ -21,7 +21,8 @@ class TestbedTest {
     Contender contender = Contender.RAFTWIRE_RAFTWIRE;
 
     Result result =
-        Testbed.prepare(List.of(row), List.of(contender), false).measure(row, contender, 1, 1);
+        Testbed.prepare(List.of(row), List.of(contender), false, List.of())
+            .measure(row, contender, 1, 1);
 
     assertThat(result.value()).isPositive();
     assertThat(result.p99()).isPositive();

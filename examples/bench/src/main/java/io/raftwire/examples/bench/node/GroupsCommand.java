@@ -155,13 +155,14 @@ public final class GroupsCommand implements Callable<Integer> {
     List<Workload> workloads = workloads();
     for (Library library : contenders) {
       library.prepare(); // fails before the others have run
+      System.out.println(library.describe(jvmOptions));
     }
     String last = "";
     for (Library library : contenders) {
       boolean ours = library.isOurs();
       String figures;
       try (Workspace workspace = new Workspace(directory)) {
-        Hosts hosts = new Hosts(workspace, library, ours ? jvmOptions : List.of(), groups);
+        Hosts hosts = new Hosts(workspace, library, jvmOptions, groups);
         figures = measure(library, hosts, workloads);
         if (ours && (failover || restart)) {
           measureFailover(hosts);

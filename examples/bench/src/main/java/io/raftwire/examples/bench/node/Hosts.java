@@ -26,6 +26,7 @@ final class Hosts {
   private final List<Integer> ports;
   private final List<Jvm> running = new ArrayList<>();
   private final List<Integer> runningPorts = new ArrayList<>();
+  private long acknowledged;
 
   Hosts(Workspace workspace, Library library, List<String> options, int groups) throws IOException {
     this.workspace = workspace;
@@ -76,11 +77,16 @@ final class Hosts {
     return responses;
   }
 
+  /** Returns the groups that each host leads. */
+  List<BitSet> leaders() throws IOException {
+    return request("leaders").stream().map(Hosts::parseFlags).toList();
+  }
+
   /** Waits up to a minute until every group has a leader, and returns the groups of each host. */
   List<BitSet> awaitLeaders() throws IOException, InterruptedException {
     long start = System.nanoTime();
     while (true) {
-      List<BitSet> leaders = request("leaders").stream().map(Hosts::parseFlags).toList();
+      List<BitSet> leaders = leaders();
       BitSet all = new BitSet();
       leaders.forEach(all::or);
       if (all.cardinality() == groups) {
@@ -107,7 +113,11 @@ final class Hosts {
 
   /** Writes on all hosts, each with a share of the workload like its share of the leaders. */
   Writes write(Workload workload, long millis) throws IOException, InterruptedException {
-    List<BitSet> leaders = awaitLeaders();
+    return write(workload, millis, awaitLeaders());
+  }
+
+  /** Writes to the groups that have a leader, without waiting for the others. */
+  Writes write(Workload workload, long millis, List<BitSet> leaders) throws IOException {
     long remainingLeaders = leaders.stream().mapToInt(BitSet::cardinality).sum();
     long remaining = workload.amount();
     long cpuBefore = Arrays.stream(cpuNanos()).sum();
@@ -119,7 +129,13 @@ final class Hosts {
       remainingLeaders -= led;
     }
     List<List<String>> responses = responses();
+    acknowledged += sum(responses, 0);
     return Writes.of(responses, Arrays.stream(cpuNanos()).sum() - cpuBefore);
+  }
+
+  /** Returns the number of writes that have succeeded so far. */
+  long acknowledged() {
+    return acknowledged;
   }
 
   static long sum(List<List<String>> responses, int field) {

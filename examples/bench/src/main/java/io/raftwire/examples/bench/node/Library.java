@@ -24,7 +24,17 @@ enum Library {
   DRAGONBOAT("Dragonboat"),
 
   /** Raftwire with the JVM options that its guide recommends for many groups. */
-  RAFTWIRE_PARALLEL("Raftwire");
+  RAFTWIRE_TUNED("Raftwire");
+
+  /** As in core/node/OPERATIONS.md. */
+  static final List<String> TUNED_OPTIONS =
+      List.of(
+          "-XX:+UseParallelGC",
+          "-XX:+UseTransparentHugePages",
+          "-XX:FreqInlineSize=50",
+          "-XX:InlineSmallCode=500",
+          "-XX:Tier3DelayOn=1",
+          "-XX:Tier3DelayOff=0");
 
   private final String adapter;
 
@@ -33,7 +43,7 @@ enum Library {
   }
 
   boolean isOurs() {
-    return this == RAFTWIRE || this == RAFTWIRE_PARALLEL;
+    return this == RAFTWIRE || this == RAFTWIRE_TUNED;
   }
 
   String mainClass() {
@@ -70,6 +80,23 @@ enum Library {
     }
   }
 
+  /** Returns a line with its runtime and options. The user's options apply only to Raftwire. */
+  String describe(List<String> options) {
+    if (this == DRAGONBOAT) {
+      return this + ": Go, without TLS";
+    }
+    List<String> all = jvmOptions(options);
+    return "%s: Java %s, without TLS, with %s"
+        .formatted(
+            this, Runtime.version(), all.isEmpty() ? "default options" : String.join(" ", all));
+  }
+
+  private List<String> jvmOptions(List<String> given) {
+    List<String> options = new ArrayList<>(this == RAFTWIRE_TUNED ? TUNED_OPTIONS : List.of());
+    options.addAll(isOurs() ? given : List.of());
+    return options;
+  }
+
   /** Returns the command that starts its process. A Go program has no options and no main class. */
   List<String> command(List<String> options, String mainClass) throws IOException {
     if (this == DRAGONBOAT) {
@@ -81,10 +108,8 @@ enum Library {
     command.add("-Draftwire.log=ERROR"); // a member dials before the others listen
     if (this == SOFAJRAFT) {
       command.add("--add-opens=java.base/java.lang=ALL-UNNAMED"); // for Bolt's Hessian serializer
-    } else if (this == RAFTWIRE_PARALLEL) {
-      Collections.addAll(command, "-XX:+UseParallelGC", "-XX:+UseTransparentHugePages");
     }
-    command.addAll(options);
+    command.addAll(jvmOptions(options));
     Collections.addAll(command, "-cp", classPath(), mainClass);
     return command;
   }

@@ -30,6 +30,11 @@ final class Processes {
     return members.library();
   }
 
+  /** Returns the number of commands that have succeeded so far. */
+  long acknowledged() {
+    return acknowledged;
+  }
+
   Measurement load(Operation operation, int inFlight, long millis)
       throws IOException, InterruptedException {
     return measure(proposer, operation.toString(), inFlight, millis);

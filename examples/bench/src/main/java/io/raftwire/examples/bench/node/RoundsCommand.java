@@ -98,7 +98,7 @@ abstract class RoundsCommand implements Callable<Integer> {
     for (Operation operation : operations) {
       Arrays.stream(inFlight).distinct().forEach(n -> workloads.add(new Workload(operation, n)));
     }
-    for (Library library : EnumSet.of(Library.DRAGONBOAT, Library.RAFTWIRE_PARALLEL)) {
+    for (Library library : EnumSet.of(Library.DRAGONBOAT, Library.RAFTWIRE_TUNED)) {
       if (contenders.contains(library)) {
         throw new IOException(
             "--contenders: " + library + " (expected: raftwire, sofajraft or ratis)");
@@ -106,6 +106,7 @@ abstract class RoundsCommand implements Callable<Integer> {
     }
     for (Library library : contenders) {
       library.prepare(); // fails before the others have warmed up
+      System.out.println(library.describe(jvmOptions));
     }
     try (Workspace workspace = new Workspace(directory)) {
       List<Processes> running = new ArrayList<>();
@@ -151,8 +152,7 @@ abstract class RoundsCommand implements Callable<Integer> {
       throws IOException {
     List<Object> arguments = new ArrayList<>(ports);
     arguments.add(0, workspace.directory().resolve(library.toString()));
-    List<String> options = library == Library.RAFTWIRE ? jvmOptions : List.of();
-    Jvm jvm = workspace.start(library, options, mainClass, arguments);
+    Jvm jvm = workspace.start(library, jvmOptions, mainClass, arguments);
     jvm.receive();
     System.err.printf("%s runs in process %d%n", mainClass, jvm.process().pid());
     return jvm;

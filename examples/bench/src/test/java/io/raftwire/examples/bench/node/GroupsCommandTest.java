@@ -88,7 +88,8 @@ class GroupsCommandTest {
     assertThat(exit).isZero();
     assertThat(output.toString(UTF_8))
         .matches(
-            "failover: leaders_killed=[1-9]\\d* all_led_after_s=[\\d.]+\n"
+            "raftwire: Java .* with -XX:TieredStopAtLevel=1\n"
+                + "failover: leaders_killed=[1-9]\\d* all_led_after_s=[\\d.]+\n"
                 + "load +contender .*\n"
                 + ("16 in flight" + ROW + "20 in flight" + ROW + "50 per second" + ROW)
                 + "groups=10 threads=[1-9]\\d* sockets=[1-9]\\d* heap_mib=[1-9][\\d.]+"
