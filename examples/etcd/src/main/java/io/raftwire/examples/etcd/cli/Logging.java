@@ -53,6 +53,8 @@ final class Logging {
   static void configure(Level level, boolean json, List<String> outputs) {
     LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     context.getLogger("io.raftwire").setLevel(level);
+    // Unlike the transport's other lines, the TLS provider and reloads concern an operator.
+    context.getLogger("io.raftwire.http.tls").setLevel(level);
     if (context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender(APPENDER) != null) {
       replaceAppenders(context, json, outputs);
     }
