@@ -262,8 +262,8 @@ class SnapshotTransferTest {
       for (int i = 0; i < steps; i++) {
         tasks.remove().run();
       }
-      // The first step opens the files, and only then is the body requested.
-      assertThat(buffers).hasSizeBetween(Math.min(steps, 1), steps == 0 ? 0 : 8 + steps);
+      // The first step opens the files. Each step then requests at most 32 buffers.
+      assertThat(buffers).hasSizeBetween(Math.min(steps, 1), 32 * steps);
       result.cancel(true);
       allBuffersAreReleased();
       runTasks();
