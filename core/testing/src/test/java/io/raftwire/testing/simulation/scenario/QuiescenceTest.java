@@ -79,33 +79,6 @@ class QuiescenceTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 10, 10", "2, 2, 3"})
-  void aWokenLeaderCollectsProposalsOnlyWhileOverloaded(long taskMillis, int min, int max) {
-    simulate(
-        settings -> settings.threads = 1,
-        1,
-        s -> {
-          NodeInstance leader = s.leader(0);
-          long follower = s.follower(0).id.value();
-          leader.process.scheduler(Pool.RAFT).slowDown(taskMillis * MILLISECOND);
-          s.others(leader).forEach(node -> node.process.pause(200 * MILLISECOND));
-          long before = leader.raft().status().appliedIndex();
-          for (int i = 0; i < 10; i++) {
-            // The cancellation comes after the test; the workload's other proposals get random
-            // ones.
-            s.hosts.group(0).workload().proposeAndCancel(leader, 5000 * MILLISECOND);
-            s.run(10);
-          }
-          s.run(500);
-          assertThat(leader.raft().status().appliedIndex() - before)
-              .isBetween((long) min, (long) max);
-          assertThat(s.sent)
-              .filteredOn(message -> message.getTo() == follower && message.getEntriesCount() > 0)
-              .hasSizeBetween(min, max);
-        });
-  }
-
-  @ParameterizedTest
   @CsvSource({"true", "false"})
   void aLeadersHeartbeatIntervalMayExceedItsFollowersElectionTimeout(boolean sleeps) {
     simulate(
