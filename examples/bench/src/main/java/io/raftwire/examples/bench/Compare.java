@@ -93,15 +93,14 @@ final class Compare implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    List<String> options = new ArrayList<>(List.of("-Xmx256m"));
-    options.addAll(jvmOptions);
-    Testbed testbed = Testbed.prepare(rows, contenders, separateNamespaces, options);
+    Testbed testbed = Testbed.prepare(rows, contenders, separateNamespaces, jvmOptions);
     List<String> table = new ArrayList<>();
     for (Row row : rows) {
       table.addAll(compare(row, testbed));
     }
     System.out.printf(
-        "%nRaftwire ran on Java %s with %s%n", Runtime.version(), String.join(" ", options));
+        "%nRaftwire ran on Java %s with %s%n",
+        Runtime.version(), jvmOptions.isEmpty() ? "default options" : String.join(" ", jvmOptions));
     System.out.printf("%n| Row | Contender | Median of %d | To go-go | CPU |%n", runs);
     System.out.println("|---|---|---|---|---|");
     table.forEach(System.out::println);

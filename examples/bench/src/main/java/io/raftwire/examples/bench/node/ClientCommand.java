@@ -41,7 +41,7 @@ public final class ClientCommand extends RoundsCommand {
   @Override
   Processes start(Library library, Workspace workspace) throws IOException {
     // Only Raftwire serves its clients on ports of their own.
-    List<Integer> ports = workspace.ports(library == Library.RAFTWIRE ? 6 : 3);
+    List<Integer> ports = workspace.ports(library.isOurs() ? 6 : 3);
     List<Integer> clientPorts = ports.subList(ports.size() - 3, ports.size());
     Jvm members = startJvm(library, library.mainClass(), workspace, ports);
     return new Processes(members, startJvm(library, library.clientClass(), workspace, clientPorts));
@@ -50,11 +50,11 @@ public final class ClientCommand extends RoundsCommand {
   @Override
   void after(Processes processes, Workload workload, Measurement remote, boolean counted)
       throws IOException, InterruptedException {
-    if (processes.library() == Library.RAFTWIRE
-        && workload.equals(new Workload(Operation.COMMANDS, 1))) {
+    // A baseline gets the same loads, because they change what the JIT compiler produces.
+    if (processes.library().isOurs() && workload.equals(new Workload(Operation.COMMANDS, 1))) {
       Measurement local = processes.local(MILLIS);
       Measurement ping = processes.ping(MILLIS);
-      if (counted) {
+      if (counted && processes.library() == Library.RAFTWIRE) {
         latencies.add(new Latencies(remote.p50Millis(), local.p50Millis(), ping.p50Millis()));
       }
     }

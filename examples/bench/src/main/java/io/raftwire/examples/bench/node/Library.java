@@ -24,7 +24,9 @@ enum Library {
   DRAGONBOAT("Dragonboat"),
 
   /** Raftwire with the JVM options that its guide recommends for many groups. */
-  RAFTWIRE_TUNED("Raftwire");
+  RAFTWIRE_TUNED("Raftwire"),
+  /** Another build of Raftwire, whose benchmark jar the system property {@code baseline} names. */
+  BASELINE("Raftwire");
 
   /** As in core/node/OPERATIONS.md. */
   static final List<String> TUNED_OPTIONS =
@@ -43,7 +45,7 @@ enum Library {
   }
 
   boolean isOurs() {
-    return this == RAFTWIRE || this == RAFTWIRE_TUNED;
+    return this == RAFTWIRE || this == RAFTWIRE_TUNED || this == BASELINE;
   }
 
   String mainClass() {
@@ -120,6 +122,14 @@ enum Library {
 
   /** Returns the class path of its process. Those of the others contain none of our libraries. */
   private String classPath() throws IOException {
+    if (this == BASELINE) {
+      String jar = System.getProperty("baseline", "");
+      if (!Files.isRegularFile(Path.of(jar))) {
+        throw new IOException(
+            "-Dbaseline: \"" + jar + "\" (expected: the raftwire-bench.jar of another build)");
+      }
+      return Path.of(jar).toAbsolutePath().toString();
+    }
     if (isOurs()) {
       return System.getProperty("java.class.path");
     }

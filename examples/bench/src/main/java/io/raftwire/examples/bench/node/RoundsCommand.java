@@ -101,7 +101,7 @@ abstract class RoundsCommand implements Callable<Integer> {
     for (Library library : EnumSet.of(Library.DRAGONBOAT, Library.RAFTWIRE_TUNED)) {
       if (contenders.contains(library)) {
         throw new IOException(
-            "--contenders: " + library + " (expected: raftwire, sofajraft or ratis)");
+            "--contenders: " + library + " (expected: raftwire, baseline, sofajraft or ratis)");
       }
     }
     for (Library library : contenders) {
