@@ -6,6 +6,7 @@ import io.raftwire.group.ClientPort;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupSpan;
+import io.raftwire.internal.RecorderGuard;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.BiPredicate;
@@ -33,7 +34,7 @@ public interface TransportRecorder {
    * metrics. A transport applies this to the recorder it is configured with.
    */
   static TransportRecorder safe(TransportRecorder recorder) {
-    return SafeRecorder.of(recorder);
+    return RecorderGuard.of(TransportRecorder.class, recorder, noop(), "transport");
   }
 
   /**

@@ -2,8 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.raftwire.LinkFailure.Reason;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -11,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 @Timeout(value = 10, unit = TimeUnit.SECONDS)
 class TransportRecorderTest {
@@ -34,6 +38,49 @@ class TransportRecorderTest {
     for (TransportRecorder recorder : List.of(peersThrow, throwing(TransportRecorder.class))) {
       assertThatNoException().isThrownBy(() -> recordEverything(TransportRecorder.safe(recorder)));
     }
+  }
+
+  @Test
+  void safeRecorderClearsOnlyTheInterruptThatTheRecorderHasLeft() {
+    TransportRecorder recorder = safeRecorder(() -> Thread.currentThread().interrupt());
+
+    recorder.certificatesReloaded();
+    assertThat(Thread.interrupted()).isFalse();
+
+    Thread.currentThread().interrupt();
+    recorder.certificatesReloaded();
+    assertThat(Thread.interrupted()).isTrue();
+  }
+
+  @Test
+  void safeRecorderSurvivesAnExceptionThatCannotBeLogged() {
+    Logger logger = (Logger) LoggerFactory.getLogger("io.raftwire");
+    Level level = logger.getLevel();
+    logger.setLevel(Level.WARN);
+    try {
+      TransportRecorder recorder =
+          safeRecorder(
+              () -> {
+                throw new UnloggableException();
+              });
+
+      assertThatNoException().isThrownBy(recorder::certificatesReloaded);
+    } finally {
+      logger.setLevel(level);
+    }
+  }
+
+  private static final class UnloggableException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public String getMessage() {
+      throw new IllegalStateException("no message");
+    }
+  }
+
+  private static TransportRecorder safeRecorder(Runnable onCall) {
+    return TransportRecorder.safe(running(TransportRecorder.class, onCall));
   }
 
   private static void recordEverything(TransportRecorder recorder) {
@@ -70,14 +117,22 @@ class TransportRecorderTest {
     }
   }
 
-  @SuppressWarnings("unchecked")
   private static <T> T throwing(Class<T> type) {
-    return (T)
+    return running(
+        type,
+        () -> {
+          throw new IllegalStateException("a faulty recorder");
+        });
+  }
+
+  private static <T> T running(Class<T> type, Runnable onCall) {
+    return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
             (proxy, method, arguments) -> {
-              throw new IllegalStateException(method.getName());
-            });
+              onCall.run();
+              return null;
+            }));
   }
 }

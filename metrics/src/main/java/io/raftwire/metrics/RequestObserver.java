@@ -89,8 +89,7 @@ final class RequestObserver {
         .start();
     return observation.isNoop()
         ? GroupSpan.NONE
-        : new GroupSpan(
-            headers, Context.of(PARENT_KEY, observation), outcome -> stop(observation, outcome));
+        : new ObservedSpan(headers, Context.of(PARENT_KEY, observation), observation);
   }
 
   private static Observation.Context sender(Map<String, String> headers) {
@@ -106,12 +105,17 @@ final class RequestObserver {
     return context;
   }
 
-  private static void stop(Observation observation, String outcome) {
-    // A tracer marks a span as failed only if it has an exception.
-    if (!outcome.equals("success") && !outcome.equals("cancelled")) {
-      observation.error(new RaftwireException("the request has failed: " + outcome));
+  private record ObservedSpan(
+      Map<String, String> headers, ContextView context, Observation observation)
+      implements GroupSpan {
+    @Override
+    public void end(String outcome) {
+      // A tracer marks a span as failed only if it has an exception.
+      if (!outcome.equals("success") && !outcome.equals("cancelled")) {
+        observation.error(new RaftwireException("the request has failed: " + outcome));
+      }
+      observation.lowCardinalityKeyValue(RaftwireTag.OUTCOME.withValue(outcome)).stop();
     }
-    observation.lowCardinalityKeyValue(RaftwireTag.OUTCOME.withValue(outcome)).stop();
   }
 
   private static Throwable error(LinkFailure failure) {

@@ -16,16 +16,29 @@ import reactor.util.context.ContextView;
 /**
  * The span of a {@link GroupRequest} at one end of a connection. It lasts until the first response,
  * because a watch may be endless.
- *
- * @param headers replace the request's {@link GroupRequest#trace}
- * @param context is added to the Reactor context, so that later spans find their parent
- * @param end is called once, on any thread, with the lower-case name of the response's status, or
- *     with "success", "error" or "cancelled"
  */
-public record GroupSpan(Map<String, String> headers, ContextView context, Consumer<String> end) {
+public interface GroupSpan {
 
   /** Leaves a request untraced. It keeps its headers, so the next process continues the trace. */
-  public static final GroupSpan NONE = new GroupSpan(Map.of(), Context.empty(), outcome -> {});
+  GroupSpan NONE = new GroupSpan() {};
+
+  /** Returns the headers that replace the request's {@link GroupRequest#trace}. */
+  default Map<String, String> headers() {
+    return Map.of();
+  }
+
+  /** Returns what is added to the Reactor context, so that later spans find their parent. */
+  default ContextView context() {
+    return Context.empty();
+  }
+
+  /**
+   * Ends the span. Called once, on any thread.
+   *
+   * @param outcome the lower-case name of the response's status, or "success", "error" or
+   *     "cancelled"
+   */
+  default void end(String outcome) {}
 
   /**
    * Returns a service that has a span for each subscription, except for a {@code PING}. A node and
@@ -34,7 +47,7 @@ public record GroupSpan(Map<String, String> headers, ContextView context, Consum
    *
    * @param recorder starts the spans; it must be {@link TransportRecorder#safe}
    */
-  public static GroupService around(
+  static GroupService around(
       TransportRecorder recorder, PeerChannel channel, Direction direction, GroupService service) {
     if (recorder.equals(TransportRecorder.noop())) {
       return service;
@@ -46,7 +59,7 @@ public record GroupSpan(Map<String, String> headers, ContextView context, Consum
                   request.kind() == GroupRequest.Kind.PING
                       ? NONE
                       : recorder.span(channel, direction, request, context);
-              return span.equals(NONE) ? service.exchange(request) : span.run(service, request);
+              return NONE.equals(span) ? service.exchange(request) : span.run(service, request);
             });
   }
 
@@ -55,11 +68,11 @@ public record GroupSpan(Map<String, String> headers, ContextView context, Consum
     Consumer<String> once =
         outcome -> {
           if (!ended.getAndSet(true)) {
-            end.accept(outcome);
+            end(outcome);
           }
         };
-    return Flux.defer(() -> service.exchange(request.withTrace(headers)))
-        .contextWrite(context)
+    return Flux.defer(() -> service.exchange(request.withTrace(headers())))
+        .contextWrite(context())
         .doOnNext(
             one ->
                 once.accept(one.isOk() ? "success" : one.status().name().toLowerCase(Locale.ROOT)))

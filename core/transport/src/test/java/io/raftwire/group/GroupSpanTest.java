@@ -26,7 +26,15 @@ class GroupSpanTest implements TransportRecorder {
 
   private final List<String> outcomes = new ArrayList<>();
   private GroupSpan span =
-      new GroupSpan(Map.of("traceparent", "own"), Context.of("span", "own"), outcomes::add);
+      new Span(Map.of("traceparent", "own"), Context.of("span", "own"), outcomes);
+
+  private record Span(Map<String, String> headers, ContextView context, List<String> outcomes)
+      implements GroupSpan {
+    @Override
+    public void end(String outcome) {
+      outcomes.add(outcome);
+    }
+  }
 
   @ParameterizedTest
   @CsvSource({

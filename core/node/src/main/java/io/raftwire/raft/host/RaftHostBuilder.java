@@ -8,6 +8,7 @@ import static io.raftwire.raft.node.internal.config.Arguments.required;
 
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
+import io.raftwire.internal.RecorderGuard;
 import io.raftwire.multiplex.MultiplexTransport;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.host.internal.DefaultRaftHost;
@@ -16,7 +17,6 @@ import io.raftwire.raft.node.AbstractRaftBuilder;
 import io.raftwire.raft.node.Membership;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.StateMachine;
-import io.raftwire.raft.node.internal.concurrent.IsolatedRecorder;
 import io.raftwire.raft.node.internal.config.Addressing;
 import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.spi.HostRecorder;
@@ -228,7 +228,8 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
             threads,
             balanceLeaders,
             quiescence,
-            IsolatedRecorder.of(recorder, "host " + label(id, ownUrls)));
+            RecorderGuard.of(
+                HostRecorder.class, recorder, HostRecorder.NONE, "host " + label(id, ownUrls)));
     return new DefaultRaftHost<>(
         config,
         required("transport", transport),

@@ -10,9 +10,9 @@ import static io.raftwire.raft.node.internal.config.Arguments.required;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportFactory;
+import io.raftwire.internal.RecorderGuard;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.node.internal.NodeSpec;
-import io.raftwire.raft.node.internal.concurrent.IsolatedRecorder;
 import io.raftwire.raft.node.internal.config.Addressing;
 import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.internal.config.NodeContext;
@@ -167,7 +167,9 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
         initialMembers,
         "only URLs, or an id for this member too");
     PeerUrls ownUrls = required("url", urls != null || id == null ? urls : listed.get(id));
-    NodeRecorder own = IsolatedRecorder.of(recorder, "node " + label(id, ownUrls));
+    NodeRecorder own =
+        RecorderGuard.of(
+            NodeRecorder.class, recorder, NodeRecorder.NONE, "node " + label(id, ownUrls));
     HostConfig host =
         hostConfig(
             id,

@@ -47,10 +47,6 @@ public final class Isolation {
     return Thread.currentThread().getName().startsWith(RESULTS_THREAD);
   }
 
-  static boolean isInterrupted() {
-    return Thread.currentThread().isInterrupted();
-  }
-
   /**
    * Clears an interrupt that application code has left on one of our threads. It would close the
    * next file channel that the thread uses.
