@@ -2,17 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire;
 
-import io.raftwire.group.ClientPort;
-import io.raftwire.group.GroupRequest;
-import io.raftwire.group.GroupResponse;
-import io.raftwire.group.GroupSpan;
 import io.raftwire.internal.RecorderGuard;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.BiPredicate;
-import java.util.function.LongSupplier;
 import reactor.core.publisher.Mono;
-import reactor.util.context.ContextView;
 
 /**
  * Records the metrics of a transport. Methods are called on I/O threads and on sending threads, so
@@ -87,37 +81,6 @@ public interface TransportRecorder {
    *     any thread
    */
   default void partitions(BiPredicate<MemberId, PeerRecorder.Direction> partitioned) {}
-
-  /**
-   * Starts the span of a request to a group, on the subscribing thread. See {@link
-   * GroupSpan#around}.
-   *
-   * @param channel {@code CLIENT} or {@code FORWARD}
-   * @param direction whether this process sends the request or has received it
-   * @param context the subscriber's, which may have the parent of a request that is sent
-   */
-  default GroupSpan span(
-      PeerChannel channel,
-      PeerRecorder.Direction direction,
-      GroupRequest request,
-      ContextView context) {
-    return GroupSpan.NONE;
-  }
-
-  /**
-   * Records the response of a client port to a command or a query, or its first response to a
-   * watch. A request that its client cancels before that is not recorded.
-   */
-  default void clientRequest(GroupRequest.Kind kind, GroupResponse.Status status) {}
-
-  /**
-   * Provides the use of one resource of a client port, when the port is bound. A later call for the
-   * same resource replaces an earlier one.
-   *
-   * @param used a count or a number of bytes; it may be called on any thread
-   * @param limit in the same unit
-   */
-  default void clientLimit(ClientPort.Resource resource, LongSupplier used, long limit) {}
 
   /**
    * Returns this member's current figures for the dashboards of its peers, as a JSON text of at

@@ -3,11 +3,13 @@
 package io.raftwire.metrics;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Tags;
 import io.raftwire.group.ClientPort.Resource;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupResponse.Status;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
 
@@ -22,8 +24,8 @@ final class ClientMeters {
   private final AtomicReferenceArray<Counter> requests =
       new AtomicReferenceArray<>(Kind.values().length * STATUSES);
 
-  ClientMeters(MeterSet meters) {
-    this.meters = meters;
+  ClientMeters(SharedMeters registry) {
+    this.meters = new MeterSet(registry, Tags.empty(), Map.of());
   }
 
   @SuppressWarnings("EnumOrdinal") // The index never leaves this object.

@@ -8,9 +8,9 @@ import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.TransportRecorder;
 import io.raftwire.raft.client.RequestException;
-import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.NodeStatus;
+import io.raftwire.raft.node.internal.config.Addressing;
 import io.raftwire.raft.node.spi.RequestTracer;
 import java.time.Duration;
 import java.util.Map;
@@ -99,7 +99,7 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
   void addLags(Map<MemberId, Long> hosts) {
     long[] pairs = lags;
     for (int i = 0; i < pairs.length; i += 2) {
-      MemberId of = RaftHost.hostOf(MemberId.of(pairs[i]));
+      MemberId of = Addressing.BY_HOST.hostOf(MemberId.of(pairs[i]));
       hosts.merge(of, pairs[i + 1], (a, b) -> a < 0 || b < 0 ? -1 : Math.max(a, b));
     }
   }
@@ -176,7 +176,7 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
   }
 
   private long leadingPeer() {
-    return isLeader() || !hasLeader() ? PeerLeaders.NO_PEER : leader & RaftHost.MAX_ID;
+    return isLeader() || !hasLeader() ? PeerLeaders.NO_PEER : leader & Addressing.MAX_HOST_ID;
   }
 
   private static void addProgress(LongAdder total, long entries) {

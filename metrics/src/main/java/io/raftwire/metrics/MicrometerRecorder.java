@@ -10,14 +10,9 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.raftwire.MemberId;
-import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.TransportRecorder;
-import io.raftwire.group.ClientPort;
-import io.raftwire.group.GroupRequest;
-import io.raftwire.group.GroupResponse;
-import io.raftwire.group.GroupSpan;
 import io.raftwire.internal.TransportThreads;
 import io.raftwire.metrics.report.Link;
 import io.raftwire.metrics.report.Reports;
@@ -31,10 +26,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
-import reactor.util.context.ContextView;
 
 /**
  * Publishes the activity of one transport as Micrometer meters.
@@ -59,7 +52,6 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
   private final Set<MeterNames> names;
   private final Tags tags;
   private final ObservationRegistry observations;
-  private final ObservationRegistry groupObservations;
   private final MeterSet transport;
   private final Clock clock;
   private final Reports reports;
@@ -67,8 +59,6 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
   private volatile @Nullable MemberId member;
   private volatile BiPredicate<MemberId, Direction> partitioned = (peer, direction) -> false;
   private final ConcurrentMap<Object, MeterSet> peers = new ConcurrentHashMap<>();
-  private volatile ClientMeters clients;
-  private boolean clientsStopped; // Guarded by this.
 
   private MicrometerRecorder(Builder builder) {
     this.registry = new SharedMeters(builder.registry);
@@ -82,11 +72,8 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
     this.names = builder.names;
     this.tags = builder.tags;
     this.observations = builder.observations;
-    this.groupObservations = builder.groupObservations;
     this.transport = new MeterSet(registry, tags, Map.of());
-    this.clients = new ClientMeters(new MeterSet(registry, tags, Map.of()));
     if (!names.contains(MeterNames.RAFTWIRE)) {
-      clients.close();
       transport.close(); // etcd has no meters of this kind
     }
     transport.gaugeValue(RaftwireMeter.INBOUND_STALLED);
@@ -128,33 +115,6 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
   @Override
   public void partitions(BiPredicate<MemberId, Direction> partitioned) {
     this.partitioned = partitioned;
-  }
-
-  @Override
-  public GroupSpan span(
-      PeerChannel channel, Direction direction, GroupRequest request, ContextView context) {
-    return RequestObserver.span(groupObservations, channel, direction, request, context);
-  }
-
-  @Override
-  public void clientRequest(GroupRequest.Kind kind, GroupResponse.Status status) {
-    clients.requests(kind, status).increment();
-  }
-
-  @Override
-  public synchronized void clientLimit(
-      ClientPort.Resource resource, LongSupplier used, long limit) {
-    if (clientsStopped && names.contains(MeterNames.RAFTWIRE)) {
-      clients = new ClientMeters(new MeterSet(registry, tags, Map.of()));
-      clientsStopped = false;
-    }
-    clients.limit(resource, used, limit);
-  }
-
-  /** Removes the meters of the client port, until the port of another node or host is bound. */
-  synchronized void stopClients() {
-    clients.close();
-    clientsStopped = true;
   }
 
   @Override
@@ -229,7 +189,6 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
   @Override
   public void close() {
     transport.close();
-    stopClients();
     peers.values().forEach(MeterSet::close);
     peers.clear();
   }
@@ -241,7 +200,6 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
     private Set<MeterNames> names = EnumSet.of(MeterNames.RAFTWIRE);
     private Tags tags = Tags.empty();
     private ObservationRegistry observations = ObservationRegistry.NOOP;
-    private ObservationRegistry groupObservations = ObservationRegistry.NOOP;
 
     private Builder(MeterRegistry registry) {
       this.registry = Objects.requireNonNull(registry, "registry");
@@ -266,18 +224,11 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
     }
 
     /**
-     * Sets the registry that observes every message and snapshot POST, and every request to a group
-     * that crosses the network, for tracing. See {@link RaftwireObservation}. Default: no
-     * observations.
+     * Sets the registry that observes every message and snapshot POST, for tracing. See {@link
+     * RaftwireObservation}. Default: no observations.
      */
     public Builder observations(ObservationRegistry observations) {
       this.observations = Objects.requireNonNull(observations, "observations");
-      return groupObservations(observations);
-    }
-
-    /** Leaves out the POSTs, since each heartbeat to an unreachable peer would start a trace. */
-    Builder groupObservations(ObservationRegistry observations) {
-      this.groupObservations = Objects.requireNonNull(observations, "observations");
       return this;
     }
 

@@ -46,8 +46,7 @@ final class ObservationTracer implements RequestTracer {
     if (observation.isNoop()) {
       return Span.NONE;
     }
-    if (context.<Object>getOrDefault(RequestObserver.PARENT_KEY, null)
-        instanceof Observation parent) {
+    if (context.<Object>getOrDefault(ClientTracer.PARENT_KEY, null) instanceof Observation parent) {
       observation.parentObservation(parent);
     }
     return new ObservationSpan(observation.start());

@@ -10,6 +10,7 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.TransportRecorder;
+import io.raftwire.group.ClientRecorder;
 import io.raftwire.metrics.report.Reports;
 import io.raftwire.raft.admin.Move;
 import io.raftwire.raft.node.spi.HostRecorder;
@@ -47,6 +48,7 @@ public final class RaftHostMetrics implements HostRecorder {
   private record Scan<T>(List<T> items, long expiry) {}
 
   private final TransportRecorder transport;
+  private final ClientPortRecorder clients;
   private final LongPredicate selected;
   private final SharedMeters shared;
   private final Reports reports;
@@ -83,6 +85,7 @@ public final class RaftHostMetrics implements HostRecorder {
     this.transport = Objects.requireNonNull(transport, "transport");
     this.selected = Objects.requireNonNull(selected, "selected");
     this.shared = new SharedMeters(registry);
+    this.clients = new ClientPortRecorder(shared, observations);
     this.reports = Reports.of(registry);
     Clock clock = registry.config().clock();
     this.meters = new MeterSet(shared, Tags.empty(), Map.of());
@@ -144,6 +147,11 @@ public final class RaftHostMetrics implements HostRecorder {
   }
 
   @Override
+  public ClientRecorder clients() {
+    return clients;
+  }
+
+  @Override
   public NodeRecorder group(long group) {
     MeterSet own =
         selected.test(group)
@@ -172,9 +180,7 @@ public final class RaftHostMetrics implements HostRecorder {
 
   @Override
   public void stopped() {
-    if (transport instanceof MicrometerRecorder recorder) {
-      recorder.stopClients();
-    }
+    clients.stop();
     host.health().stopped();
     meters.gaugeIfKnown(HostMeter.STOPPED_GROUPS, null);
     meters.gaugeIfKnown(HostMeter.AT_RISK_GROUPS, null);

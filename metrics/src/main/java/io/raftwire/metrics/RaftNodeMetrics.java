@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.observation.ObservationRegistry;
 import io.raftwire.MemberId;
 import io.raftwire.TransportRecorder;
+import io.raftwire.group.ClientRecorder;
 import io.raftwire.metrics.report.Reports;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.ClusterStatus;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class RaftNodeMetrics implements NodeRecorder {
 
   private final TransportRecorder transport;
+  private final ClientPortRecorder clients;
   private final RequestTracer tracer;
   private final NodeEventMeters events;
   private final ReplicaHealth.Common common;
@@ -75,6 +77,7 @@ public final class RaftNodeMetrics implements NodeRecorder {
     this.transport = Objects.requireNonNull(transport, "transport");
     this.events = new NodeEventMeters(registry);
     SharedMeters shared = new SharedMeters(registry);
+    this.clients = new ClientPortRecorder(shared, observations);
     this.meters = new MeterSet(shared, Tags.empty(), Map.of());
     this.common = new ReplicaHealth.Common(registry.config().clock(), meters, this::replica);
     this.health = new ReplicaHealth(common);
@@ -122,6 +125,11 @@ public final class RaftNodeMetrics implements NodeRecorder {
   }
 
   @Override
+  public ClientRecorder clients() {
+    return clients;
+  }
+
+  @Override
   public RequestTracer tracer() {
     return tracer;
   }
@@ -146,9 +154,7 @@ public final class RaftNodeMetrics implements NodeRecorder {
 
   @Override
   public void stopped() {
-    if (transport instanceof MicrometerRecorder recorder) {
-      recorder.stopClients();
-    }
+    clients.stop();
     common.stopped();
     pending = 0;
   }

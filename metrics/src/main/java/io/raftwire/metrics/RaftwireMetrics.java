@@ -38,10 +38,9 @@ public final class RaftwireMetrics {
    */
   public static NodeRecorder of(MeterRegistry registry, ObservationRegistry observations) {
     PooledBufferMetrics.ofDefaultAllocator().bindTo(registry);
+    // The POSTs are not observed, since each heartbeat to an unreachable peer would start a trace.
     return new RaftNodeMetrics(
-        registry,
-        MicrometerRecorder.builder(registry).groupObservations(observations).build(),
-        observations);
+        registry, MicrometerRecorder.builder(registry).build(), observations);
   }
 
   /**
@@ -60,10 +59,7 @@ public final class RaftwireMetrics {
   public static HostRecorder ofHost(MeterRegistry registry, ObservationRegistry observations) {
     PooledBufferMetrics.ofDefaultAllocator().bindTo(registry);
     return new RaftHostMetrics(
-        registry,
-        MicrometerRecorder.builder(registry).groupObservations(observations).build(),
-        group -> false,
-        observations);
+        registry, MicrometerRecorder.builder(registry).build(), group -> false, observations);
   }
 
   /**

@@ -5,28 +5,15 @@ package io.raftwire.metrics;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;
-import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
 import io.raftwire.LinkFailure;
 import io.raftwire.PeerChannel;
-import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.PeerRecorder.Request;
-import io.raftwire.RaftwireException;
-import io.raftwire.group.GroupRequest;
-import io.raftwire.group.GroupSpan;
 import java.io.IOException;
-import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import reactor.util.context.Context;
-import reactor.util.context.ContextView;
 
-/** Creates an observation for each request to one peer, or to a group. Thread-safe. */
+/** Creates an observation for each request to one peer. Thread-safe. */
 final class RequestObserver {
-
-  // ObservationThreadLocalAccessor.KEY, whose class needs the optional context-propagation library.
-  static final String PARENT_KEY = "micrometer.observation";
 
   private final ObservationRegistry registry;
   private final String peer;
@@ -58,64 +45,6 @@ final class RequestObserver {
       }
       observation.stop();
     };
-  }
-
-  /** Implements {@link io.raftwire.TransportRecorder#span}. */
-  static GroupSpan span(
-      ObservationRegistry registry,
-      PeerChannel channel,
-      Direction direction,
-      GroupRequest request,
-      ContextView context) {
-    if (registry.isNoop()) {
-      return GroupSpan.NONE;
-    }
-    boolean sends = direction == Direction.SEND;
-    // A propagator may spell a header differently than HTTP has delivered it.
-    Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-    headers.putAll(request.trace());
-    String kind = request.kind().name().toLowerCase(Locale.ROOT);
-    Observation observation =
-        sends
-            ? RaftwireObservation.CALL.observation(registry, () -> sender(headers))
-            : RaftwireObservation.SERVE.observation(registry, () -> receiver(headers));
-    if (sends && context.<Object>getOrDefault(PARENT_KEY, null) instanceof Observation parent) {
-      observation.parentObservation(parent);
-    }
-    observation
-        .contextualName((sends ? "call " : "serve ") + kind)
-        .lowCardinalityKeyValue(RaftwireTag.CHANNEL.withValue(channel.label()))
-        .lowCardinalityKeyValue(RaftwireTag.KIND.withValue(kind))
-        .start();
-    return observation.isNoop()
-        ? GroupSpan.NONE
-        : new ObservedSpan(headers, Context.of(PARENT_KEY, observation), observation);
-  }
-
-  private static Observation.Context sender(Map<String, String> headers) {
-    SenderContext<Map<String, String>> context =
-        new SenderContext<>((carrier, key, value) -> headers.put(key, value), Kind.CLIENT);
-    context.setCarrier(headers);
-    return context;
-  }
-
-  private static Observation.Context receiver(Map<String, String> headers) {
-    ReceiverContext<Map<String, String>> context = new ReceiverContext<>(Map::get, Kind.SERVER);
-    context.setCarrier(headers);
-    return context;
-  }
-
-  private record ObservedSpan(
-      Map<String, String> headers, ContextView context, Observation observation)
-      implements GroupSpan {
-    @Override
-    public void end(String outcome) {
-      // A tracer marks a span as failed only if it has an exception.
-      if (!outcome.equals("success") && !outcome.equals("cancelled")) {
-        observation.error(new RaftwireException("the request has failed: " + outcome));
-      }
-      observation.lowCardinalityKeyValue(RaftwireTag.OUTCOME.withValue(outcome)).stop();
-    }
   }
 
   private static Throwable error(LinkFailure failure) {

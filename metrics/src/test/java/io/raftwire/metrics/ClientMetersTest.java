@@ -4,13 +4,15 @@ package io.raftwire.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.observation.ObservationRegistry;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
-import io.raftwire.TransportRecorder;
 import io.raftwire.group.ClientPort;
 import io.raftwire.group.ClientPort.Resource;
+import io.raftwire.group.ClientRecorder;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupResponse.Status;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.host.RaftHost;
@@ -35,15 +37,14 @@ class ClientMetersTest {
 
   private final Readings meters = new Readings();
   private final String url = Ports.freeUrl();
-  private final AtomicReference<TransportRecorder> received = new AtomicReference<>();
+  private final AtomicReference<ClientRecorder> received = new AtomicReference<>();
   private final ClientPort port =
       context -> {
-        received.set(context.recorder());
-        context.recorder().clientLimit(Resource.WATCHES, () -> 3, 8);
+        received.set(context.requests());
+        context.requests().limit(Resource.WATCHES, () -> 3, 8);
         // A real port also responds while it closes.
         Mono<Void> close =
-            Mono.fromRunnable(
-                () -> context.recorder().clientRequest(Kind.QUERY, Status.NOT_RUNNING));
+            Mono.fromRunnable(() -> context.requests().request(Kind.QUERY, Status.NOT_RUNNING));
         return Mono.just(new ClientPort.Listener(PeerUrl.parse("http://127.0.0.1:1"), close));
       };
 
@@ -51,11 +52,12 @@ class ClientMetersTest {
 
   @Test
   void everyKindAndStatusHasItsOwnCounter() {
-    MicrometerRecorder recorder = MicrometerRecorder.builder(meters.registry).build();
+    var recorder =
+        new ClientPortRecorder(new SharedMeters(meters.registry), ObservationRegistry.NOOP);
     for (Kind kind : Kind.values()) {
       for (Status status : Status.values()) {
-        recorder.clientRequest(kind, status);
-        recorder.clientRequest(kind, status);
+        recorder.request(kind, status);
+        recorder.request(kind, status);
         meters.of(REQUESTS, "kind", label(kind), "status", label(status)).isEqualTo(2);
       }
     }
@@ -63,18 +65,19 @@ class ClientMetersTest {
 
   @Test
   void aLaterLimitReplacesAnEarlierOne() {
-    MicrometerRecorder recorder = MicrometerRecorder.builder(meters.registry).build();
+    var recorder =
+        new ClientPortRecorder(new SharedMeters(meters.registry), ObservationRegistry.NOOP);
     AtomicLong used = new AtomicLong();
-    recorder.clientLimit(Resource.BYTES, () -> 1, 2);
-    recorder.clientLimit(Resource.CONNECTIONS, () -> 3, 4);
-    recorder.clientLimit(Resource.BYTES, used::get, 6);
+    recorder.limit(Resource.BYTES, () -> 1, 2);
+    recorder.limit(Resource.CONNECTIONS, () -> 3, 4);
+    recorder.limit(Resource.BYTES, used::get, 6);
     used.set(5);
 
     meters.of(USED, "resource", "bytes").isEqualTo(5);
     meters.of(LIMIT, "resource", "bytes").isEqualTo(6);
     meters.of(USED, "resource", "connections").isEqualTo(3);
     meters.of(LIMIT, "resource", "connections").isEqualTo(4);
-    recorder.close();
+    recorder.stop();
     assertThat(meters.registry.getMeters()).isEmpty();
   }
 
@@ -104,7 +107,7 @@ class ClientMetersTest {
               .directory(directory)
               .url(url)
               .initialMembers(url)
-              .transport(RaftHttpTransport::multiplex)
+              .transport(HttpMultiplexTransport::create)
               .clientPort(port)
               .recorder(recorder)
               .build();
@@ -116,7 +119,7 @@ class ClientMetersTest {
     meters.assertAbsent(REQUESTS, USED, LIMIT);
     try {
       start.block(Readings.WAIT);
-      received.get().clientRequest(Kind.COMMAND, Status.OK);
+      received.get().request(Kind.COMMAND, Status.OK);
       meters.of(REQUESTS).isOne();
       meters.of(REQUESTS, "kind", "watch", "status", "no_leader").isZero();
       meters.of(USED, "resource", "watches").isEqualTo(3);

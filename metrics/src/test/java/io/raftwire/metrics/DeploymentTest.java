@@ -11,6 +11,7 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpConnector;
 import io.raftwire.http.RaftHttpTransport;
@@ -166,7 +167,7 @@ class DeploymentTest {
               .initialMembers("1=" + peers)
               .url(peers)
               .replicas(1)
-              .transport(RaftHttpTransport.multiplexFactory(ClusterId.of(1), config -> {}))
+              .transport(HttpMultiplexTransport.factory(ClusterId.of(1), config -> {}))
               .recorder(RaftwireMetrics.ofHost(meters))
               .build();
       host.start().then(host.found()).then(host.createGroup(1)).then(host.stop()).block();

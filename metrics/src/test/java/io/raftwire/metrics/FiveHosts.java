@@ -9,8 +9,8 @@ import io.raftwire.PeerUrl;
 import io.raftwire.group.GroupConnector;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupResponse;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpClientPort;
-import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.CommandRejectedException;
@@ -53,7 +53,7 @@ public final class FiveHosts implements AutoCloseable {
               .directory(directory.resolve("host-" + id))
               .url(peerUrls.get(id - 1))
               .initialMembers(String.join(",", peerUrls))
-              .transport(RaftHttpTransport::multiplex);
+              .transport(HttpMultiplexTransport::create);
       if (id == 5) {
         builder.clientPort(RaftHttpClientPort.at(clientUrl));
       }

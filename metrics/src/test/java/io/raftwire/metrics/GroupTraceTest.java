@@ -237,12 +237,7 @@ class GroupTraceTest {
   }
 
   private static GroupConnector connector(ObservationRegistry observations) {
-    return RaftHttpConnector.builder()
-        .recorder(
-            MicrometerRecorder.builder(new SimpleMeterRegistry())
-                .observations(observations)
-                .build())
-        .build();
+    return RaftHttpConnector.builder().tracer(ClientTracer.of(observations)).build();
   }
 
   /** Runs a request in a new trace, and emits its root. */

@@ -11,7 +11,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftwire.MemberId;
-import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.metrics.MeteredHost.Discard;
 import io.raftwire.metrics.report.Reports;
 import io.raftwire.raft.client.Codec;
@@ -91,7 +91,7 @@ class HostReportTest {
             .initialMembers(url)
             .replicas(1)
             .requestTimeout(WAIT)
-            .transport(RaftHttpTransport::multiplex)
+            .transport(HttpMultiplexTransport::create)
             .recorder(recorder)
             .build();
     kills.add(host.kill());

@@ -7,7 +7,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.raftwire.MemberId;
-import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.StateMachine;
@@ -57,7 +57,7 @@ final class MeteredHost implements AutoCloseable {
             .directory(directory.resolve("host-" + id))
             .url(urls.get(id - 1))
             .initialMembers(String.join(",", urls))
-            .transport(RaftHttpTransport::multiplex)
+            .transport(HttpMultiplexTransport::create)
             .recorder(RaftwireMetrics.ofHost(registry));
     this.raft = (zone.isEmpty() ? builder : builder.zone(zone)).build();
     this.endpoint = new MetricsEndpoint(registry::scrape);

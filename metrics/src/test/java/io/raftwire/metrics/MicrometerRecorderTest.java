@@ -25,7 +25,6 @@ import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerRecorder.Direction;
-import io.raftwire.group.ClientPort;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,7 +53,6 @@ class MicrometerRecorderTest {
     PeerRecorder peer = recorder.peer(LOCAL, PEER);
     Traffic.reportLanes(peer);
     Traffic.reportAllEvents(peer);
-    recorder.clientLimit(ClientPort.Resource.WATCHES, () -> 1, 2);
     recorder.inboundStallBegan();
     recorder.inboundStalled(Duration.ofMillis(5));
     if (names == MeterNames.RAFTWIRE) {
@@ -65,6 +63,8 @@ class MicrometerRecorderTest {
 
     Map<String, DocumentedMeter> documented =
         Documented.meters(names).stream()
+            // A node or host registers those of its client port, and ClientMetersTest checks them.
+            .filter(meter -> !meter.getName().startsWith("raftwire.client."))
             .collect(Collectors.toMap(DocumentedMeter::getName, meter -> meter));
     List<Meter> registered =
         registry.getMeters().stream()

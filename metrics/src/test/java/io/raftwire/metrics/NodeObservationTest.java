@@ -12,6 +12,7 @@ import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
 import io.micrometer.observation.ObservationRegistry;
 import io.raftwire.MemberId;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandRejectedException;
@@ -208,7 +209,7 @@ class NodeObservationTest {
             .directory(directory.resolve("host"))
             .url(url)
             .initialMembers(url)
-            .transport(RaftHttpTransport::multiplex)
+            .transport(HttpMultiplexTransport::create)
             .recorder(RaftwireMetrics.ofHost(new SimpleMeterRegistry(), observations))
             .build();
     try {

@@ -105,7 +105,7 @@ class PrometheusInteropTest {
         Dashboard dashboard = new Dashboard(prometheus);
         dashboard.expand("Members of a node");
         dashboard.expand("Client port");
-        one.recorder.clientRequest(GroupRequest.Kind.QUERY, GroupResponse.Status.TIMEOUT);
+        one.node.clients().request(GroupRequest.Kind.QUERY, GroupResponse.Status.TIMEOUT);
         await("every panel has data, and a single failure is visible")
             .atMost(TIMEOUT)
             .pollInterval(Duration.ofMillis(500))
@@ -387,7 +387,7 @@ class PrometheusInteropTest {
       recorder = MicrometerRecorder.builder(registry).build();
       recorder.certificateExpires(Instant.now().plus(Duration.ofHours(20)), Duration.ofDays(1));
       for (ClientPort.Resource resource : ClientPort.Resource.values()) {
-        recorder.clientLimit(resource, () -> 1, 2); // there is no client port to do this
+        node.clients().limit(resource, () -> 1, 2); // there is no client port to do this
       }
       Files.createDirectories(directory);
       RaftHttpTransport next =

@@ -173,7 +173,7 @@ class RaftNodeMetricsTest {
     metrics.clocks(Optional.of(Duration.ZERO), Duration.ZERO);
     metrics.status(LEADER);
     metrics.followerLag(0);
-    metrics.transport().clientLimit(ClientPort.Resource.WATCHES, () -> 1, 2);
+    metrics.clients().limit(ClientPort.Resource.WATCHES, () -> 1, 2);
 
     String dashboard;
     try (InputStream in =

@@ -17,6 +17,7 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.group.GroupConnector;
 import io.raftwire.group.GroupRequest;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpConnector;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
@@ -96,7 +97,7 @@ class SocketBytesInteropTest {
                     host.recorder(RaftwireMetrics.ofHost(registries.get(id - 1)))
                         .transport(
                             context ->
-                                forwardingVia(forwards, RaftHttpTransport.multiplex(context))))) {
+                                forwardingVia(forwards, HttpMultiplexTransport.create(context))))) {
       clients.target(PeerUrl.parse(cluster.clientUrl).port());
       forwards.target(PeerUrl.parse(cluster.peerUrls.get(0)).port());
       // The kernel lists the connections behind the proxies, which carry the same bytes.
@@ -262,7 +263,7 @@ class SocketBytesInteropTest {
               .directory(directory.resolve("host-" + i))
               .url(urls.get(i))
               .initialMembers(String.join(",", urls))
-              .transport(RaftHttpTransport.multiplexFactory(ClusterId.of(1), http))
+              .transport(HttpMultiplexTransport.factory(ClusterId.of(1), http))
               .recorder(RaftwireMetrics.ofHost(registries.get(i)))
               .build());
       kills.add(hosts.get(i).kill());

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import io.raftwire.MemberId;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.metrics.MeteredHost.Discard;
 import io.raftwire.raft.client.Codec;
@@ -304,7 +305,7 @@ class TrueNodeMetersTest {
             .heartbeatInterval(HEARTBEAT)
             .electionTimeout(NEVER)
             .requestTimeout(NEVER)
-            .transport(RaftHttpTransport::multiplex)
+            .transport(HttpMultiplexTransport::create)
             .recorder(RaftwireMetrics.ofHost(meters.get(i).registry, group -> true))
             .build();
     kills.add(host.kill());

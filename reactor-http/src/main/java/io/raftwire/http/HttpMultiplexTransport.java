@@ -23,12 +23,14 @@ import io.raftwire.http.link.HostLinks;
 import io.raftwire.http.probe.Prober;
 import io.raftwire.http.server.Endpoint;
 import io.raftwire.http.server.RequestGuard;
+import io.raftwire.http.stream.StreamLoops;
 import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.multiplex.HostPeer;
 import io.raftwire.multiplex.MultiplexTransport;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -41,8 +43,14 @@ import reactor.netty.http.server.HttpServerRequest;
 import reactor.netty.http.server.HttpServerResponse;
 import reactor.util.context.Context;
 
-/** The implementation of {@link RaftHttpTransport#multiplex}. */
-final class HttpMultiplexTransport implements MultiplexTransport {
+/**
+ * A {@link MultiplexTransport} over HTTP/1.1, which connects the hosts of many Raft groups.
+ *
+ * <pre>{@code
+ * RaftHost.builder(...).transport(HttpMultiplexTransport::create)
+ * }</pre>
+ */
+public final class HttpMultiplexTransport implements MultiplexTransport {
 
   private final ControlClient client;
   private final GroupClient forwarder;
@@ -55,7 +63,35 @@ final class HttpMultiplexTransport implements MultiplexTransport {
               GroupResponse.failure(
                   GroupResponse.Status.NOT_RUNNING, false, "this host serves no requests"));
 
-  static MultiplexTransport create(
+  /**
+   * Creates a transport for many Raft groups with the default settings and cluster id 1; as a
+   * method reference, a {@link MultiplexTransport.Factory}. It opens no socket until it is started,
+   * and serves {@code /raftwire/groups/v2/} instead of etcd's endpoints. Control requests are
+   * served as {@link RaftHttpTransport#factory(Consumer)} describes.
+   */
+  public static MultiplexTransport create(MultiplexTransport.Context context) {
+    return factory(ClusterId.of(1), builder -> {}).create(context);
+  }
+
+  /**
+   * Returns a factory of transports for many Raft groups. The host supplies the id, URLs, recorder
+   * and limits.
+   *
+   * @param clusterId the same on all hosts that may connect to each other; unrelated to the cluster
+   *     ids of the groups
+   * @param customizer changes other settings, such as TLS or the listen URLs; called once for each
+   *     transport. The snapshot store and {@code laneBytes} are not used. {@link
+   *     MultiplexTransport.Factory#create} fails if it sets {@code maxMessageBytes} below what the
+   *     host needs.
+   */
+  public static MultiplexTransport.Factory factory(
+      ClusterId clusterId, Consumer<RaftHttpConfig.Builder> customizer) {
+    Objects.requireNonNull(clusterId, "clusterId");
+    Objects.requireNonNull(customizer, "customizer");
+    return context -> configure(context, clusterId, customizer);
+  }
+
+  private static MultiplexTransport configure(
       Context context, ClusterId clusterId, Consumer<RaftHttpConfig.Builder> customizer) {
     RaftHttpConfig.Builder builder = RaftHttpConfig.builder(context.hostId(), clusterId);
     builder.listenUrls(Listeners.defaultUrls(context.urls())).recorder(context.recorder());
@@ -64,7 +100,7 @@ final class HttpMultiplexTransport implements MultiplexTransport {
       builder.advertisedUrls(context.urls());
     }
     return new HttpMultiplexTransport(
-        HttpTransportFactory.customize(
+        TransportResources.customize(
             builder, customizer, context.maxMessageBytes(), context.electionTimeout()),
         context);
   }
@@ -72,9 +108,10 @@ final class HttpMultiplexTransport implements MultiplexTransport {
   private HttpMultiplexTransport(RaftHttpConfig config, Context context) {
     TransportResources resources = TransportResources.create(config, context.clusterName());
 
-    this.hosts =
-        new HostLinks(
-            config, resources.connector(), resources.streamLoops(), context.memoryBytes());
+    EventLoops loops = resources.loops();
+    StreamLoops streams =
+        new StreamLoops(loops::nextForStream, loops.linkScheduler(), resources.budget());
+    this.hosts = new HostLinks(config, resources.connector(), streams, context.memoryBytes());
     this.client = new ControlClient(resources.connector(), hosts.unknownPeers());
     this.forwarder =
         new GroupClient(

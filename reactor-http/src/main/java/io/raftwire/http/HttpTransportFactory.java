@@ -14,12 +14,10 @@ import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.control.ControlHandler;
 import io.raftwire.http.control.StandaloneClient;
 import io.raftwire.internal.linkage.Linkage;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.util.context.ContextView;
 
@@ -64,29 +62,11 @@ final class HttpTransportFactory implements TransportFactory {
         .snapshotStore(context.snapshotStore())
         .recorder(context.recorder());
     RaftHttpConfig config =
-        customize(builder, customizer, context.maxMessageBytes(), context.electionTimeout());
+        TransportResources.customize(
+            builder, customizer, context.maxMessageBytes(), context.electionTimeout());
     if (!config.snapshotStore().equals(context.snapshotStore())) {
       throw new IllegalArgumentException(
           "snapshotStore: replaced by the customizer (expected: the node's own store)");
-    }
-    return config;
-  }
-
-  /** Applies what a node or host requires, then the customizer, which may only raise the limit. */
-  static RaftHttpConfig customize(
-      RaftHttpConfig.Builder builder,
-      Consumer<RaftHttpConfig.Builder> customizer,
-      long maxMessageBytes,
-      @Nullable Duration electionTimeout) {
-    if (electionTimeout != null) {
-      builder.electionTimeout(electionTimeout);
-    }
-    customizer.accept(builder.maxMessageBytes(maxMessageBytes));
-    RaftHttpConfig config = builder.build();
-    if (config.maxMessageBytes() < maxMessageBytes) {
-      throw new IllegalArgumentException(
-          "maxMessageBytes: %s (expected: at least %s, the size of the largest message)"
-              .formatted(config.maxMessageBytes(), maxMessageBytes));
     }
     return config;
   }

@@ -10,6 +10,7 @@ import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportRecorder;
 import io.raftwire.group.ClientPort;
+import io.raftwire.group.ClientRecorder;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.exchange.Quota;
 import io.raftwire.http.exchange.ReceiveBudget;
@@ -20,6 +21,7 @@ import io.raftwire.http.server.Endpoint;
 import io.raftwire.http.server.RequestGuard;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.internal.LogLimiter;
+import io.raftwire.internal.RecorderGuard;
 import io.raftwire.internal.TransportThreads;
 import io.raftwire.internal.linkage.Linkage;
 import java.security.cert.CertificateParsingException;
@@ -153,6 +155,9 @@ public final class RaftHttpClientPort implements ClientPort {
     RaftHttpConfig config =
         config(id).recorder(context.recorder()).maxMessageBytes(context.maxBodyBytes()).build();
     long bytes = memoryBytes > 0 ? memoryBytes : Gate.defaultBytes(context.maxBodyBytes());
+    ClientRecorder requests =
+        RecorderGuard.of(
+            ClientRecorder.class, context.requests(), ClientRecorder.NONE, url.toString());
     Gate gate =
         new Gate(
             principal -> context.services().of(principal, authorizer),
@@ -163,7 +168,7 @@ public final class RaftHttpClientPort implements ClientPort {
             Gate.refusalsFor(bytes),
             new FloodLimiter(System::nanoTime),
             context.maxBodyBytes(),
-            config.recorder(),
+            requests,
             timeout,
             maxAge);
     Map.of(
@@ -173,9 +178,7 @@ public final class RaftHttpClientPort implements ClientPort {
             gate.watches(),
             Resource.BYTES,
             gate.bytes())
-        .forEach(
-            (resource, quota) ->
-                config.recorder().clientLimit(resource, quota::used, quota.limit()));
+        .forEach((resource, quota) -> requests.limit(resource, quota::used, quota.limit()));
     TransportResources resources =
         TransportResources.create(config, "", new ReceiveBudget(gate.bytes()));
     PeerRecorder recorder = config.recorder().unknownPeers(id);

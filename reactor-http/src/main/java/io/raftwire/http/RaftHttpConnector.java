@@ -9,6 +9,7 @@ import io.raftwire.PeerRecorder;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.PeerUrl;
 import io.raftwire.TransportRecorder;
+import io.raftwire.group.ClientRecorder;
 import io.raftwire.group.GroupConnector;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupResponse;
@@ -20,6 +21,7 @@ import io.raftwire.http.exchange.PeerHeaders;
 import io.raftwire.http.group.GroupClient;
 import io.raftwire.http.server.Endpoint;
 import io.raftwire.http.tls.PeerTls;
+import io.raftwire.internal.RecorderGuard;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +46,7 @@ public final class RaftHttpConnector implements GroupConnector {
 
   private final Connector connector;
   private final GroupClient client;
-  private final TransportRecorder tracer;
+  private final ClientRecorder tracer;
   private final Disposable certificates;
   private final Mono<Void> closeLoops;
 
@@ -69,7 +71,7 @@ public final class RaftHttpConnector implements GroupConnector {
             new GroupClient.Sender(recorder, url -> recorder, headers -> {}, builder.authorization),
             builder.duplex,
             config.linkTimeout());
-    this.tracer = builder.recorder;
+    this.tracer = builder.tracer;
     this.certificates = tls == null ? () -> {} : tls.watch(NO_ID, builder.recorder);
   }
 
@@ -103,6 +105,7 @@ public final class RaftHttpConnector implements GroupConnector {
     private @Nullable LoopResources loops;
     private Supplier<? extends @Nullable String> authorization = () -> null;
     private boolean duplex = true;
+    private ClientRecorder tracer = ClientRecorder.NONE;
     private TransportRecorder recorder = TransportRecorder.noop();
 
     private Builder() {}
@@ -139,12 +142,16 @@ public final class RaftHttpConnector implements GroupConnector {
       return this;
     }
 
-    /**
-     * Sets the recorder, which gets the bytes as those of the unknown peers of member 0, and starts
-     * the {@link GroupSpan} of each request.
-     */
+    /** Sets the recorder, which gets the bytes as those of the unknown peers of member 0. */
     public Builder recorder(TransportRecorder recorder) {
       this.recorder = TransportRecorder.safe(Objects.requireNonNull(recorder, "recorder"));
+      return this;
+    }
+
+    /** Sets the recorder that starts the {@link GroupSpan} of each request; by default, none. */
+    public Builder tracer(ClientRecorder tracer) {
+      Objects.requireNonNull(tracer, "tracer");
+      this.tracer = RecorderGuard.of(ClientRecorder.class, tracer, ClientRecorder.NONE, "client");
       return this;
     }
 

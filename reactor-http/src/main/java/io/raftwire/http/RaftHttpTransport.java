@@ -33,7 +33,6 @@ import io.raftwire.http.snapshot.SnapshotHandler;
 import io.raftwire.http.stream.StreamHandler;
 import io.raftwire.http.stream.StreamLoops;
 import io.raftwire.http.tls.PeerTls;
-import io.raftwire.multiplex.MultiplexTransport;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.nio.file.Path;
@@ -93,9 +92,10 @@ public final class RaftHttpTransport implements RaftTransport {
   RaftHttpTransport(RaftHttpConfig config, @Nullable ControlHandler control) {
 
     TransportResources resources = TransportResources.create(config, "");
-    StreamLoops streams = resources.streamLoops();
     this.config = config;
     this.loops = resources.loops();
+    StreamLoops streams =
+        new StreamLoops(loops::nextForStream, loops.linkScheduler(), resources.budget());
     this.inbox = new Inbox(config.laneBytes(), config.recorder());
     this.members = new PeerRegistry(config, resources.connector(), streams, inbox, events);
     RequestGuard guard =
@@ -141,34 +141,6 @@ public final class RaftHttpTransport implements RaftTransport {
    */
   public static TransportFactory factory(Consumer<RaftHttpConfig.Builder> customizer) {
     return new HttpTransportFactory(Objects.requireNonNull(customizer, "customizer"));
-  }
-
-  /**
-   * Creates a transport for many Raft groups with the default settings and cluster id 1; as a
-   * method reference, a {@link MultiplexTransport.Factory}. It opens no socket until it is started,
-   * and serves {@code /raftwire/groups/v2/} instead of etcd's endpoints. Control requests are
-   * served as {@link #factory(Consumer)} describes.
-   */
-  public static MultiplexTransport multiplex(MultiplexTransport.Context context) {
-    return multiplexFactory(ClusterId.of(1), builder -> {}).create(context);
-  }
-
-  /**
-   * Returns a factory of transports for many Raft groups. The host supplies the id, URLs, recorder
-   * and limits.
-   *
-   * @param clusterId the same on all hosts that may connect to each other; unrelated to the cluster
-   *     ids of the groups
-   * @param customizer changes other settings, such as TLS or the listen URLs; called once for each
-   *     transport. The snapshot store and {@code laneBytes} are not used. {@link
-   *     MultiplexTransport.Factory#create} fails if it sets {@code maxMessageBytes} below what the
-   *     host needs.
-   */
-  public static MultiplexTransport.Factory multiplexFactory(
-      ClusterId clusterId, Consumer<RaftHttpConfig.Builder> customizer) {
-    Objects.requireNonNull(clusterId, "clusterId");
-    Objects.requireNonNull(customizer, "customizer");
-    return context -> HttpMultiplexTransport.create(context, clusterId, customizer);
   }
 
   /**

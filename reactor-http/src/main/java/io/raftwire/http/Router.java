@@ -4,7 +4,6 @@ package io.raftwire.http;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.raftwire.http.exchange.LateSignals;
-import io.raftwire.http.group.GroupHandler;
 import io.raftwire.http.server.AcceptedConnection;
 import io.raftwire.http.server.Endpoint;
 import io.raftwire.http.server.LingeringClose;
@@ -116,8 +115,9 @@ final class Router {
             Refusal.class,
             refusal -> {
               Endpoint at = path(request).map(Endpoint::at).orElse(null);
-              if (at != null && handlers.get(at) instanceof GroupHandler groups) {
-                groups.label(refusal, refusing.getAsBoolean(), request, response);
+              Endpoint.Handler handler = at == null ? null : handlers.get(at);
+              if (handler != null) {
+                handler.label(refusal, refusing.getAsBoolean(), request, response);
               }
               return refusal.respond(request, response);
             })

@@ -31,7 +31,7 @@ import reactor.netty.http.server.HttpServerResponse;
  */
 final class TransportLifecycle {
 
-  private static final Logger log = LoggerFactory.getLogger(RaftHttpTransport.class);
+  private static final Logger log = LoggerFactory.getLogger(TransportLifecycle.class);
 
   // The time that one shutdown step may take in addition to draining.
   private static final Duration STOP_STEP_TIMEOUT = Duration.ofSeconds(3);

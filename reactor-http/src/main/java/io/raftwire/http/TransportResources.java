@@ -6,7 +6,9 @@ import io.raftwire.http.client.Connector;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.exchange.PeerHeaders;
 import io.raftwire.http.exchange.ReceiveBudget;
-import io.raftwire.http.stream.StreamLoops;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The event loops and outgoing connections of a transport, which its {@code TransportLifecycle}
@@ -31,7 +33,22 @@ record TransportResources(
         config, loops, headers, new Connector(config, headers, loops.requests()), budget);
   }
 
-  StreamLoops streamLoops() {
-    return new StreamLoops(loops::nextForStream, loops.linkScheduler(), budget);
+  /** Applies what a node or host requires, then the customizer, which may only raise the limit. */
+  static RaftHttpConfig customize(
+      RaftHttpConfig.Builder builder,
+      Consumer<RaftHttpConfig.Builder> customizer,
+      long maxMessageBytes,
+      @Nullable Duration electionTimeout) {
+    if (electionTimeout != null) {
+      builder.electionTimeout(electionTimeout);
+    }
+    customizer.accept(builder.maxMessageBytes(maxMessageBytes));
+    RaftHttpConfig config = builder.build();
+    if (config.maxMessageBytes() < maxMessageBytes) {
+      throw new IllegalArgumentException(
+          "maxMessageBytes: %s (expected: at least %s, the size of the largest message)"
+              .formatted(config.maxMessageBytes(), maxMessageBytes));
+    }
+    return config;
   }
 }

@@ -22,6 +22,7 @@ import io.raftwire.PeerUrl;
 import io.raftwire.RaftwireException;
 import io.raftwire.TransportRecorder;
 import io.raftwire.group.ClientPort;
+import io.raftwire.group.ClientRecorder;
 import io.raftwire.group.GroupConnector;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupRequest.Kind;
@@ -99,12 +100,12 @@ class GroupProtocolTest {
   private volatile GroupService service = request -> Flux.just(GroupResponse.ok(request.body()));
   private PeerUrl url;
 
-  private static final class Bytes implements TransportRecorder, PeerRecorder {
+  private static final class Bytes implements TransportRecorder, ClientRecorder, PeerRecorder {
     final Map<String, Long> sums = new ConcurrentHashMap<>();
     final Map<ClientPort.Resource, LongSupplier> used = new ConcurrentHashMap<>();
 
     @Override
-    public void clientLimit(ClientPort.Resource resource, LongSupplier use, long limit) {
+    public void limit(ClientPort.Resource resource, LongSupplier use, long limit) {
       used.put(resource, use);
     }
 
@@ -150,7 +151,8 @@ class GroupProtocolTest {
               principals.add(principal);
               return service.exchange(request);
             };
-    ClientPort.Context context = new ClientPort.Context(MemberId.of(1), services, served, MAX_BODY);
+    ClientPort.Context context =
+        new ClientPort.Context(MemberId.of(1), services, served, served, MAX_BODY);
     ClientPort.Listener listener = port.build().bind(context).block(WAIT);
     closing.add(listener.close());
     url = listener.url();

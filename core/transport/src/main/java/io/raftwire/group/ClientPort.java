@@ -60,10 +60,16 @@ public interface ClientPort {
    *
    * @param id that of the node or the host
    * @param services serve the requests
-   * @param recorder receives the measurements, like that of the owner's transport
+   * @param recorder receives the bytes of the connections, like those of the owner's transport
+   * @param requests receives the responses, and the use of the limits
    * @param maxBodyBytes the size of the largest command or query
    */
-  record Context(MemberId id, Services services, TransportRecorder recorder, int maxBodyBytes) {}
+  record Context(
+      MemberId id,
+      Services services,
+      TransportRecorder recorder,
+      ClientRecorder requests,
+      int maxBodyBytes) {}
 
   /**
    * A port that is bound.

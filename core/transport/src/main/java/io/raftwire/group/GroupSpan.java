@@ -4,7 +4,6 @@ package io.raftwire.group;
 
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder.Direction;
-import io.raftwire.TransportRecorder;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -45,11 +44,11 @@ public interface GroupSpan {
    * a host apply this themselves, and a client's {@link GroupConnector} applies it to what it
    * sends.
    *
-   * @param recorder starts the spans; it must be {@link TransportRecorder#safe}
+   * @param recorder starts the spans; it must not throw
    */
   static GroupService around(
-      TransportRecorder recorder, PeerChannel channel, Direction direction, GroupService service) {
-    if (recorder.equals(TransportRecorder.noop())) {
+      ClientRecorder recorder, PeerChannel channel, Direction direction, GroupService service) {
+    if (ClientRecorder.NONE.equals(recorder)) {
       return service;
     }
     return request ->

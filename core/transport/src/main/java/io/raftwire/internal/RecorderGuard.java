@@ -6,6 +6,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ public final class RecorderGuard implements InvocationHandler {
   private final Object none;
   private final String owner;
   private final LogLimiter failures;
-  private @Nullable Object transport;
+  private final Map<String, Object> shared = new HashMap<>(0);
 
   private RecorderGuard(Object recorder, Object none, String owner, LogLimiter failures) {
     this.recorder = recorder;
@@ -72,19 +73,21 @@ public final class RecorderGuard implements InvocationHandler {
       case "equals" -> proxy == arguments[0];
       case "hashCode" -> System.identityHashCode(proxy);
       case "toString" -> "a recorder of " + owner;
-      case "transport" -> transport(method, arguments);
+      case "transport", "clients" -> sharedResult(method, arguments);
       default -> guardedResult(method, arguments);
     };
   }
 
   // It is requested once, since a second recorder could replace the meters of the first.
-  private synchronized Object transport(Method method, Object[] arguments)
+  private synchronized Object sharedResult(Method method, Object[] arguments)
       throws ReflectiveOperationException {
 
-    if (transport == null) {
-      transport = guardedResult(method, arguments);
+    Object result = shared.get(method.getName());
+    if (result == null) {
+      result = guardedResult(method, arguments);
+      shared.put(method.getName(), result);
     }
-    return transport;
+    return result;
   }
 
   private Object guardedResult(Method method, Object[] arguments)

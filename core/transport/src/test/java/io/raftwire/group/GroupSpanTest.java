@@ -5,11 +5,8 @@ package io.raftwire.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
-import io.raftwire.PeerRecorder;
 import io.raftwire.PeerRecorder.Direction;
-import io.raftwire.TransportRecorder;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupResponse.Status;
 import java.io.IOException;
@@ -22,7 +19,7 @@ import reactor.core.publisher.Flux;
 import reactor.util.context.Context;
 import reactor.util.context.ContextView;
 
-class GroupSpanTest implements TransportRecorder {
+class GroupSpanTest implements ClientRecorder {
 
   private final List<String> outcomes = new ArrayList<>();
   private GroupSpan span =
@@ -91,15 +88,5 @@ class GroupSpanTest implements TransportRecorder {
   public GroupSpan span(
       PeerChannel channel, Direction direction, GroupRequest request, ContextView context) {
     return span;
-  }
-
-  @Override
-  public PeerRecorder peer(MemberId local, MemberId peer) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public PeerRecorder unknownPeers(MemberId local) {
-    throw new UnsupportedOperationException();
   }
 }

@@ -11,6 +11,7 @@ import static io.raftwire.spring.Settings.required;
 import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpConnector;
 import io.raftwire.http.tls.PeerTls;
+import io.raftwire.metrics.ClientTracer;
 import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
@@ -36,6 +37,7 @@ final class Clients implements DisposableBean {
   private final PeerUrls urls;
   private final @Nullable PeerTls tls;
   private final MicrometerRecorder recorder;
+  private final ClientTracer tracer;
   private final Map<String, RaftClient<?, ?, ?, ?>> clients = new ConcurrentHashMap<>();
 
   Clients(ConfigurableListableBeanFactory beans, RaftwireProperties all) {
@@ -52,8 +54,8 @@ final class Clients implements DisposableBean {
     }
     // A wrong value fails the start, even if the client is injected lazily.
     var unused = builder(Codecs.withoutQueries(Codec.BYTES, Codec.BYTES));
-    recorder =
-        MicrometerRecorder.builder(meters(beans)).observations(observations(beans, all)).build();
+    recorder = MicrometerRecorder.builder(meters(beans)).build();
+    tracer = ClientTracer.of(observations(beans, all));
   }
 
   RaftClient<?, ?, ?, ?> get(DependencyDescriptor target) {
@@ -74,7 +76,8 @@ final class Clients implements DisposableBean {
   }
 
   private RaftClient<?, ?, ?, ?> build(Codecs<?, ?, ?, ?> codecs) {
-    var connector = RaftHttpConnector.builder().recorder(recorder).duplex(properties.duplex());
+    var connector =
+        RaftHttpConnector.builder().recorder(recorder).tracer(tracer).duplex(properties.duplex());
     if (tls != null) {
       connector.tls(tls);
     }

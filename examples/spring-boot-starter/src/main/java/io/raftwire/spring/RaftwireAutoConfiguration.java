@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.Metrics;
 import io.micrometer.observation.ObservationRegistry;
 import io.raftwire.ClusterId;
 import io.raftwire.group.ClientPort;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.metrics.RaftwireMetrics;
@@ -126,7 +127,7 @@ public final class RaftwireAutoConfiguration {
           settings.applyPlacement(builder);
           builder
               .transport(
-                  RaftHttpTransport.multiplexFactory(
+                  HttpMultiplexTransport.factory(
                       ClusterId.of(1), settings.transport(customizers(beans))))
               .recorder(recorder);
           customizers(beans).forEach(customizer -> customizer.host(builder));

@@ -10,6 +10,7 @@ import io.micrometer.observation.ObservationRegistry;
 import io.raftwire.MemberId;
 import io.raftwire.TransportRecorder;
 import io.raftwire.group.ClientPort;
+import io.raftwire.group.ClientRecorder;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.raft.client.RaftClient;
@@ -88,7 +89,9 @@ class ClientTest {
         (principal, authorizer) -> any -> Flux.just(GroupResponse.ok(null));
     ClientPort.Listener port =
         RaftHttpClientPort.at("http://127.0.0.1:0")
-            .bind(new ClientPort.Context(MemberId.of(1), services, TransportRecorder.noop(), 1024))
+            .bind(
+                new ClientPort.Context(
+                    MemberId.of(1), services, TransportRecorder.noop(), ClientRecorder.NONE, 1024))
             .block();
     application
         .withPropertyValues("raftwire.client.urls=" + port.url(), "raftwire.observations=true")

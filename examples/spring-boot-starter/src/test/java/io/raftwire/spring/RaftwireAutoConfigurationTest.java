@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
-import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.RequestException;
@@ -137,7 +137,7 @@ class RaftwireAutoConfigurationTest {
                   .directory(root.resolve("host-" + n))
                   .url(urls.get(n))
                   .initialMembers(String.join(",", urls))
-                  .transport(RaftHttpTransport::multiplex)
+                  .transport(HttpMultiplexTransport::create)
                   .build();
           hosts.add(host);
           host.start().block();

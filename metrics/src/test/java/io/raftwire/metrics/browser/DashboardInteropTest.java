@@ -35,6 +35,7 @@ import io.raftwire.faults.FaultyTransport;
 import io.raftwire.group.ClientPort.Resource;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupResponse.Status;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpConnector;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
@@ -402,7 +403,7 @@ class DashboardInteropTest {
               .directory(directory.resolve("host-" + id))
               .urls(PeerUrls.of(urls.get(id - 1)))
               .initialMembers(members(urls))
-              .transport(RaftHttpTransport::multiplex)
+              .transport(HttpMultiplexTransport::create)
               .recorder(RaftwireMetrics.ofHost(id == 1 ? registry : new SimpleMeterRegistry()))
               .build();
       resources.push(() -> host.kill().block(SOON));
@@ -458,7 +459,7 @@ class DashboardInteropTest {
               .initialMembers(String.join(",", urls))
               .electionTimeout(Duration.ofSeconds(3))
               .zone("zone-" + id)
-              .transport(RaftHttpTransport::multiplex)
+              .transport(HttpMultiplexTransport::create)
               .recorder(RaftwireMetrics.ofHost(id == 3 ? registry : new SimpleMeterRegistry()))
               .build();
       resources.push(() -> host.kill().block(SOON));
@@ -587,7 +588,7 @@ class DashboardInteropTest {
               .url(urls.get(id - 1))
               .initialMembers(String.join(",", urls))
               .electionTimeout(Duration.ofSeconds(3))
-              .transport(RaftHttpTransport::multiplex)
+              .transport(HttpMultiplexTransport::create)
               .recorder(RaftwireMetrics.ofHost(id == 1 ? registry : new SimpleMeterRegistry()))
               .build();
       resources.push(() -> host.kill().block(SOON));
@@ -658,9 +659,9 @@ class DashboardInteropTest {
     assertThat(page.locator("#client-requests")).isHidden();
 
     AtomicLong watches = new AtomicLong(3);
-    recorder.transport().clientLimit(Resource.CONNECTIONS, () -> 900, 1024);
-    recorder.transport().clientLimit(Resource.WATCHES, watches::get, 768);
-    recorder.transport().clientLimit(Resource.BYTES, () -> 2048, 64 << 20);
+    recorder.clients().limit(Resource.CONNECTIONS, () -> 900, 1024);
+    recorder.clients().limit(Resource.WATCHES, watches::get, 768);
+    recorder.clients().limit(Resource.BYTES, () -> 2048, 64 << 20);
     assertThat(page.locator("#client-connections")).hasText("Connections900of 1,024");
     assertThat(page.locator("#client-connections")).hasAttribute("data-tone", "warn");
     assertThat(page.locator("#client-watches")).hasText("Watches3of 768");
@@ -668,9 +669,9 @@ class DashboardInteropTest {
     assertThat(page.locator("#client-bytes")).hasText("Pending bytes2 KiBof 64 MiB");
 
     watches.set(768);
-    recorder.transport().clientRequest(Kind.COMMAND, Status.OK);
-    recorder.transport().clientRequest(Kind.QUERY, Status.OK);
-    recorder.transport().clientRequest(Kind.WATCH, Status.OVERLOADED);
+    recorder.clients().request(Kind.COMMAND, Status.OK);
+    recorder.clients().request(Kind.QUERY, Status.OK);
+    recorder.clients().request(Kind.WATCH, Status.OVERLOADED);
     assertThat(page.locator("#client-watches")).hasAttribute("data-tone", "bad");
     assertThat(page.locator("#client-requests span")).hasText("1 of 3 failed");
     assertThat(page.locator("figure", text("Requests by status")).locator(".legend li"))
@@ -780,7 +781,7 @@ class DashboardInteropTest {
               .url(urls.get(id - 1))
               .initialMembers(String.join(",", urls))
               .transport(
-                  RaftHttpTransport.multiplexFactory(
+                  HttpMultiplexTransport.factory(
                       ClusterId.of(1), config -> config.listenUrls(listen)))
               .recorder(RaftwireMetrics.ofHost(registries.get(id - 1)))
               .build();

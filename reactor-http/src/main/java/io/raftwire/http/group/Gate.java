@@ -5,7 +5,7 @@ package io.raftwire.http.group;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.raftwire.TransportRecorder;
+import io.raftwire.group.ClientRecorder;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupResponse;
@@ -49,7 +49,7 @@ public record Gate(
     Quota refusals,
     FloodLimiter floods,
     long maxBodyBytes,
-    TransportRecorder recorder,
+    ClientRecorder recorder,
     Duration timeout,
     @Nullable Duration maxAge) {
 
@@ -117,7 +117,7 @@ public record Gate(
   boolean record(Kind kind, Status status) {
     boolean authorized = kind == Kind.COMMAND || kind == Kind.QUERY || kind == Kind.WATCH;
     if (authorized) {
-      recorder.clientRequest(kind, status);
+      recorder.request(kind, status);
     }
     return authorized;
   }

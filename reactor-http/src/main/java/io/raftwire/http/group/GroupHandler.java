@@ -75,6 +75,7 @@ public final class GroupHandler implements Endpoint.Handler {
   }
 
   /** Marks the response to a refused request as a definite failure, and records it. */
+  @Override
   public void label(
       Refusal refusal, boolean stopping, HttpServerRequest request, HttpServerResponse response) {
     Status status =

@@ -9,7 +9,7 @@ import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerUrls;
-import io.raftwire.TransportRecorder;
+import io.raftwire.group.ClientRecorder;
 import io.raftwire.group.GroupService;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.exchange.PeerHeaders;
@@ -83,7 +83,7 @@ public final class HostEndpoints {
                 Gate.refusalsFor(bytes),
                 new FloodLimiter(System::nanoTime),
                 config.maxMessageBytes(),
-                TransportRecorder.noop(),
+                ClientRecorder.NONE,
                 config.linkTimeout(),
                 null),
             request -> {

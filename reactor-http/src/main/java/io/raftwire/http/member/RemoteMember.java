@@ -11,6 +11,7 @@ import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportEvent;
 import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.http.server.Callers;
 import io.raftwire.internal.LogLimiter;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The state of one remote member, shared by all channels to it. Thread-safe. */
-public final class RemoteMember {
+public final class RemoteMember implements Callers.KnownCaller {
 
   private static final Logger log = LoggerFactory.getLogger(RemoteMember.class);
 
@@ -75,6 +76,7 @@ public final class RemoteMember {
   }
 
   /** Returns the recorder of the peer's metrics. */
+  @Override
   public PeerRecorder recorder() {
     return recorder;
   }
@@ -127,6 +129,7 @@ public final class RemoteMember {
   // ---- liveness ---------------------------------------------------------------------------------
 
   /** Records activity from the peer: stream bytes, a request or a response. */
+  @Override
   public void seen() {
     lastSeenNanos = System.nanoTime();
   }

@@ -4,7 +4,6 @@ package io.raftwire.http.server;
 
 import io.raftwire.MemberId;
 import io.raftwire.PeerRecorder;
-import io.raftwire.http.member.RemoteMember;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +11,16 @@ import org.jspecify.annotations.Nullable;
  * of a port without members. Thread-safe.
  */
 public interface Callers {
+
+  /** A caller that the transport knows as a peer or a remote. */
+  interface KnownCaller {
+
+    /** Returns the recorder of its metrics. */
+    PeerRecorder recorder();
+
+    /** Records that it has sent something. */
+    void seen();
+  }
 
   /** Returns whether the member was permanently removed from the cluster. */
   default boolean isRemoved(MemberId id) {
@@ -31,7 +40,7 @@ public interface Callers {
   default void learnRemote(MemberId id, @Nullable String peerUrls) {}
 
   /** Returns the peer or remote with this id, or null if it is unknown. */
-  default @Nullable RemoteMember member(MemberId id) {
+  default @Nullable KnownCaller member(MemberId id) {
     return null;
   }
 

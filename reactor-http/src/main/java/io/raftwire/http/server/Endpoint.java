@@ -85,6 +85,18 @@ public enum Endpoint {
   public interface Handler {
     /** Handles a request on its event loop; throws or fails with a {@link Refusal} to reject it. */
     Mono<Void> handle(HttpServerRequest request, HttpServerResponse response, RequestBody body);
+
+    /**
+     * Adds its protocol's headers to the response to a refused request, which may not have reached
+     * {@link #handle}.
+     *
+     * @param stopping whether the port refuses all requests
+     */
+    default void label(
+        Refusal refusal,
+        boolean stopping,
+        HttpServerRequest request,
+        HttpServerResponse response) {}
   }
 
   private final Pattern path;

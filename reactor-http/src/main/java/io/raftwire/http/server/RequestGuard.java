@@ -19,7 +19,7 @@ import io.raftwire.http.exchange.Failures;
 import io.raftwire.http.exchange.PeerHeaders;
 import io.raftwire.http.exchange.ReceiveBudget.Share;
 import io.raftwire.http.exchange.SocketMeter;
-import io.raftwire.http.member.RemoteMember;
+import io.raftwire.http.server.Callers.KnownCaller;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.internal.LogLimiter;
 import java.net.InetSocketAddress;
@@ -69,8 +69,7 @@ public final class RequestGuard {
    * @param member null if the sender is unknown
    * @param recorder records the sender's metrics
    */
-  public record Caller(
-      @Nullable MemberId id, @Nullable RemoteMember member, PeerRecorder recorder) {
+  public record Caller(@Nullable MemberId id, @Nullable KnownCaller member, PeerRecorder recorder) {
     @Override
     public String toString() {
       return id == null ? "unknown peer" : id.toString();
@@ -190,7 +189,7 @@ public final class RequestGuard {
     HttpHeaders headers = request.requestHeaders();
     MemberId from = PeerHeaders.from(headers);
     boolean inCluster = PeerHeaders.clusterId(headers).equals(config.clusterId().toString());
-    RemoteMember member = from != null && inCluster ? callers.member(from) : null;
+    KnownCaller member = from != null && inCluster ? callers.member(from) : null;
     SocketMeter.assign(
         AcceptedConnection.channel(request),
         member == null ? callers.unknownPeers() : member.recorder(),
@@ -213,7 +212,7 @@ public final class RequestGuard {
       return new Caller(null, null, callers.unknownPeers());
     }
     callers.learnRemote(from, PeerHeaders.peerUrls(headers));
-    RemoteMember member = callers.member(from);
+    KnownCaller member = callers.member(from);
     return new Caller(from, member, member == null ? callers.unknownPeers() : member.recorder());
   }
 

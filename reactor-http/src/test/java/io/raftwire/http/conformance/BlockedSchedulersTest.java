@@ -13,6 +13,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.TransportEvent;
 import io.raftwire.TransportFactory;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.host.RaftHost;
@@ -213,7 +214,7 @@ class BlockedSchedulersTest {
             .directory(directory.resolve("h" + id))
             .urls(PeerUrls.of(urls.get(id - 1)))
             .initialMembers(members)
-            .transport(RaftHttpTransport::multiplex)
+            .transport(HttpMultiplexTransport::create)
             .snapshotCatchUpEntries(1)
             .build();
     hosts.add(host);

@@ -5,7 +5,7 @@ package io.raftwire.http.conformance;
 import static io.raftwire.http.conformance.TestHost.BOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
@@ -36,7 +36,7 @@ class EphemeralPortTest {
               .url(URL)
               .initialMembers(URL)
               .requestTimeout(BOUND)
-              .transport(RaftHttpTransport::multiplex)
+              .transport(HttpMultiplexTransport::create)
               .build();
       try {
         RaftNode<Long, Long, Sum> node =

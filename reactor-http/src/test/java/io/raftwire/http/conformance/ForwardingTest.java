@@ -17,9 +17,9 @@ import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpConnector;
-import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.server.testkit.RawServer;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
@@ -198,7 +198,7 @@ class ForwardingTest {
               .url(urls.get(i))
               .initialMembers(members.toString())
               .requestTimeout(wait.dividedBy(2))
-              .transport(RaftHttpTransport::multiplex)
+              .transport(HttpMultiplexTransport::create)
               .clientPort(RaftHttpClientPort.at(urls.get(5 + i)))
               .build());
     }

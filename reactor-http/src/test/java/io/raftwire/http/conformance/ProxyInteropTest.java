@@ -14,9 +14,9 @@ import io.raftwire.PeerUrl;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupResponse;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpConnector;
-import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftClient;
@@ -136,7 +136,7 @@ class ProxyInteropTest {
               .url(peers.get(i))
               .initialMembers("1=%s,2=%s,3=%s".formatted(peers.toArray()))
               .requestTimeout(WAIT.dividedBy(2))
-              .transport(RaftHttpTransport::multiplex)
+              .transport(HttpMultiplexTransport::create)
               .clientPort(RaftHttpClientPort.at(clients.get(i)))
               .build());
     }

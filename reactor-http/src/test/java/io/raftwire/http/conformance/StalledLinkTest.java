@@ -8,6 +8,7 @@ import static io.raftwire.testkit.Retries.AFTER_PAUSE;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.raft.client.Codec;
@@ -82,7 +83,7 @@ class StalledLinkTest {
               .directory(directory.resolve("host-" + id))
               .urls(PeerUrls.of(proxy.url()))
               .initialMembers(members)
-              .transport(RaftHttpTransport.multiplexFactory(ClusterId.of(1), http))
+              .transport(HttpMultiplexTransport.factory(ClusterId.of(1), http))
               .build();
       stops.add(Mono.defer(host::stop));
       return host.start()

@@ -7,7 +7,7 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportEvent;
-import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.multiplex.HostPeer;
@@ -58,7 +58,7 @@ final class TestHost implements AutoCloseable {
     this.member = MemberId.of(member);
     this.id = MemberId.of(0xa0 + member);
     this.transport =
-        RaftHttpTransport.multiplexFactory(HOSTS, PATIENT.andThen(customizer))
+        HttpMultiplexTransport.factory(HOSTS, PATIENT.andThen(customizer))
             .create(
                 new MultiplexTransport.Context(
                     id,

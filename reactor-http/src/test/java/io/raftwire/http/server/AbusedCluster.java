@@ -17,6 +17,7 @@ import io.raftwire.TransportFactory;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupService;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpClientPort;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.server.testkit.Member;
@@ -231,7 +232,7 @@ final class AbusedCluster {
             .initialMembers(members)
             .electionTimeout(ELECTION_TIMEOUT)
             .clientPort(RaftHttpClientPort.at(index == 3 ? CLIENT_URL : "http://127.0.0.1:0"))
-            .transport(context -> new NotingHost(index, RaftHttpTransport.multiplex(context)))
+            .transport(context -> new NotingHost(index, HttpMultiplexTransport.create(context)))
             .build();
     return host.start()
         .then(host.found().then(host.createGroup(1)).retryWhen(AFTER_PAUSE))

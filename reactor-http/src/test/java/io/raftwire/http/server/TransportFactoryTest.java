@@ -30,6 +30,7 @@ import io.raftwire.TransportFactory;
 import io.raftwire.TransportFactory.Context;
 import io.raftwire.TransportRecorder;
 import io.raftwire.TransportStoppedException;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.server.testkit.RawClient;
@@ -432,7 +433,7 @@ class TransportFactoryTest {
                     .doOnSubscribe(s -> active.incrementAndGet())
                     .doOnCancel(active::decrementAndGet));
     MultiplexTransport host =
-        RaftHttpTransport.multiplexFactory(CLUSTER, builder -> {})
+        HttpMultiplexTransport.factory(CLUSTER, builder -> {})
             .create(
                 new MultiplexTransport.Context(
                     MemberId.of(1),

@@ -9,6 +9,7 @@ import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.TransportFactory;
+import io.raftwire.raft.admin.internal.AdminService;
 import io.raftwire.raft.admin.internal.DefaultRaftAdmin;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.host.RaftHost;
@@ -54,7 +55,7 @@ import reactor.core.publisher.Mono;
 public interface RaftAdmin {
 
   /** The only file from which a host restores groups for a remote caller, within its directory. */
-  String GROUPS_BACKUP = "groups.backup";
+  String GROUPS_BACKUP = AdminService.GROUPS_BACKUP;
 
   /**
    * Finds the node or host at the first of some URLs that responds.

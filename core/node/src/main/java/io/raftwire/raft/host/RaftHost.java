@@ -35,7 +35,7 @@ import reactor.core.publisher.Mono;
  *         .directory(Path.of("data"))
  *         .url("http://a:2380")
  *         .initialMembers("http://a:2380,http://b:2380,http://c:2380")
- *         .transport(RaftHttpTransport::multiplex)
+ *         .transport(HttpMultiplexTransport::create)
  *         .build();
  * host.start().block();
  * host.found().block(); // once per deployment, on one host

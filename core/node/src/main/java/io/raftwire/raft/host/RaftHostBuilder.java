@@ -84,7 +84,7 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
     return this;
   }
 
-  /** Sets the factory of the transport, such as {@code RaftHttpTransport::multiplex}. */
+  /** Sets the factory of the transport, such as {@code HttpMultiplexTransport::create}. */
   public RaftHostBuilder<C, R, S> transport(MultiplexTransport.Factory transport) {
     this.transport = Objects.requireNonNull(transport, "transport");
     return this;

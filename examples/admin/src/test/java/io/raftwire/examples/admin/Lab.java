@@ -11,6 +11,7 @@ import io.netty.pkitesting.X509Bundle;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.tls.PeerTls;
@@ -235,7 +236,7 @@ final class Lab implements AutoCloseable {
             .threads(1)
             .balanceLeaders(false)
             .requestTimeout(Duration.ofSeconds(20))
-            .transport(RaftHttpTransport.multiplexFactory(ClusterId.of(1), http));
+            .transport(HttpMultiplexTransport.factory(ClusterId.of(1), http));
     hostSettings.accept(builder);
     RaftHost<Long, Long, Sum> host = builder.build();
     kills.add(host.kill());

@@ -5,6 +5,7 @@ package io.raftwire.examples.counter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.RequestException;
@@ -97,7 +98,7 @@ final class IsolatedMember {
     RaftHost<ByteString, Long, Count> host =
         configure(
                 RaftHost.builder(group -> new Count(), Codec.BYTES, Codec.LONG), number, directory)
-            .transport(RaftHttpTransport::multiplex)
+            .transport(HttpMultiplexTransport::create)
             .balanceLeaders(false)
             .build();
     host.start().then(number == 1 ? host.found().then(host.createGroup(0)) : Mono.empty()).block();

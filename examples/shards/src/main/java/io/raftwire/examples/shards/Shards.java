@@ -6,8 +6,8 @@ import static java.util.stream.Collectors.joining;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftwire.MemberId;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpClientPort;
-import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.metrics.RaftwireMetrics;
 import io.raftwire.metrics.dashboard.RaftwireDashboard;
 import io.raftwire.raft.host.RaftHost;
@@ -55,7 +55,7 @@ public final class Shards {
             .directory(DATA.resolve("host-" + id))
             .url(Api.url(20 + id))
             .initialMembers(peers.collect(joining(",")))
-            .transport(RaftHttpTransport::multiplex)
+            .transport(HttpMultiplexTransport::create)
             .clientPort(RaftHttpClientPort.at(Api.url(id)))
             .recorder(RaftwireMetrics.ofHost(meters))
             .build();

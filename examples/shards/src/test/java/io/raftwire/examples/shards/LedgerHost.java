@@ -7,8 +7,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpClientPort;
-import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.host.RaftHostBuilder;
@@ -67,7 +67,7 @@ final class LedgerHost {
             .urls(PeerUrls.of(args[2]))
             .initialMembers(args[3])
             .transport(
-                RaftHttpTransport.multiplexFactory(
+                HttpMultiplexTransport.factory(
                     ClusterId.of(1), http -> http.listenUrls(PeerUrls.of(args[1]))))
             // Its own requests time out during a fault, and a client's must not.
             .requestTimeout(Duration.ofSeconds(writer ? 2 : 60))

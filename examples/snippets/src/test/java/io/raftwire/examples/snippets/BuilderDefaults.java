@@ -8,6 +8,7 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.SnapshotStore;
 import io.raftwire.TransportRecorder;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.tls.PeerTls;
@@ -98,7 +99,7 @@ final class BuilderDefaults {
         omitted -> {
           var builder = RaftHost.builder(group -> new Fixture.Sum(), Codec.LONG, Codec.LONG);
           if (!omitted.equals("transport")) {
-            builder.transport(RaftHttpTransport::multiplex);
+            builder.transport(HttpMultiplexTransport::create);
           }
           return locate(builder, omitted).build();
         });

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.host.RaftHost;
@@ -212,7 +213,7 @@ class SnapshotBytesTest {
             .url(proxy(id).url())
             .initialMembers("1=" + proxy(1).url() + ",2=" + proxy(2).url())
             .transport(
-                RaftHttpTransport.multiplexFactory(
+                HttpMultiplexTransport.factory(
                     ClusterId.of(1), http -> http.listenUrls(targets.get(id - 1))))
             .requestTimeout(Duration.ofSeconds(60))
             .snapshotCatchUpEntries(0)

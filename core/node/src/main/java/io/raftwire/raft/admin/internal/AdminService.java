@@ -15,7 +15,6 @@ import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.TakeUntil;
 import io.raftwire.raft.admin.Move;
 import io.raftwire.raft.admin.Placement;
-import io.raftwire.raft.admin.RaftAdmin;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.Membership;
 import io.raftwire.raft.node.internal.Host;
@@ -60,6 +59,9 @@ import reactor.core.publisher.Mono;
 
 /** Responds to the requests of {@code admin.proto}, for a node or a host. From any thread. */
 public final class AdminService {
+
+  /** The only file from which a host restores groups for a remote caller. */
+  public static final String GROUPS_BACKUP = "groups.backup";
 
   private static final Logger log = LoggerFactory.getLogger(AdminService.class);
 
@@ -328,10 +330,10 @@ public final class AdminService {
     }
     // A remote caller must not make the host read other files.
     Arguments.check(
-        request.getFile().isEmpty() || request.getFile().equals(RaftAdmin.GROUPS_BACKUP),
+        request.getFile().isEmpty() || request.getFile().equals(GROUPS_BACKUP),
         "backup",
         request.getFile(),
-        RaftAdmin.GROUPS_BACKUP + ", in the host's directory");
+        GROUPS_BACKUP + ", in the host's directory");
     // Archives take no permit of a backup, or hosts that back up at once would refuse each other.
     boolean backup = kind == AdminRequest.Kind.BACKUP;
     // The cause states the problem of a file without the server's path.

@@ -199,7 +199,10 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
     return router
         .start(access::serveHost)
         .then(
-            host.openClientPort(PrincipalService.all(host, access), config.recorder().transport()));
+            host.openClientPort(
+                PrincipalService.all(host, access),
+                config.recorder().transport(),
+                config.recorder().clients()));
   }
 
   private boolean claim() throws IOException {

@@ -10,6 +10,7 @@ import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportRecorder;
 import io.raftwire.group.ClientPort;
+import io.raftwire.group.ClientRecorder;
 import io.raftwire.group.GroupSpan;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.linkage.Linkage;
@@ -251,7 +252,8 @@ public final class Host implements Service {
   }
 
   /** Opens the client port, if there is one. It is closed after the last replica. */
-  public Mono<Void> openClientPort(ClientPort.Services services, TransportRecorder recorder) {
+  public Mono<Void> openClientPort(
+      ClientPort.Services services, TransportRecorder recorder, ClientRecorder requests) {
     ClientPort port = config.clientPort();
     if (port == null) {
       return Mono.empty();
@@ -259,14 +261,15 @@ public final class Host implements Service {
     ClientPort.Services traced =
         (principal, authorizer) ->
             GroupSpan.around(
-                recorder,
+                requests,
                 PeerChannel.CLIENT,
                 Direction.RECEIVE,
                 services.of(principal, authorizer));
     return Mono.defer(
         () -> {
           var context =
-              new ClientPort.Context(config.id(), traced, recorder, config.maxCommandBytes());
+              new ClientPort.Context(
+                  config.id(), traced, recorder, requests, config.maxCommandBytes());
           Mono<ClientPort.Listener> bound =
               Mono.defer(
                       () ->

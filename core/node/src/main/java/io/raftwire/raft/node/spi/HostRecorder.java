@@ -5,6 +5,7 @@ package io.raftwire.raft.node.spi;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.TransportRecorder;
+import io.raftwire.group.ClientRecorder;
 import io.raftwire.raft.admin.GroupHealth;
 import io.raftwire.raft.admin.Move;
 import io.raftwire.raft.admin.Placement;
@@ -30,6 +31,11 @@ public interface HostRecorder {
    */
   default TransportRecorder transport() {
     return TransportRecorder.noop();
+  }
+
+  /** Returns the recorder for the requests of clients and of other hosts. Called once. */
+  default ClientRecorder clients() {
+    return ClientRecorder.NONE;
   }
 
   /**

@@ -4,6 +4,7 @@ package io.raftwire.raft.node.spi;
 
 import io.raftwire.MemberId;
 import io.raftwire.TransportRecorder;
+import io.raftwire.group.ClientRecorder;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.NodeStatus;
@@ -25,6 +26,11 @@ public interface NodeRecorder {
   /** Returns the recorder for the node's transport and its client port. Called once. */
   default TransportRecorder transport() {
     return TransportRecorder.noop();
+  }
+
+  /** Returns the recorder for the requests of clients. Called once. */
+  default ClientRecorder clients() {
+    return ClientRecorder.NONE;
   }
 
   /** Returns the tracer for the node's proposals and reads. Called once. */

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.examples.bench.node.RaftwireCluster.Counter;
-import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.NodeStatus;
@@ -47,7 +47,7 @@ final class RaftwireHost extends GroupHost {
             .directory(directory)
             .urls(urls(port))
             .initialMembers(hosts)
-            .transport(RaftHttpTransport::multiplex)
+            .transport(HttpMultiplexTransport::create)
             .recorder(
                 new HostRecorder() {
                   @Override

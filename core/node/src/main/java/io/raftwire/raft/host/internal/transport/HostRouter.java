@@ -163,7 +163,7 @@ public final class HostRouter implements HostTransport {
   }
 
   private GroupService traced(Direction direction, GroupService service) {
-    return GroupSpan.around(config.recorder().transport(), PeerChannel.FORWARD, direction, service);
+    return GroupSpan.around(config.recorder().clients(), PeerChannel.FORWARD, direction, service);
   }
 
   /** Returns the URLs at which other hosts reach this one. */

@@ -117,7 +117,9 @@ public final class SingleGroupHost<C, R extends @Nullable Object, S extends Stat
         // The port needs the id, which is unknown until the replica has read or generated it.
         .then(
             host.openClientPort(
-                PrincipalService.all(host, access), spec.node().recorder().transport()));
+                PrincipalService.all(host, access),
+                spec.node().recorder().transport(),
+                spec.node().recorder().clients()));
   }
 
   // The replica has stopped its transport.
