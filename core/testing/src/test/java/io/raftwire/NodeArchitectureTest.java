@@ -123,10 +123,10 @@ class NodeArchitectureTest {
   }
 
   @Test
-  void onlyTheLoopChangesTheRaftState() {
+  void onlyTheCommitsChangeTheRaftState() {
     noClasses()
         .that()
-        .doNotHaveSimpleName("ReadyLoop")
+        .doNotHaveSimpleName("Commits")
         .and()
         .doNotHaveSimpleName("RaftState")
         .should()
@@ -136,13 +136,8 @@ class NodeArchitectureTest {
   }
 
   @Test
-  void theLoopExposesItsFieldsOnlyToTheMailbox() {
-    fields()
-        .that()
-        .areDeclaredIn(INTERNAL + ".loop.ReadyLoop")
-        .should()
-        .notBePublic()
-        .check(CLASSES);
+  void theReplicaExposesItsFieldsOnlyToTheMailbox() {
+    fields().that().areDeclaredIn(INTERNAL + ".loop.Replica").should().notBePublic().check(CLASSES);
   }
 
   @Test

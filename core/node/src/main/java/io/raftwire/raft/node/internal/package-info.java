@@ -10,17 +10,17 @@
  * on the proposer
  *   caller   AbstractReplica.propose   encodes the command; each subscription is Mailbox.propose
  *   raft     Proposals.add, send       within Throttle's window, a batch becomes one entry
- *            ReadyLoop.send            only on a follower: MsgProp (a), then ForwardedProposals
+ *            Outbound.send             only on a follower: MsgProp (a), then ForwardedProposals
  * on the leader, and then on each follower
  *   raft     ReadyLoop.process         the leader sends MsgApp (a); LogAppender queues the entry
  *   log      LogWriter.write, commit   GroupLog.append; one fsync for the writes of all groups
- *   raft     ReadyLoop.appended        MsgAppResp (a); the leader commits at a quorum
+ *   raft     ReadyLoop.persisted       MsgAppResp (a); the leader commits at a quorum
  * on each member, once a MsgApp or a heartbeat (a) has brought the commit index
- *   raft     ReadyLoop.dispatch        on the proposer, Proposals.committed finds the Proposal
+ *   raft     Commits.dispatch          on the proposer, Proposals.committed finds the Proposal
  *   apply    Applier.applySlice        Sessions filters duplicates; StateMachine.apply, flush
  *   results  ProposalMono.done         on the proposer, signals the result
  *
- * (a) from Peers.send on one member to ReadyLoop.step on another
+ * (a) from Peers.send on one member to Inbound.step on another
  *            a single node                       a host of many groups
  *   raft     MemberTransport, RaftBinding.send   HostRouter.send, HostPeer.send
  *   netty    Lane, OutgoingStream or Pipeline    FairLane, OutgoingStream
@@ -31,9 +31,9 @@
  *
  * <p>The first column names the thread. A change of the thread is a queued task, so no thread waits
  * for another. On a single node, raft and netty are the same thread. A {@code RaftWorker} runs a
- * burst of tasks, and then calls {@code ReadyLoop.afterBurst} for each group that they have
- * touched. That call sends the proposals and processes the {@code Ready}, so the writes of one
- * burst share messages and an fsync.
+ * burst of tasks, and then calls {@code Replica.afterBurst} for each group that they have touched.
+ * That call sends the proposals and processes the {@code Ready}, so the writes of one burst share
+ * messages and an fsync.
  *
  * <h2>Who leads, refuses, and is ready</h2>
  *

@@ -54,19 +54,19 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * The entrance to the {@link ReadyLoop}: passes ticks, received messages and requests to it on the
- * Raft thread, and publishes its status. Methods may be called from any thread.
+ * The entrance to a {@link Replica}: passes ticks, received messages and requests to it on the Raft
+ * thread, and publishes its status. Methods may be called from any thread.
  */
 public final class Mailbox
     implements ReplicaEndpoint.Receiver, Proposer, LogAccess, HostedGroup, Ticker.Target {
 
   /** What a request does on the Raft thread. */
   private interface Action<T> {
-    void run(ReadyLoop loop, Request<T> request);
+    void run(Replica replica, Request<T> request);
   }
 
-  /** What runs for some requests once the loop has started. */
-  private record Held(List<Request<?>> requests, Consumer<ReadyLoop> action) {
+  /** What runs for some requests once the replica has started. */
+  private record Held(List<Request<?>> requests, Consumer<Replica> action) {
     boolean isDone() {
       return requests.stream().allMatch(Request::isDone);
     }
@@ -88,11 +88,12 @@ public final class Mailbox
   private volatile NodeStatus status;
   // Whether the status has expired. Written under the lock, which also orders the emissions.
   private volatile boolean stalled;
-  private volatile @Nullable ReadyLoop loop;
+  private volatile @Nullable Replica replica;
   private volatile @Nullable Termination termination;
-  // The requests that wait for the loop; null unless the replica is waiting for its admission.
+  // The requests that wait for the replica; null unless it is waiting for its admission.
   private volatile @Nullable List<Held> held;
-  // Releases the loop's part of the host. It is a separate field because a failure clears the loop.
+  // Releases the replica's part of the host. It is a separate field because a failure clears the
+  // replica.
   private Runnable leaveHost = () -> {};
 
   public Mailbox(
@@ -125,28 +126,30 @@ public final class Mailbox
     statuses.tryEmitNext(status);
   }
 
-  /** Lets requests wait for the loop, as they would for a leader. Called before {@link #start}. */
+  /**
+   * Lets requests wait for the replica, as they would for a leader. Called before {@link #start}.
+   */
   public void holdRequests() {
     held = new ArrayList<>();
     // The memory budget is divided by the number of groups.
     groups.add(node.group(), this);
   }
 
-  /** Creates the loop and starts its timer. */
+  /** Creates the replica and starts its timer. */
   public Mono<Void> start(ReplicaParts parts) {
     return Mono.<Void>fromRunnable(
             () -> {
-              ReadyLoop created =
-                  new ReadyLoop(
+              Replica created =
+                  new Replica(
                       node,
-                      worker,
+                      worker.ticker,
                       groups,
                       parts,
                       task -> execute(running -> task.run()),
                       this::publish,
                       requests,
                       this);
-              loop = created;
+              replica = created;
               leaveHost = created::leaveHost;
               worker.ticker.add(this);
               groups.add(node.group(), this);
@@ -155,7 +158,7 @@ public final class Mailbox
         .subscribeOn(node.scheduler(Environment.Pool.RAFT));
   }
 
-  private void releaseRequests(ReadyLoop running) {
+  private void releaseRequests(Replica running) {
     List<Held> waiting = held;
     held = null;
     if (waiting != null) {
@@ -167,7 +170,7 @@ public final class Mailbox
   public void tick() {
     executor.runNow(
         () -> {
-          ReadyLoop running = loop;
+          Replica running = replica;
           if (running != null) {
             running.tick();
           } else if (held != null) {
@@ -186,22 +189,22 @@ public final class Mailbox
     executor.runNow(() -> ifRunning(running -> running.checkSleep(sweep)));
   }
 
-  /** Wakes the group and runs a task, unless the loop is not running. */
-  private void execute(Consumer<ReadyLoop> task) {
+  /** Wakes the group and runs a task, unless the replica is not running. */
+  private void execute(Consumer<Replica> task) {
     executor.execute(
         () -> {
-          ifRunning(ReadyLoop::wake);
+          ifRunning(Replica::wake);
           ifRunning(task);
         });
   }
 
   /** Like {@link #execute}, for a task that leaves nothing pending and so lets the group sleep. */
-  private void inspect(Consumer<ReadyLoop> task) {
+  private void inspect(Consumer<Replica> task) {
     executor.execute(() -> ifRunning(task));
   }
 
-  private void ifRunning(Consumer<ReadyLoop> task) {
-    ReadyLoop running = loop;
+  private void ifRunning(Consumer<Replica> task) {
+    Replica running = replica;
     if (running != null) {
       task.accept(running);
     }
@@ -272,8 +275,8 @@ public final class Mailbox
     }
   }
 
-  private void start(List<Request<?>> batch, boolean withTimeout, Consumer<ReadyLoop> action) {
-    ReadyLoop running = loop;
+  private void start(List<Request<?>> batch, boolean withTimeout, Consumer<Replica> action) {
+    Replica running = replica;
     List<Held> waiting = held;
     if (waiting != null) {
       requests.track(batch, withTimeout);
@@ -300,13 +303,13 @@ public final class Mailbox
             null);
   }
 
-  /** Returns whether requests are accepted, although they may have to wait for the loop. */
+  /** Returns whether requests are accepted, although they may have to wait for the replica. */
   public boolean isOpen() {
-    return held != null || loop != null;
+    return held != null || replica != null;
   }
 
   public boolean isRunning() {
-    return loop != null;
+    return replica != null;
   }
 
   // ---- operations
@@ -323,14 +326,13 @@ public final class Mailbox
       submit(
           admit(receiver, command.size()),
           true,
-          (running, request) -> running.propose(request, proposal, command));
+          (running, request) -> running.gate.propose(request, proposal, command));
     }
   }
 
   public Mono<Long> propose(ConfChange change) {
     return this.<Object>request(
-            change.getSerializedSize(),
-            (running, request) -> running.proposals.add(request, change))
+            change.getSerializedSize(), (running, request) -> running.gate.propose(request, change))
         .cast(Long.class);
   }
 
@@ -341,27 +343,25 @@ public final class Mailbox
   }
 
   private void startReads(List<Request<?>> batch, ReadConsistency consistency) {
-    start(batch, true, running -> running.read(batch, consistency));
+    start(batch, true, running -> running.barrier.read(batch, consistency));
   }
 
   public Mono<Long> readIndex() {
-    return query(
-        (running, request) ->
-            running.reads.add(request, ReadConsistency.LINEARIZABLE, request::complete));
+    return query((running, request) -> running.barrier.readIndex(request));
   }
 
   public Mono<Void> awaitApplied(long index) {
-    return query((running, request) -> running.awaitApplied(request, index));
+    return query((running, request) -> running.barrier.awaitApplied(request, index));
   }
 
   /** Waits for a configuration change to be applied, and signals on the Raft thread. */
   public Mono<Void> awaitChange(long index) {
-    return internalRequest((running, request) -> running.awaitApplied(request, index));
+    return internalRequest((running, request) -> running.barrier.awaitApplied(request, index));
   }
 
   /** Takes the leader's next step of a membership operation, and signals on the Raft thread. */
   public Mono<ControlResponse> operate(Operation operation) {
-    return internalRequest((running, request) -> running.operate(request, operation));
+    return internalRequest((running, request) -> running.barrier.operate(request, operation));
   }
 
   /** Returns this member's view on the Raft thread, without waking the group. */
@@ -370,9 +370,9 @@ public final class Mailbox
         sink ->
             executor.execute(
                 () -> {
-                  ReadyLoop running = loop;
+                  Replica running = replica;
                   if (running != null) {
-                    sink.success(running.view());
+                    sink.success(running.view.view());
                   } else if (held != null) {
                     sink.success(ClusterView.getDefaultInstance());
                   } else {
@@ -399,7 +399,7 @@ public final class Mailbox
   }
 
   public Mono<Void> transferLeadership(MemberId to) {
-    return request(0, (running, request) -> running.transferLeadership(request, to));
+    return request(0, (running, request) -> running.barrier.transferLeadership(request, to));
   }
 
   @Override
@@ -417,7 +417,7 @@ public final class Mailbox
             entries ->
                 this.<Void>untimedRequest(
                     (running, request) ->
-                        running.awaitApplied(request, from + entries.size() - 1)));
+                        running.barrier.awaitApplied(request, from + entries.size() - 1)));
   }
 
   @Override
@@ -434,7 +434,7 @@ public final class Mailbox
 
   @Override
   public Mono<Map<MemberId, PeerProgress>> progress() {
-    return query(ReadyLoop::progress);
+    return query((running, request) -> running.view.progress(request));
   }
 
   @Override
@@ -457,7 +457,7 @@ public final class Mailbox
     ifDurable(running -> running.snapshots.deleteReusable(true));
   }
 
-  private void ifDurable(Consumer<ReadyLoop> task) {
+  private void ifDurable(Consumer<Replica> task) {
     if (get(running -> running.applier.isDurable(), false)) {
       inspect(task);
     }
@@ -470,7 +470,7 @@ public final class Mailbox
 
   /** Prepares a clean shutdown, and calls back at least once. */
   public void drain(Runnable onDone) {
-    execute(running -> running.drain(onDone));
+    execute(running -> running.commits.drain(onDone));
   }
 
   /**
@@ -478,7 +478,7 @@ public final class Mailbox
    * space.
    */
   public boolean refusesSnapshots() {
-    return get(ReadyLoop::refusesSnapshots, false);
+    return get(Replica::refusesSnapshots, false);
   }
 
   @Override
@@ -486,53 +486,53 @@ public final class Mailbox
     return get(running -> running.applier.time().extrapolatedMillis(), 0L);
   }
 
-  /** Returns the last index of the log, or null unless the loop is running. */
+  /** Returns the last index of the log, or null unless the replica is running. */
   public @Nullable Long lastIndex() {
-    ReadyLoop running = loop;
+    Replica running = replica;
     return running == null ? null : running.storage.lastIndex();
   }
 
   /** Returns the leader's URLs, or null if they are unknown. Only on the Raft thread. */
   public @Nullable PeerUrls leaderUrls() {
-    ReadyLoop running = loop;
-    return running == null ? null : running.leaderUrls();
+    Replica running = replica;
+    return running == null ? null : running.links.leaderUrls();
   }
 
   /** Returns the members that should send messages but do not. Only on the Raft thread. */
   public List<Member> silentMembers() {
-    return get(ReadyLoop::silentMembers, List.of());
+    return get(running -> running.links.silentMembers(), List.of());
   }
 
-  /** Returns the peers, unless the loop is not running. Use them only on the Raft thread. */
+  /** Returns the peers, unless the replica is not running. Use them only on the Raft thread. */
   public Optional<Peers> peers() {
-    return Optional.ofNullable(loop).map(running -> running.peers);
+    return Optional.ofNullable(replica).map(running -> running.peers);
   }
 
-  private <T> T get(Function<ReadyLoop, T> value, T otherwise) {
-    ReadyLoop running = loop;
+  private <T> T get(Function<Replica, T> value, T otherwise) {
+    Replica running = replica;
     return running == null ? otherwise : value.apply(running);
   }
 
   /** Reports where a member of this cluster is; see {@code Peers.found}. */
   public void peerFound(MemberId id, PeerUrls urls, boolean mayAdd) {
-    inspect(running -> running.peerFound(id, urls, mayAdd));
+    inspect(running -> running.links.peerFound(id, urls, mayAdd));
   }
 
-  // The loop's state is undefined after an exception.
+  // The replica's state is undefined after an exception.
   private void failed(Throwable cause) {
-    loop = null;
+    replica = null;
     held = null;
     termination = new Termination(cause, false);
     onFailure.accept(cause);
   }
 
-  /** Stops the loop and fails the pending requests. */
+  /** Stops the replica and fails the pending requests. */
   public Mono<Void> close(Termination why) {
     return Mono.<Void>fromRunnable(
             () -> {
-              ReadyLoop running = loop;
+              Replica running = replica;
               termination = why;
-              loop = null;
+              replica = null;
               held = null;
               worker.ticker.remove(this);
               groups.remove(node.group(), this);
@@ -553,11 +553,11 @@ public final class Mailbox
   // ---- status
 
   private void afterBurst() {
-    ReadyLoop running = loop;
+    Replica running = replica;
     if (running != null) {
       running.afterBurst();
 
-      publish(running.status());
+      publish(running.view.status());
     }
   }
 
@@ -692,27 +692,27 @@ public final class Mailbox
   }
 
   private void step(Message message) {
-    ReadyLoop running = loop;
+    Replica running = replica;
     if (running != null) {
-      running.step(message);
+      running.inbound.step(message);
     }
   }
 
   @Override
   public boolean isIdRemoved(MemberId id) {
-    ReadyLoop running = loop;
+    Replica running = replica;
     return running != null && running.peers.isBanned(id);
   }
 
   @Override
   public void reportUnreachable(MemberId host) {
-    inspect(running -> running.reportUnreachable(host));
+    inspect(running -> running.links.reportUnreachable(host));
   }
 
   // This runs on the Raft thread, which emitted the message.
   @Override
   public void reportDropped(Message message, SendOutcome reason) {
-    ifRunning(running -> running.dropped(message));
+    ifRunning(running -> running.links.dropped(message));
   }
 
   @Override

@@ -32,10 +32,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,14 +54,19 @@ import org.slf4j.LoggerFactory;
  */
 public final class Proposals {
 
-  /** The connection to the leader. */
-  public interface LeaderLink {
+  /** The leader to which proposals are sent, and the members to which it replicates them. */
+  public interface Route {
 
     /** Sends a check after the commands so far; see {@link Proposals#checked}. */
     void check(ProposalCheck check);
 
     /** Notes that a command of a size has not reached the leader's log. */
     void lost(int bytes);
+
+    List<MemberId> voters();
+
+    /** Returns the min application version of the members, or -1 if that is unknown. */
+    int minVersion();
   }
 
   private static final Logger log = LoggerFactory.getLogger(Proposals.class);
@@ -85,8 +88,6 @@ public final class Proposals {
   }
 
   private final NodeContext node;
-  // The lowest application version among the members, or -1 while this member may not know it.
-  private final IntSupplier minVersion;
   // The memory that all of the group's requests may take at present.
   private final LongSupplier requestBytes;
   private final ClusterMode clusterMode;
@@ -94,8 +95,7 @@ public final class Proposals {
   private final RaftState state;
   private final Throttle throttle;
   private final LinkWindows.Share window;
-  private final Supplier<List<MemberId>> voters;
-  private final LeaderLink leader;
+  private final Route route;
   private final LogLimiter warnings;
 
   // In a foreign cluster, the base of the proposal ids.
@@ -133,17 +133,13 @@ public final class Proposals {
       ClusterMode clusterMode,
       RaftState state,
       LongSupplier appliedCount,
-      IntSupplier minVersion,
       LongSupplier requestBytes,
       LinkWindows.Share window,
-      Supplier<List<MemberId>> voters,
-      LeaderLink leader,
+      Route route,
       LogLimiter warnings) {
-    this.leader = leader;
-    this.minVersion = minVersion;
+    this.route = route;
     this.requestBytes = requestBytes;
     this.window = window;
-    this.voters = voters;
     this.warnings = warnings;
     this.probedAt = node.now();
     this.throttledSince = probedAt;
@@ -166,7 +162,7 @@ public final class Proposals {
       if (spareBytes < command.size() && proposal.change == null) {
         refuse(request);
       } else if (proposal.applicationVersion > 0
-          && proposal.applicationVersion > minVersion.getAsInt()) {
+          && proposal.applicationVersion > route.minVersion()) {
         hold(request, proposal, command);
       } else {
         spareBytes -= command.size();
@@ -193,7 +189,7 @@ public final class Proposals {
   private void hold(Request<Object> request, Proposal proposal, ByteString command) {
     // During an upgrade, one client could otherwise take the memory of all of the group's requests.
     // Without a known version, as during an election, the commands wait like all others.
-    if (minVersion.getAsInt() >= 0 && heldBytes > requestBytes.getAsLong() / 8) {
+    if (route.minVersion() >= 0 && heldBytes > requestBytes.getAsLong() / 8) {
       String problem = "too many commands wait until all members have their application version";
       request.fail(RequestException.Reason.OVERLOADED, problem, null);
       return;
@@ -333,7 +329,7 @@ public final class Proposals {
     } else if (via == state.leader || state.raft.match(via) < state.commitIndex) {
       // A follower that is slow or down must not limit the groups that commit without it.
       via = state.leader;
-      for (MemberId voter : voters.get()) {
+      for (MemberId voter : route.voters()) {
         if (voter.value() != state.leader && state.raft.match(voter.value()) >= state.commitIndex) {
           via = voter.value();
         }
@@ -476,7 +472,7 @@ public final class Proposals {
       int lost = sendAgain(proposal -> proposal.sentAt - sentAt < 0);
       if (lost > 0) {
         node.probe("PROPOSAL_LOST_ON_LINK", true);
-        leader.lost(lost);
+        route.lost(lost);
       }
     }
   }
@@ -491,7 +487,7 @@ public final class Proposals {
         && now - probedAt >= interval
         && all().anyMatch(each -> each.bytesInFlight > 0 && now - each.sentAt >= interval)) {
       probedAt = now;
-      leader.check(ProposalCheck.newBuilder().setSentNanos(now).build());
+      route.check(ProposalCheck.newBuilder().setSentNanos(now).build());
     }
   }
 
@@ -502,7 +498,7 @@ public final class Proposals {
     tickWindow(now);
     shedLoad(now);
     if (!held.isEmpty()) {
-      int version = minVersion.getAsInt();
+      int version = route.minVersion();
       held.removeIf(one -> release(one, version, now));
       heldBytes = held.stream().mapToLong(Held::bytes).sum();
     }

@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <p>The events are the batches that were sent, as "a#sequence/floor", and the outcomes of
  * attempts. Commands that "&" joins share an entry. A question mark means indeterminate.
  */
-class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
+class ProposalsTest implements ClusterMode, Proposals.Route {
 
   @AutoClose private final LoggedLines lines = new LoggedLines(Proposals.class);
   private final TestReplica replica = new TestReplica(1L, 2L, 3L);
@@ -162,10 +162,8 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
             this,
             state,
             () -> state.commitIndex,
-            () -> version,
             () -> 1 << 20,
             windows.share(() -> {}),
-            () -> List.of(MemberId.of(1), MemberId.of(2), MemberId.of(3)),
             this,
             new LogLimiter());
 
@@ -378,6 +376,16 @@ class ProposalsTest implements ClusterMode, Proposals.LeaderLink {
   public void check(ProposalCheck check) {
     probedAt = check.getSentNanos();
     events.add("probe");
+  }
+
+  @Override
+  public List<MemberId> voters() {
+    return List.of(MemberId.of(1), MemberId.of(2), MemberId.of(3));
+  }
+
+  @Override
+  public int minVersion() {
+    return version;
   }
 
   @Override

@@ -1,0 +1,68 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node.internal.loop;
+
+import io.raftwire.raft.RawNode;
+import io.raftwire.raft.node.internal.apply.Applier;
+import io.raftwire.raft.node.internal.interop.ClusterMode;
+import io.raftwire.raft.node.internal.leadership.LeaderContact;
+import io.raftwire.raft.node.internal.leadership.Quiescence;
+import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
+import io.raftwire.raft.node.internal.raft.Peers;
+import io.raftwire.raft.node.internal.raft.RaftState;
+import io.raftwire.raft.node.internal.read.Lease;
+import io.raftwire.raft.node.internal.runtime.PeerMessages;
+import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.MessageType;
+
+/**
+ * Sends the heartbeats and their responses, with what Raftwire members report to each other in
+ * them.
+ */
+final class Heartbeats {
+
+  private final RaftState state;
+  private final Peers peers;
+  private final Quiescence quiescence;
+  private final LeaderContact contact;
+  private final Lease lease;
+  private final ClusterMode clusterMode;
+  private final Applier<?, ?> applier;
+
+  Heartbeats(
+      ReplicaParts parts,
+      RaftState state,
+      Peers peers,
+      Quiescence quiescence,
+      LeaderContact contact,
+      Lease lease) {
+    this.state = state;
+    this.peers = peers;
+    this.quiescence = quiescence;
+    this.contact = contact;
+    this.lease = lease;
+    this.clusterMode = parts.clusterMode();
+    this.applier = parts.applier();
+  }
+
+  /** Sends a heartbeat or its response, with the extension if the recipient understands that. */
+  void send(Message message) {
+    if (!clusterMode.isNative() || RawNode.isCommitNotice(message)) {
+      peers.send(message);
+      return;
+    }
+    HeartbeatExtension.Builder extension =
+        HeartbeatExtension.newBuilder()
+            .setQuiescent(quiescence.marks(message))
+            .setAppliedIndex(applier.appliedIndex());
+    Message heartbeat = message;
+    if (message.getType() == MessageType.MsgHeartbeat) {
+      contact.describe(message.getTo(), extension);
+    } else if (extension.getQuiescent()) {
+      heartbeat = message.toBuilder().setCommit(state.commitIndex).build();
+    } else {
+      lease.describe(message, extension.setLagging(!contact.isCaughtUp()));
+    }
+    peers.send(PeerMessages.extend(heartbeat, extension.build()));
+  }
+}

@@ -1,0 +1,97 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node.internal.loop;
+
+import io.raftwire.raft.node.internal.leadership.LeaderContact;
+import io.raftwire.raft.node.internal.leadership.Leadership;
+import io.raftwire.raft.node.internal.leadership.Quiescence;
+import io.raftwire.raft.node.internal.proposal.Proposals;
+import io.raftwire.raft.node.internal.runtime.Ticker;
+import io.raftwire.raft.node.internal.time.Timekeeper;
+import io.raftwire.raftpb.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Ticks the parts of a replica, and suspends their ticks while the group is quiescent. */
+final class Ticks implements Quiescence.Replica {
+
+  /**
+   * A part of the replica that needs ticks. A group sleeps only if all of its parts are idle, so
+   * none can be left with work that no tick would finish.
+   */
+  private record Periodic(Runnable tick, BooleanSupplier isIdle) {}
+
+  private final Ticker ticker;
+  private final Ticker.Target target;
+  private final ReplicaLog log;
+  private final LeaderContact contact;
+  private final Leadership leadership;
+  private final Timekeeper timekeeper;
+  private final Proposals proposals;
+  private final Consumer<Message> heartbeats;
+  private final List<Periodic> periodic = new ArrayList<>();
+
+  Ticks(
+      Ticker ticker,
+      Ticker.Target target,
+      ReplicaLog log,
+      LeaderContact contact,
+      Leadership leadership,
+      Timekeeper timekeeper,
+      Proposals proposals,
+      Consumer<Message> heartbeats) {
+    this.ticker = ticker;
+    this.target = target;
+    this.log = log;
+    this.contact = contact;
+    this.leadership = leadership;
+    this.timekeeper = timekeeper;
+    this.proposals = proposals;
+    this.heartbeats = heartbeats;
+  }
+
+  /** Adds a part, which is ticked after those before it. */
+  void add(Runnable tick, BooleanSupplier isIdle) {
+    periodic.add(new Periodic(tick, isIdle));
+  }
+
+  void tick() {
+    periodic.forEach(part -> part.tick().run());
+  }
+
+  /** Returns whether a quiescent replica has work that needs ticks. */
+  boolean areNeeded() {
+    return timekeeper.isDue() || !leadership.isIdle();
+  }
+
+  @Override
+  public boolean isIdle() {
+    return periodic.stream().allMatch(part -> part.isIdle().getAsBoolean());
+  }
+
+  @Override
+  public void sendHeartbeat(Message heartbeat) {
+    heartbeats.accept(heartbeat);
+  }
+
+  @Override
+  public void setAsleep(boolean asleep) {
+    contact.setAsleep(asleep);
+    if (asleep) {
+      // No tick follows that would release the entries of a follower that has caught up late.
+      log.evict();
+      ticker.suspend(target);
+      if (timekeeper.hasDeadline()) {
+        ticker.setAlarm(target, timekeeper::isDue);
+      }
+    } else {
+      ticker.add(target);
+      // The throttle needs a recent sample.
+      proposals.tick();
+    }
+    // The reports may have changed since the last check, and no tick follows while it sleeps.
+    leadership.decide();
+  }
+}
