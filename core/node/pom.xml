@@ -86,6 +86,7 @@
                 <param>io.raftwire.raft.node.internal.runtime.RaftWorker*</param>
                 <param>io.raftwire.raft.node.internal.runtime.Volume</param>
                 <param>io.raftwire.raft.node.internal.snapshot.SnapshotManager*</param>
+                <param>io.raftwire.raft.node.internal.snapshot.SnapshotSpace</param>
                 <param>io.raftwire.raft.node.internal.startup.Recovery*</param>
                 <param>io.raftwire.raft.node.internal.time.*</param>
               </targetClasses>

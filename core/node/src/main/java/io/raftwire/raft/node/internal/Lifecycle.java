@@ -114,15 +114,12 @@ public final class Lifecycle<C, R extends @Nullable Object> implements Service {
     applier =
         new Applier<>(
             node,
-            applyPool,
-            snapshotPool,
+            new Applier.Threads(applyPool, snapshotPool, results),
             new SessionBudget(node, shared.memory(), shared.remoteLines()),
             groups.pace(),
             spec.clusterMode().hasSessions(),
-            spec.machine(),
-            spec.codecs().commands(),
-            spec.codecs().results(),
-            results,
+            new Applier.Application<>(
+                spec.machine(), spec.codecs().commands(), spec.codecs().results()),
             onTermination(),
             this::fail);
     raft =

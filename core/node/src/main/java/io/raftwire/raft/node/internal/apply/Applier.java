@@ -80,6 +80,13 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
   // A later deadline has no representation in milliseconds.
   private static final Instant NEVER = Instant.ofEpochMilli(Long.MAX_VALUE - 1);
 
+  /** The application's code that the applier calls. */
+  public record Application<C, R extends @Nullable Object>(
+      StateMachine<C, R> machine, Codec<C> commands, Codec<R> results) {}
+
+  /** The threads that run the state machine, its snapshot writers, and the subscribers. */
+  public record Threads(ElasticPool apply, Executor snapshot, Executor results) {}
+
   /** A committed entry, or one of its commands. */
   public sealed interface Item {
     Entry entry();
@@ -182,32 +189,29 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
 
   public Applier(
       NodeContext node,
-      ElasticPool applyPool,
-      Executor snapshotPool,
+      Threads threads,
       SessionBudget budget,
       ApplyPace pace,
       boolean hasSessions,
-      StateMachine<C, R> machine,
-      Codec<C> commands,
-      Codec<R> results,
-      Executor resultsThread,
+      Application<C, R> application,
       Mono<Void> terminated,
       Consumer<Throwable> onFailure) {
-    this.applyPool = applyPool;
-    this.snapshotPool = snapshotPool;
+    this.applyPool = threads.apply();
+    this.snapshotPool = threads.snapshot();
     this.budget = budget;
     this.pace = pace.meter(node.group());
     this.hasSessions = hasSessions;
     this.reads = new QueryQueue(node);
     this.node = node;
-    this.machine = machine;
+    this.machine = application.machine();
     this.durable = machine instanceof DurableStateMachine<C, R> own ? own : null;
-    this.commands = commands;
-    this.results = results;
+    this.commands = application.commands();
+    this.results = application.results();
     this.onFailure = onFailure;
     this.resultEncoding = new Isolation(node, "the encoding of a result for retries");
     this.executor = new SerialExecutor(applyPool, this::turn, this::fail);
-    this.feed = new AppliedFeed<>(effects, node.settings().groupBytes(), resultsThread, terminated);
+    this.feed =
+        new AppliedFeed<>(effects, node.settings().groupBytes(), threads.results(), terminated);
     this.watches = new Watches(node, executor);
     this.time = new ReplicatedTime(node);
     this.sessions = new Sessions(budget::resultBytes, SnapshotHeader.getDefaultInstance());

@@ -14,7 +14,7 @@ import io.raftwire.raft.node.internal.leadership.Decision.Cause;
 import io.raftwire.raft.node.internal.leadership.Decision.Facts;
 import io.raftwire.raft.node.internal.leadership.Decision.History;
 import io.raftwire.raft.node.internal.leadership.Decision.Replica;
-import io.raftwire.raft.node.internal.membership.Reconfiguration;
+import io.raftwire.raft.node.internal.membership.Succession;
 import io.raftwire.raft.node.internal.proto.MemberReport;
 import io.raftwire.raft.node.internal.raft.Peers;
 import io.raftwire.raft.node.internal.raft.RaftState;
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Collects the facts for a {@link Decision}, carries it out, and keeps it for the path of a write.
  * It also performs the leadership transfers that a caller requests. Accessed on the Raft thread.
  */
-public final class Leadership implements Reconfiguration.Succession {
+public final class Leadership implements Succession {
 
   private static final Logger log = LoggerFactory.getLogger(Leadership.class);
 

@@ -34,6 +34,7 @@ import io.raftwire.raft.node.internal.runtime.RunningGroups;
 import io.raftwire.raft.node.internal.runtime.Ticker;
 import io.raftwire.raft.node.internal.snapshot.SnapshotManager;
 import io.raftwire.raft.node.internal.snapshot.SnapshotReplicator;
+import io.raftwire.raft.node.internal.snapshot.SnapshotSpace;
 import io.raftwire.raft.node.internal.time.Timekeeper;
 import io.raftwire.raft.storage.wal.GroupLog;
 import io.raftwire.raftpb.Message;
@@ -137,14 +138,20 @@ final class Replica {
             state,
             parts.recovered().snapshots(),
             () -> raftThread.execute(this::serveSnapshots));
+    var space =
+        new SnapshotSpace(
+            node,
+            writer.volume(),
+            groups,
+            shared.snapshotsTaken(),
+            parts.recovered().snapshots(),
+            applier);
     snapshots =
         new SnapshotManager(
             node,
             mode,
-            shared.snapshotsTaken(),
+            space,
             shared.remoteLines(),
-            writer.volume(),
-            groups,
             parts.recovered(),
             peers,
             applier,

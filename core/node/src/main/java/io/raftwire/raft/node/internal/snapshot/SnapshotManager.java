@@ -7,7 +7,6 @@ import io.raftwire.MemberId;
 import io.raftwire.RaftwireException;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.SerialTasks;
-import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.StateMachine;
@@ -15,15 +14,12 @@ import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.node.internal.concurrent.Permits;
 import io.raftwire.raft.node.internal.concurrent.Request;
-import io.raftwire.raft.node.internal.config.Addressing;
 import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.internal.interop.ClusterMode;
 import io.raftwire.raft.node.internal.log.LogAppender;
 import io.raftwire.raft.node.internal.proto.Notice;
 import io.raftwire.raft.node.internal.raft.Peers;
 import io.raftwire.raft.node.internal.raft.RaftState;
-import io.raftwire.raft.node.internal.runtime.ReplicaSize;
-import io.raftwire.raft.node.internal.runtime.RunningGroups;
 import io.raftwire.raft.node.internal.runtime.Volume;
 import io.raftwire.raft.node.internal.snapshot.SnapshotReplicator.Turn;
 import io.raftwire.raft.node.internal.startup.Recovery;
@@ -43,7 +39,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -84,7 +79,6 @@ public final class SnapshotManager {
   private final NodeContext node;
   private final LogLimiter remoteLines;
   private final ClusterMode clusterMode;
-  private final Permits permits;
   private final RaftState state;
   private final Peers peers;
   private final LogAppender appender;
@@ -93,8 +87,8 @@ public final class SnapshotManager {
   private final Executor raftThread;
   private final Consumer<Throwable> onFailure;
   private final GroupLog storage;
+  private final SnapshotSpace space;
   private final Volume volume;
-  private final RunningGroups groups;
   private final long storedIndex;
   // A member that received this entry would fail at it, so it is compacted as soon as possible.
   private final long skippedIndex;
@@ -111,9 +105,9 @@ public final class SnapshotManager {
   private long bytesSince;
   // When the count may trigger the next snapshot.
   private long countsFrom;
+
   private final AtomicBoolean listing = new AtomicBoolean();
   private final AtomicBoolean deleting = new AtomicBoolean();
-
   // The callers that have got the latest snapshot. A backup releases it, and the application never
   // does. The copy of a store is deleted once it has none.
   private int users;
@@ -121,13 +115,6 @@ public final class SnapshotManager {
   private int pendingDeletions;
   // The snapshots that the last deletion has spared for transfers.
   private Set<Long> spared = Set.of();
-
-  private final AtomicInteger measuring = new AtomicInteger();
-  private long measuredIndex;
-  private long measuredAt;
-  // By how much the last snapshot with data exceeded the store. The planner needs that after the
-  // snapshot is deleted too, or it would repeat a move that has not fitted.
-  private volatile long excessBytes;
 
   // Whether the host needs log space.
   private boolean shrinks;
@@ -143,10 +130,8 @@ public final class SnapshotManager {
   public SnapshotManager(
       NodeContext node,
       ClusterMode clusterMode,
-      Permits permits,
+      SnapshotSpace space,
       LogLimiter remoteLines,
-      Volume volume,
-      RunningGroups groups,
       Recovery.Recovered recovered,
       Peers peers,
       Applier<?, ?> applier,
@@ -156,7 +141,7 @@ public final class SnapshotManager {
       Executor raftThread,
       Consumer<Throwable> onFailure) {
     this.clusterMode = clusterMode;
-    this.permits = permits;
+    this.space = space;
     this.remoteLines = remoteLines;
     this.node = node;
     this.state = state;
@@ -166,8 +151,7 @@ public final class SnapshotManager {
     this.directory = recovered.snapshots();
     this.raftThread = raftThread;
     this.onFailure = onFailure;
-    this.volume = volume;
-    this.groups = groups;
+    this.volume = space.volume();
     this.storage = recovered.log();
     this.sender = sender;
     this.storedIndex = recovered.storedIndex();
@@ -177,47 +161,12 @@ public final class SnapshotManager {
     this.dataRetries = new Backoff();
     this.deletionRetries = new Backoff();
     countsFrom = node.now();
-    measure();
+    space.measure();
   }
 
   /** Measures a store between snapshots, at most once per election timeout. */
   public void measureStore() {
-    if (applier.appliedIndex() != measuredIndex
-        && measuring.get() == 0
-        && node.now() - measuredAt >= node.electionNanos()) {
-      measure();
-    }
-  }
-
-  /** Measures what a new replica would need, for the planner. */
-  private void measure() {
-    if (node.settings().addressing() != Addressing.BY_HOST) {
-      return;
-    }
-    measuredIndex = applier.appliedIndex();
-    measuredAt = node.now();
-    measuring.incrementAndGet();
-    Path store = node.stateDirectory().apply(node.id());
-    node.scheduler(Environment.Pool.IO)
-        .schedule(
-            () -> {
-              try {
-                long stored = DurableFiles.bytes(store);
-                long snapshot = directory.bytes();
-                if (snapshot > 0) {
-                  excessBytes = Math.max(0, snapshot - stored);
-                }
-                groups.setSize(node.group(), new ReplicaSize(stored + excessBytes, stored));
-              } catch (IOException | RuntimeException e) {
-                log.debug("{}: cannot measure the replica: {}", node, e.toString());
-                // Without any size, the group would never be repaired.
-                if (!groups.sizeOf(node.group()).isKnown()) {
-                  groups.setSize(node.group(), ReplicaSize.EMPTY);
-                }
-              } finally {
-                measuring.decrementAndGet();
-              }
-            });
+    space.measureStore();
   }
 
   private long latestIndex() {
@@ -250,7 +199,7 @@ public final class SnapshotManager {
     if (index == latestIndex() && users > 0) {
       users--;
       serve();
-    } else if (index < latestIndex() && !keepsReusableFiles()) {
+    } else if (index < latestIndex() && !space.keepsReusableFiles()) {
       // A copy that was replaced during its backup would otherwise stay for reuse.
       deleteReusable(true);
     }
@@ -350,12 +299,12 @@ public final class SnapshotManager {
     }
     if (possible && (isDue() || needsData)) {
       boolean withData = needsData || !applier.isDurable();
-      takePermit = takePermit != null ? takePermit : requestPermit();
+      takePermit = takePermit != null ? takePermit : space.requestPermit(this::permitted);
       if (!takePermit.isGranted()) {
         return;
       }
       // A third snapshot of one group could fill a volume on which the planner has reserved two.
-      if (withData && pendingDeletions > 0 && isVolumeTight()) {
+      if (withData && pendingDeletions > 0 && space.isVolumeTight()) {
         releaseTakePermit();
       } else {
         take(withData, takePermit);
@@ -378,47 +327,21 @@ public final class SnapshotManager {
         || onFinalCheckpoint != null;
   }
 
-  // Each snapshot is written beside the one that it replaces. On a tight volume, several large ones
-  // at a time would make the host short of space, so that its groups refused commands.
-  private boolean isVolumeTight() {
-    return !hasSpaceFor(2L * node.settings().maxConcurrentSnapshots());
-  }
-
-  private boolean hasSpaceFor(long snapshots) {
-    long spare = Math.max(0, volume.freeBytes() - volume.requiredBytes());
-    return snapshots * groups.sizeOf(node.group()).snapshotBytes() <= spare;
-  }
-
-  private Permits.Permit requestPermit() {
-    return isVolumeTight()
-        ? permits.requestExclusive(false, this::permitted)
-        : permits.request(this::permitted);
-  }
-
-  /** Returns whether a snapshot only copies a store, on a volume that other groups need too. */
-  private boolean copiesStore() {
-    return applier.isDurable() && node.settings().addressing() == Addressing.BY_HOST;
-  }
-
   private Turn turn() {
     // A writer that keeps failing must not hold a permit against the transfers of other groups.
-    if (!copiesStore() || retries.failures + dataRetries.failures > 0) {
+    if (!space.copiesStore() || retries.failures + dataRetries.failures > 0) {
       return Turn.AFTER_SNAPSHOT;
     }
-    return isVolumeTight() ? Turn.EXCLUSIVE : Turn.BEFORE_SNAPSHOT;
+    return space.isVolumeTight() ? Turn.EXCLUSIVE : Turn.BEFORE_SNAPSHOT;
   }
 
   // A broken transfer can resume with its snapshot, which is worth the space unless that is scarce.
   private Set<Long> neededByTransfers() {
-    return sender.inTransfer(/* orBroken= */ hasSpaceFor(2));
-  }
-
-  private boolean keepsReusableFiles() {
-    return !copiesStore() || (!isVolumeTight() && !volume.isHalfFull());
+    return sender.inTransfer(/* orBroken= */ space.hasSpaceFor(2));
   }
 
   private boolean hasUnusedCopy() {
-    return copiesStore()
+    return space.copiesStore()
         && directory.hasData(latestIndex())
         && users == 0
         && !isInstalling()
@@ -433,7 +356,7 @@ public final class SnapshotManager {
     } else if (deletionRetries.isOver()) {
       node.probe("STORE_COPY_DELETED", true);
       long index = latestIndex();
-      boolean keepsFiles = keepsReusableFiles();
+      boolean keepsFiles = space.keepsReusableFiles();
       deletingCopy = true;
       onIoThread(
           () -> raftThread.execute(() -> copyDeleted(index)),
@@ -598,7 +521,7 @@ public final class SnapshotManager {
           users = index > latestIndex() ? 0 : users;
           latest = index >= latestIndex() ? snapshot : latest;
           deleteUnused();
-          measure();
+          space.measure();
           serve();
         });
   }
@@ -607,7 +530,7 @@ public final class SnapshotManager {
     long needed = installing.isEmpty() ? latestIndex() : installing.element();
     Set<Long> inTransfer = neededByTransfers();
     spared = inTransfer;
-    boolean keepsFiles = keepsReusableFiles();
+    boolean keepsFiles = space.keepsReusableFiles();
     if (volume.isLogWithinLimit()) {
       needed = Math.min(needed, clusterMode.retainLogFrom());
     }
@@ -754,7 +677,7 @@ public final class SnapshotManager {
                   node.recorder().event(NodeRecorder.Event.SNAPSHOT_INSTALLED);
                   installing.remove();
                   deleteUnused();
-                  measure();
+                  space.measure();
                   onApplied.run();
                   serve();
                 }));

@@ -769,15 +769,14 @@ class ApplierTest {
     applier =
         new Applier<>(
             node,
-            pool,
-            snapshotTasks::add,
+            new Applier.Threads(pool, snapshotTasks::add, Runnable::run),
             new SessionBudget(node, memory, new LogLimiter()),
             pace,
             hasSessions,
-            machine,
-            Codec.STRING,
-            Codec.of(ApplierTest::encodeResult, ByteString::toStringUtf8),
-            Runnable::run,
+            new Applier.Application<>(
+                machine,
+                Codec.STRING,
+                Codec.of(ApplierTest::encodeResult, ByteString::toStringUtf8)),
             Mono.never(),
             failure -> {
               events.add("failed");

@@ -213,19 +213,18 @@ class LeaderContactTest {
     HostMemory memory = new HostMemory(replica.node.settings(), () -> 1);
     return new Applier<>(
         replica.node,
-        new ElasticPool(
-            replica.node.settings().environment(),
-            Environment.Pool.APPLY,
-            thread -> 0,
-            new ElasticPool.Limits(1, 1, Duration.ofDays(1), Duration.ofDays(1))),
-        Runnable::run,
+        new Applier.Threads(
+            new ElasticPool(
+                replica.node.settings().environment(),
+                Environment.Pool.APPLY,
+                thread -> 0,
+                new ElasticPool.Limits(1, 1, Duration.ofDays(1), Duration.ofDays(1))),
+            Runnable::run,
+            Runnable::run),
         new SessionBudget(replica.node, memory, new LogLimiter()),
         new RunningGroups().pace(),
         true,
-        machine,
-        Codec.LONG,
-        Codec.LONG,
-        Runnable::run,
+        new Applier.Application<>(machine, Codec.LONG, Codec.LONG),
         Mono.never(),
         Throwable::printStackTrace);
   }

@@ -492,7 +492,7 @@ class ReconfigurationTest {
         + (member != null && member.leaving() ? " leaving" : "");
   }
 
-  private final class Cluster implements Roster, Reconfiguration.Succession {
+  private final class Cluster implements Roster, Succession {
 
     final Set<MemberId> silent = new HashSet<>();
     final Set<MemberId> restoring = new HashSet<>();

@@ -149,19 +149,18 @@ public final class ManualHost implements Environment {
     Duration never = Duration.ofDays(1);
     return new Applier<>(
         node,
-        new ElasticPool(
-            config.environment(),
-            Pool.APPLY,
-            thread -> 0,
-            new ElasticPool.Limits(1, 1, never, never)),
-        executor(Pool.SNAPSHOT),
+        new Applier.Threads(
+            new ElasticPool(
+                config.environment(),
+                Pool.APPLY,
+                thread -> 0,
+                new ElasticPool.Limits(1, 1, never, never)),
+            executor(Pool.SNAPSHOT),
+            Runnable::run),
         new SessionBudget(node, memory, new LogLimiter()),
         groups.pace(),
         true,
-        machine,
-        Codec.LONG,
-        Codec.LONG,
-        Runnable::run,
+        new Applier.Application<>(machine, Codec.LONG, Codec.LONG),
         Mono.never(),
         failures::add);
   }

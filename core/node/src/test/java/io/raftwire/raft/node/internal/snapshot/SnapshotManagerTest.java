@@ -891,10 +891,8 @@ class SnapshotManagerTest {
         new SnapshotManager(
             node,
             mode,
-            writePermits,
+            new SnapshotSpace(node, volume, host.groups, writePermits, directory, applier),
             limiter,
-            volume,
-            host.groups,
             new Recovery.Recovered(log, directory, peers.members(), storedIndex, skippedIndex),
             peers,
             applier,

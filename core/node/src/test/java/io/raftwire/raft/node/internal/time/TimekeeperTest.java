@@ -68,19 +68,18 @@ class TimekeeperTest implements StateMachine<Long, Long> {
   private final Applier<Long, Long> applier =
       new Applier<>(
           replica.node,
-          new ElasticPool(
-              config.environment(),
-              Environment.Pool.APPLY,
-              thread -> 0,
-              new ElasticPool.Limits(1, 1, Duration.ofDays(1), Duration.ofDays(1))),
-          Runnable::run,
+          new Applier.Threads(
+              new ElasticPool(
+                  config.environment(),
+                  Environment.Pool.APPLY,
+                  thread -> 0,
+                  new ElasticPool.Limits(1, 1, Duration.ofDays(1), Duration.ofDays(1))),
+              Runnable::run,
+              Runnable::run),
           new SessionBudget(replica.node, new HostMemory(config, () -> 1), new LogLimiter()),
           groups.pace(),
           true,
-          this,
-          Codec.LONG,
-          Codec.LONG,
-          Runnable::run,
+          new Applier.Application<>(this, Codec.LONG, Codec.LONG),
           Mono.never(),
           Throwable::printStackTrace);
   private final Timekeeper timekeeper =
