@@ -58,7 +58,7 @@
                 <param>io.raftwire.raft.client.internal.ClientSession*</param>
                 <param>io.raftwire.raft.client.internal.DefaultRaftGroup*</param>
                 <param>io.raftwire.raft.client.internal.OrderedCommands*</param>
-                <param>io.raftwire.raft.client.internal.Router*</param>
+                <param>io.raftwire.raft.client.internal.RequestRouter*</param>
               </targetClasses>
               <targetTests>
                 <param>io.raftwire.raft.client.internal.*</param>

@@ -67,16 +67,17 @@
                 <param>io.raftwire.raft.host.internal.placement.HostReadiness*</param>
                 <param>io.raftwire.raft.host.internal.placement.Planner*</param>
                 <param>io.raftwire.raft.node.internal.apply.*</param>
-                <param>io.raftwire.raft.node.internal.client.*</param>
+                <param>io.raftwire.raft.node.internal.serve.*</param>
+                <param>io.raftwire.raft.node.internal.session.*</param>
                 <param>io.raftwire.raft.node.internal.concurrent.*</param>
-                <param>io.raftwire.raft.node.internal.interop.ClusterMode*</param>
+                <param>io.raftwire.raft.node.internal.foreign.ClusterMode*</param>
                 <param>io.raftwire.raft.node.internal.leadership.*</param>
                 <param>io.raftwire.raft.node.internal.log.DeferredMessages</param>
                 <param>io.raftwire.raft.node.internal.log.Divergence</param>
                 <param>io.raftwire.raft.node.internal.loop.*</param>
                 <param>io.raftwire.raft.node.internal.proposal.*</param>
-                <param>io.raftwire.raft.node.internal.raft.Peers*</param>
-                <param>io.raftwire.raft.node.internal.raft.RaftState</param>
+                <param>io.raftwire.raft.node.internal.peers.Peers*</param>
+                <param>io.raftwire.raft.node.internal.peers.RaftState</param>
                 <param>io.raftwire.raft.node.internal.read.Lease</param>
                 <param>io.raftwire.raft.node.internal.read.ReadBatcher</param>
                 <param>io.raftwire.raft.node.internal.read.Reads*</param>

@@ -18,6 +18,7 @@ module io.raftwire.node {
   requires org.slf4j;
 
   exports io.raftwire.raft.admin;
+  exports io.raftwire.raft.catalog;
   exports io.raftwire.raft.host;
   exports io.raftwire.raft.node;
   exports io.raftwire.raft.node.spi;

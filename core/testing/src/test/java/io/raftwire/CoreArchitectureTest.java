@@ -65,9 +65,11 @@ class CoreArchitectureTest {
 
   private static final String STORAGE = "io.raftwire.raft.storage..";
   private static final String CLIENT = "io.raftwire.raft.client..";
-  private static final String NODE = "io.raftwire.raft.(node|host|admin)..";
+  private static final String NODE = "io.raftwire.raft.(node|host|admin|catalog)..";
   private static final String INTERNAL = "io.raftwire.raft.(node|host|admin).internal..";
   private static final String ADMIN = "io.raftwire.raft.admin";
+  // The package-private classes with which RaftNodeBuilder assembles a node.
+  private static final String SINGLE_NODE = ".*[.](SingleGroupHost|DefaultForeignNode)([$].*)?";
   private static final String TESTING = "io.raftwire.testing..";
 
   private static final JavaClasses CLASSES =
@@ -153,10 +155,7 @@ class CoreArchitectureTest {
             assignableTo(AbstractRaftBuilder.class).or(belongToAnyOf(AbstractRaftBuilder.class)),
             resideInAPackage(INTERNAL))
         .ignoreDependency(belongToAnyOf(RaftAdmin.class), resideInAPackage(INTERNAL))
-        // The recorders receive values of all packages.
-        .ignoreDependency(
-            nameMatching(".*[.](Transport|Safe|Host|Isolated)Recorder([$].*)?"),
-            resideInAnyPackage("io.raftwire.group", ADMIN))
+        .ignoreDependency(nameMatching(SINGLE_NODE), resideInAPackage(INTERNAL))
         .ignoreDependency(belongToAnyOf(RaftClient.class), resideInAPackage(CLIENT))
         .ignoreDependency(
             belongToAnyOf(Simulation.class, MemoryNetwork.class),
@@ -226,6 +225,7 @@ class CoreArchitectureTest {
         .that(
             not(
                 resideInAnyPackage(INTERNAL, ADMIN)
+                    .or(nameMatching(SINGLE_NODE))
                     .or(
                         belongToAnyOf(
                             AbstractRaftBuilder.class,
@@ -353,7 +353,11 @@ class CoreArchitectureTest {
     assertThat(exportsOf(DiskStorage.class)).containsExactly("io.raftwire.raft.storage");
     assertThat(exportsOf(RaftNodeBuilder.class))
         .containsExactlyInAnyOrder(
-            "io.raftwire.raft.node", "io.raftwire.raft.host", ADMIN, "io.raftwire.raft.node.spi");
+            "io.raftwire.raft.node",
+            "io.raftwire.raft.host",
+            "io.raftwire.raft.catalog",
+            ADMIN,
+            "io.raftwire.raft.node.spi");
     assertThat(exportsOf(RaftClient.class)).containsExactly("io.raftwire.raft.client");
     assertThat(exportsOf(TestCluster.class))
         .containsExactlyInAnyOrder("io.raftwire.faults", "io.raftwire.testing");

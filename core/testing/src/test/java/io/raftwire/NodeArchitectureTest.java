@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -14,7 +16,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import io.raftwire.raft.node.internal.raft.RaftState;
+import io.raftwire.raft.node.internal.peers.RaftState;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -26,14 +28,20 @@ class NodeArchitectureTest {
   private static final String HOST = "io.raftwire.raft.host..";
   private static final String ADMIN = "io.raftwire.raft.admin..";
 
-  // As in core/README.md. Two spaces enclose the empty name, which is the package INTERNAL itself.
-  private static final List<String> LAYERS =
+  // As in core/README.md, from the lowest level up.
+  private static final List<String> LEVELS =
       List.of(
-          ".concurrent .config",
-          ".runtime .transport",
-          ".raft .time .apply .membership .interop .log .proposal .read .leadership .snapshot .startup",
+          ".concurrent",
+          ".runtime",
+          ".session .peers",
+          ".membership .time",
+          ".apply .foreign",
+          ".proposal .startup .log",
+          ".leadership .snapshot .read",
           ".loop",
-          ".rpc .backup  .client .single");
+          ".control",
+          ".lifecycle",
+          ".serve");
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -41,28 +49,32 @@ class NodeArchitectureTest {
           .importPackages(
               "io.raftwire.raft.node", "io.raftwire.raft.host", "io.raftwire.raft.admin");
 
-  private static String[] packagesOf(List<String> layers) {
-    return Stream.of(String.join(" ", layers).split(" ", -1))
+  private static String[] packagesOf(List<String> levels) {
+    return Stream.of(String.join(" ", levels).split(" ", -1))
         .map(INTERNAL::concat)
         .toArray(String[]::new);
   }
 
   @Test
-  void aLayerUsesOnlyTheLayersBeforeIt() {
+  void aPackageUsesOnlyLowerLevels() {
     classes()
         .that()
         .resideInAPackage(INTERNAL + "..")
+        .and()
+        .doNotHaveSimpleName("package-info")
         .should()
-        .resideInAnyPackage(packagesOf(LAYERS))
+        .resideInAnyPackage(packagesOf(LEVELS))
         .check(CLASSES);
-    for (int i = 1; i < LAYERS.size(); i++) {
-      noClasses()
-          .that()
-          .resideInAnyPackage(packagesOf(LAYERS.subList(0, i)))
-          .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage(packagesOf(LAYERS.subList(i, i + 1)))
-          .check(CLASSES);
+    for (int i = 0; i < LEVELS.size(); i++) {
+      String[] notLower = packagesOf(LEVELS.subList(i, LEVELS.size()));
+      for (String own : packagesOf(LEVELS.subList(i, i + 1))) {
+        noClasses()
+            .that()
+            .resideInAPackage(own)
+            .should()
+            .dependOnClassesThat(resideInAnyPackage(notLower).and(resideOutsideOfPackage(own)))
+            .check(CLASSES);
+      }
     }
   }
 

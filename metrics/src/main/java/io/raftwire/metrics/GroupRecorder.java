@@ -10,7 +10,7 @@ import io.raftwire.TransportRecorder;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.NodeStatus;
-import io.raftwire.raft.node.internal.config.Addressing;
+import io.raftwire.raft.node.internal.runtime.Addressing;
 import io.raftwire.raft.node.spi.RequestTracer;
 import java.time.Duration;
 import java.util.Map;

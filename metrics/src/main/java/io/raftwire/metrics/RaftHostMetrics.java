@@ -12,7 +12,7 @@ import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.TransportRecorder;
 import io.raftwire.group.ClientRecorder;
 import io.raftwire.metrics.report.Reports;
-import io.raftwire.raft.admin.Move;
+import io.raftwire.raft.catalog.Move;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.time.Duration;

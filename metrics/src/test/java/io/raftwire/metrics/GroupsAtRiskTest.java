@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.admin.GroupHealth;
+import io.raftwire.raft.catalog.GroupHealth;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

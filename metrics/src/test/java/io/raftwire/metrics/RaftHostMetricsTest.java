@@ -15,7 +15,7 @@ import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.metrics.report.Reports;
 import io.raftwire.raft.RaftRole;
-import io.raftwire.raft.admin.Move;
+import io.raftwire.raft.catalog.Move;
 import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.ClusterStatus.MemberRole;

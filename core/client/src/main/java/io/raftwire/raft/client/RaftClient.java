@@ -12,7 +12,7 @@ import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.internal.TransportThreads;
 import io.raftwire.raft.client.internal.ClientSession;
 import io.raftwire.raft.client.internal.DefaultRaftGroup;
-import io.raftwire.raft.client.internal.Router;
+import io.raftwire.raft.client.internal.RequestRouter;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,7 +68,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
   private final Predicate<PeerUrl> learnable;
   private final GroupConnector connector;
   private final Scheduler timers;
-  private final Router router;
+  private final RequestRouter router;
   private final ClientSession session;
   private final Disposable refresh;
   private final Mono<Void> closing;
@@ -85,7 +85,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
     // A SecureRandom may read a file, which would block an event loop.
     Random jitter = new Random(builder.random.nextLong());
     router =
-        new Router(
+        new RequestRouter(
             new Hosts(jitter, builder.requestTimeout), timers, jitter, builder.requestTimeout);
     long maxBytes = Runtime.getRuntime().maxMemory() / 4;
     session =
@@ -176,7 +176,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
   }
 
   /** The cluster as the router sees it. */
-  private final class Hosts implements Router.Destinations {
+  private final class Hosts implements RequestRouter.Destinations {
 
     private final Random random;
     private final Context maxWait;

@@ -5,6 +5,7 @@ package io.raftwire.raft.admin;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
+import io.raftwire.raft.catalog.Placement;
 import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.NodeStatus;
 import java.util.Collections;

@@ -4,9 +4,9 @@ package io.raftwire.raft.host;
 
 import io.raftwire.MemberId;
 import io.raftwire.RaftwireException;
-import io.raftwire.raft.admin.CatalogView;
-import io.raftwire.raft.admin.GroupHealth;
 import io.raftwire.raft.admin.RaftAdmin;
+import io.raftwire.raft.catalog.CatalogView;
+import io.raftwire.raft.catalog.GroupHealth;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftGroup;

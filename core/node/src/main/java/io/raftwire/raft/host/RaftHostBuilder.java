@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.host;
 
-import static io.raftwire.raft.node.internal.config.Arguments.check;
-import static io.raftwire.raft.node.internal.config.Arguments.checkDuration;
-import static io.raftwire.raft.node.internal.config.Arguments.required;
+import static io.raftwire.raft.node.internal.runtime.Arguments.check;
+import static io.raftwire.raft.node.internal.runtime.Arguments.checkDuration;
+import static io.raftwire.raft.node.internal.runtime.Arguments.required;
 
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
@@ -17,8 +17,8 @@ import io.raftwire.raft.node.AbstractRaftBuilder;
 import io.raftwire.raft.node.Membership;
 import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.StateMachine;
-import io.raftwire.raft.node.internal.config.Addressing;
-import io.raftwire.raft.node.internal.config.HostConfig;
+import io.raftwire.raft.node.internal.runtime.Addressing;
+import io.raftwire.raft.node.internal.runtime.HostConfig;
 import io.raftwire.raft.node.spi.HostRecorder;
 import java.time.Duration;
 import java.util.ArrayList;

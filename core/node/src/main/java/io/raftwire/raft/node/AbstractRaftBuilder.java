@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
-import static io.raftwire.raft.node.internal.config.Arguments.atLeast;
-import static io.raftwire.raft.node.internal.config.Arguments.checkDuration;
-import static io.raftwire.raft.node.internal.config.Arguments.required;
+import static io.raftwire.raft.node.internal.runtime.Arguments.atLeast;
+import static io.raftwire.raft.node.internal.runtime.Arguments.checkDuration;
+import static io.raftwire.raft.node.internal.runtime.Arguments.required;
 
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
@@ -12,14 +12,14 @@ import io.raftwire.group.ClientPort;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.host.RaftHostBuilder;
-import io.raftwire.raft.node.internal.apply.SessionBudget;
 import io.raftwire.raft.node.internal.concurrent.SupervisedEnvironment;
-import io.raftwire.raft.node.internal.config.Addressing;
-import io.raftwire.raft.node.internal.config.Arguments;
-import io.raftwire.raft.node.internal.config.HostConfig;
-import io.raftwire.raft.node.internal.config.OwnId;
 import io.raftwire.raft.node.internal.membership.InitialMembers;
+import io.raftwire.raft.node.internal.runtime.Addressing;
+import io.raftwire.raft.node.internal.runtime.Arguments;
+import io.raftwire.raft.node.internal.runtime.HostConfig;
+import io.raftwire.raft.node.internal.runtime.OwnId;
 import io.raftwire.raft.node.internal.runtime.SystemEnvironment;
+import io.raftwire.raft.node.internal.session.SessionBudget;
 import io.raftwire.raft.node.spi.DirectoryLock;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.HostRecorder;

@@ -2,25 +2,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
-import static io.raftwire.raft.node.internal.config.Arguments.atLeast;
-import static io.raftwire.raft.node.internal.config.Arguments.check;
-import static io.raftwire.raft.node.internal.config.Arguments.parse;
-import static io.raftwire.raft.node.internal.config.Arguments.required;
+import static io.raftwire.raft.node.internal.runtime.Arguments.atLeast;
+import static io.raftwire.raft.node.internal.runtime.Arguments.check;
+import static io.raftwire.raft.node.internal.runtime.Arguments.parse;
+import static io.raftwire.raft.node.internal.runtime.Arguments.required;
 
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportFactory;
 import io.raftwire.internal.RecorderGuard;
 import io.raftwire.raft.client.Codecs;
-import io.raftwire.raft.node.internal.NodeSpec;
-import io.raftwire.raft.node.internal.config.Addressing;
-import io.raftwire.raft.node.internal.config.HostConfig;
-import io.raftwire.raft.node.internal.config.NodeContext;
-import io.raftwire.raft.node.internal.interop.ClusterMode;
+import io.raftwire.raft.node.internal.foreign.ClusterMode;
+import io.raftwire.raft.node.internal.lifecycle.NodeSpec;
 import io.raftwire.raft.node.internal.membership.Origin;
-import io.raftwire.raft.node.internal.raft.KnownUrls;
-import io.raftwire.raft.node.internal.single.DefaultForeignNode;
-import io.raftwire.raft.node.internal.single.SingleGroupHost;
+import io.raftwire.raft.node.internal.peers.KnownUrls;
+import io.raftwire.raft.node.internal.runtime.Addressing;
+import io.raftwire.raft.node.internal.runtime.HostConfig;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raft.node.spi.DirectoryLock;
 import io.raftwire.raft.node.spi.ForeignCluster;
 import io.raftwire.raft.node.spi.ForeignNode;

@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.admin;
 
-import static io.raftwire.raft.node.internal.ScriptedReplica.entry;
-import static io.raftwire.raft.node.internal.ScriptedReplica.learner;
-import static io.raftwire.raft.node.internal.ScriptedReplica.put;
-import static io.raftwire.raft.node.internal.ScriptedReplica.remove;
-import static io.raftwire.raft.node.internal.ScriptedReplica.voter;
+import static io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.entry;
+import static io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.learner;
+import static io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.put;
+import static io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.remove;
+import static io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.voter;
 import static io.raftwire.raft.storage.directory.DataDirectory.CATALOG_GROUP;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
@@ -20,8 +20,8 @@ import io.raftwire.raft.admin.Inspection.Item;
 import io.raftwire.raft.admin.Inspection.StoredReplica;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.Positions;
-import io.raftwire.raft.node.internal.apply.SessionCommand;
 import io.raftwire.raft.node.internal.membership.MemberChanges;
+import io.raftwire.raft.node.internal.session.SessionCommand;
 import io.raftwire.raft.node.internal.time.Timestamps;
 import io.raftwire.raft.storage.directory.DataDirectory;
 import io.raftwire.raft.storage.identity.Identity;

@@ -11,7 +11,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.host.RaftHostBuilder;
-import io.raftwire.raft.node.internal.ScriptedReplica.Machine;
+import io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.Machine;
 import org.junit.jupiter.api.Test;
 
 class AbstractRaftBuilderTest {

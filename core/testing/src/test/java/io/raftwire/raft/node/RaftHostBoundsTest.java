@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.PeerUrl;
-import io.raftwire.raft.admin.GroupHealth;
+import io.raftwire.raft.catalog.GroupHealth;
 import io.raftwire.raft.node.internal.proto.AdminRequest;
 import io.raftwire.raft.node.internal.proto.AdminRequestEnvelope;
 import io.raftwire.raft.node.internal.proto.AdminResponseEnvelope;

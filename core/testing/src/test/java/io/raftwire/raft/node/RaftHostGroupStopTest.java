@@ -11,7 +11,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.raftwire.raft.admin.GroupHealth;
+import io.raftwire.raft.catalog.GroupHealth;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.spi.HostRecorder;
 import java.util.List;

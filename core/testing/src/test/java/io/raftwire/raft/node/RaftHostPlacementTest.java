@@ -14,7 +14,7 @@ import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
 import io.raftwire.internal.file.DurableFiles;
-import io.raftwire.raft.admin.GroupHealth;
+import io.raftwire.raft.catalog.GroupHealth;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.spi.HostRecorder;

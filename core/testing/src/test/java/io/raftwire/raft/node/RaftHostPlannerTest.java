@@ -11,11 +11,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.raftwire.PeerUrls;
-import io.raftwire.raft.admin.GroupHealth;
 import io.raftwire.raft.admin.GroupStatus.OwnState;
-import io.raftwire.raft.admin.Move;
-import io.raftwire.raft.admin.Placement;
 import io.raftwire.raft.admin.RaftAdmin;
+import io.raftwire.raft.catalog.GroupHealth;
+import io.raftwire.raft.catalog.Move;
+import io.raftwire.raft.catalog.Placement;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.host.RaftHost;
 import java.time.Duration;

@@ -7,8 +7,8 @@ import static io.raftwire.raft.node.ClusterFixture.get;
 import static io.raftwire.raft.node.ClusterFixture.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftwire.raft.admin.GroupHealth;
-import io.raftwire.raft.admin.Placement;
+import io.raftwire.raft.catalog.GroupHealth;
+import io.raftwire.raft.catalog.Placement;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

@@ -3,12 +3,12 @@
 package io.raftwire.examples.admin;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.admin.GroupHealth;
 import io.raftwire.raft.admin.GroupStatus;
 import io.raftwire.raft.admin.GroupStatus.MemberDetail;
 import io.raftwire.raft.admin.GroupStatus.OwnState;
-import io.raftwire.raft.admin.Move;
-import io.raftwire.raft.admin.Placement;
+import io.raftwire.raft.catalog.GroupHealth;
+import io.raftwire.raft.catalog.Move;
+import io.raftwire.raft.catalog.Placement;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.ClusterStatus;
 import java.util.ArrayList;

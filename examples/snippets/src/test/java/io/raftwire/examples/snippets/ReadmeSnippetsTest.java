@@ -55,6 +55,7 @@ class ReadmeSnippetsTest {
               "io.raftwire.metrics.*",
               "io.raftwire.metrics.dashboard.*",
               "io.raftwire.multiplex.*",
+              "io.raftwire.raft.catalog.*",
               "io.raftwire.raft.client.*",
               "io.raftwire.raft.node.*",
               "io.raftwire.raft.host.*",

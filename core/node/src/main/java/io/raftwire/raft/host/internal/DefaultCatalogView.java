@@ -5,14 +5,14 @@ package io.raftwire.raft.host.internal;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
-import io.raftwire.raft.admin.CatalogView;
-import io.raftwire.raft.admin.GroupHealth;
-import io.raftwire.raft.admin.Move;
-import io.raftwire.raft.admin.Placement;
+import io.raftwire.raft.catalog.CatalogView;
+import io.raftwire.raft.catalog.GroupHealth;
+import io.raftwire.raft.catalog.Move;
+import io.raftwire.raft.catalog.Placement;
 import io.raftwire.raft.host.internal.placement.Catalog;
 import io.raftwire.raft.host.internal.placement.GroupRecords;
 import io.raftwire.raft.host.internal.placement.SingleFailures;
-import io.raftwire.raft.node.internal.Host;
+import io.raftwire.raft.node.internal.lifecycle.ReplicaRuntime;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.spi.HostRecorder;
 import java.util.Collections;
@@ -25,7 +25,11 @@ import java.util.TreeSet;
 
 /** Combines a host's copy of the catalog with the reports of all hosts. From any thread. */
 record DefaultCatalogView(
-    Host host, GroupStore store, Catalog catalog, Reconciler reconciler, PlacementDriver driver)
+    ReplicaRuntime host,
+    GroupStore store,
+    Catalog catalog,
+    Reconciler reconciler,
+    PlacementDriver driver)
     implements CatalogView {
 
   @Override

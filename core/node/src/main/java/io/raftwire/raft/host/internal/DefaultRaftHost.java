@@ -10,12 +10,10 @@ import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.multiplex.MultiplexTransport;
-import io.raftwire.raft.admin.CatalogView;
 import io.raftwire.raft.admin.RaftAdmin;
 import io.raftwire.raft.admin.internal.AdminCalls;
-import io.raftwire.raft.admin.internal.AdminService;
 import io.raftwire.raft.admin.internal.DefaultRaftAdmin;
-import io.raftwire.raft.admin.internal.ManagedHost;
+import io.raftwire.raft.catalog.CatalogView;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftGroup;
@@ -28,29 +26,31 @@ import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
-import io.raftwire.raft.node.internal.DefaultRaftNode;
-import io.raftwire.raft.node.internal.Host;
-import io.raftwire.raft.node.internal.Lifecycle;
-import io.raftwire.raft.node.internal.NodeSpec;
-import io.raftwire.raft.node.internal.client.GroupAccess;
-import io.raftwire.raft.node.internal.client.PrincipalService;
 import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.concurrent.Termination;
-import io.raftwire.raft.node.internal.config.Arguments;
-import io.raftwire.raft.node.internal.config.HostConfig;
-import io.raftwire.raft.node.internal.config.NodeContext;
-import io.raftwire.raft.node.internal.config.OwnId;
-import io.raftwire.raft.node.internal.interop.ClusterMode;
+import io.raftwire.raft.node.internal.control.MembershipService;
+import io.raftwire.raft.node.internal.foreign.ClusterMode;
+import io.raftwire.raft.node.internal.lifecycle.DefaultRaftNode;
+import io.raftwire.raft.node.internal.lifecycle.Lifecycle;
+import io.raftwire.raft.node.internal.lifecycle.NodeSpec;
+import io.raftwire.raft.node.internal.lifecycle.ReplicaRuntime;
 import io.raftwire.raft.node.internal.membership.InitialMembers;
 import io.raftwire.raft.node.internal.membership.Origin;
+import io.raftwire.raft.node.internal.peers.KnownUrls;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.AdminRequest;
 import io.raftwire.raft.node.internal.proto.CatalogCommand;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.GroupReport;
 import io.raftwire.raft.node.internal.proto.Operation;
-import io.raftwire.raft.node.internal.raft.KnownUrls;
-import io.raftwire.raft.node.internal.rpc.MembershipService;
+import io.raftwire.raft.node.internal.runtime.Arguments;
+import io.raftwire.raft.node.internal.runtime.HostConfig;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
+import io.raftwire.raft.node.internal.runtime.OwnId;
+import io.raftwire.raft.node.internal.serve.AdminService;
+import io.raftwire.raft.node.internal.serve.GroupAccess;
+import io.raftwire.raft.node.internal.serve.ManagedHost;
+import io.raftwire.raft.node.internal.serve.PrincipalService;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raft.storage.identity.Identity;
@@ -79,7 +79,7 @@ import reactor.util.retry.Retry;
 
 /** A host of many groups: assembles its parts, and starts the catalog and the stored groups. */
 public final class DefaultRaftHost<C, R extends @Nullable Object, S extends StateMachine<C, R>>
-    implements RaftHost<C, R, S>, Host.Groups {
+    implements RaftHost<C, R, S>, ReplicaRuntime.Groups {
 
   private static final Logger log = LoggerFactory.getLogger(RaftHost.class);
 
@@ -93,7 +93,7 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
   private final MultiplexTransport.Factory transports;
   private final InitialMembers initialHosts;
   private final GroupType<C, R, S> defaultType;
-  private final Host host;
+  private final ReplicaRuntime host;
   private final HostRouter router;
   private final GroupStore store;
   private final GroupRegistry groups;
@@ -125,7 +125,7 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
     this.defaultType = defaultType;
     List<GroupType<?, ?, ?>> types = new ArrayList<>(furtherTypes);
     types.add(defaultType);
-    host = new Host(config, this, Integer.MAX_VALUE, REMEDY);
+    host = new ReplicaRuntime(config, this, Integer.MAX_VALUE, REMEDY);
     store = new GroupStore(config, host.log, host.applyPool);
     router =
         new HostRouter(
@@ -219,7 +219,7 @@ public final class DefaultRaftHost<C, R extends @Nullable Object, S extends Stat
         .onErrorResume(e -> Mono.never())
         .thenMany(Flux.defer(() -> Flux.fromIterable(store.groups())))
         .takeWhile(group -> !host.running.isStopping())
-        .flatMap(this::resume, Host.PACE)
+        .flatMap(this::resume, ReplicaRuntime.PACE)
         .then(Mono.fromRunnable(() -> onResumed(node)));
   }
 

@@ -11,21 +11,21 @@ import io.raftwire.raft.host.internal.transport.HostRouter;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
-import io.raftwire.raft.node.internal.DefaultRaftNode;
-import io.raftwire.raft.node.internal.Host;
-import io.raftwire.raft.node.internal.Lifecycle;
-import io.raftwire.raft.node.internal.NodeSpec;
-import io.raftwire.raft.node.internal.client.GroupAccess;
 import io.raftwire.raft.node.internal.concurrent.Blocking;
 import io.raftwire.raft.node.internal.concurrent.Permits;
 import io.raftwire.raft.node.internal.concurrent.Termination;
-import io.raftwire.raft.node.internal.config.Arguments;
-import io.raftwire.raft.node.internal.config.NodeContext;
-import io.raftwire.raft.node.internal.config.OwnId;
-import io.raftwire.raft.node.internal.interop.ClusterMode;
+import io.raftwire.raft.node.internal.foreign.ClusterMode;
+import io.raftwire.raft.node.internal.lifecycle.DefaultRaftNode;
+import io.raftwire.raft.node.internal.lifecycle.Lifecycle;
+import io.raftwire.raft.node.internal.lifecycle.NodeSpec;
+import io.raftwire.raft.node.internal.lifecycle.ReplicaRuntime;
 import io.raftwire.raft.node.internal.membership.InitialMembers;
 import io.raftwire.raft.node.internal.membership.Origin;
-import io.raftwire.raft.node.internal.raft.KnownUrls;
+import io.raftwire.raft.node.internal.peers.KnownUrls;
+import io.raftwire.raft.node.internal.runtime.Arguments;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
+import io.raftwire.raft.node.internal.runtime.OwnId;
+import io.raftwire.raft.node.internal.serve.GroupAccess;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.storage.identity.Identity;
@@ -68,7 +68,7 @@ final class GroupRegistry {
   private static final String REMEDY =
       "call admin().removeReplica and then addReplica for this group and host";
 
-  private final Host host;
+  private final ReplicaRuntime host;
   private final HostRouter router;
   private final Permits starts;
   private final GroupStore store;
@@ -82,7 +82,7 @@ final class GroupRegistry {
   private final Map<Long, Sinks.Empty<Void>> operations = new ConcurrentHashMap<>();
 
   GroupRegistry(
-      Host host,
+      ReplicaRuntime host,
       HostRouter router,
       GroupStore store,
       List<GroupType<?, ?, ?>> types,

@@ -3,19 +3,19 @@
 package io.raftwire.raft.host.internal;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.admin.GroupHealth;
 import io.raftwire.raft.admin.internal.AdminCalls;
+import io.raftwire.raft.catalog.GroupHealth;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.host.internal.placement.Catalog;
 import io.raftwire.raft.host.internal.placement.GroupRecords;
-import io.raftwire.raft.node.internal.Host;
-import io.raftwire.raft.node.internal.Lifecycle;
-import io.raftwire.raft.node.internal.config.Arguments;
-import io.raftwire.raft.node.internal.config.HostConfig;
+import io.raftwire.raft.node.internal.lifecycle.Lifecycle;
+import io.raftwire.raft.node.internal.lifecycle.ReplicaRuntime;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.AdminRequest;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
+import io.raftwire.raft.node.internal.runtime.Arguments;
+import io.raftwire.raft.node.internal.runtime.HostConfig;
 import io.raftwire.raft.node.spi.Environment;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -42,7 +42,8 @@ import reactor.core.publisher.Mono;
  * group that fails, and a later round takes that group from another replica. Each replica is tried
  * once, so a backup ends.
  */
-record HostBackup(Host host, Reconciler reconciler, GroupRegistry groups, AdminCalls calls) {
+record HostBackup(
+    ReplicaRuntime host, Reconciler reconciler, GroupRegistry groups, AdminCalls calls) {
 
   private static final Logger log = LoggerFactory.getLogger(RaftHost.class);
 

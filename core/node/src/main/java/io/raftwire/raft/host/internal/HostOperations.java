@@ -5,7 +5,6 @@ package io.raftwire.raft.host.internal;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
-import io.raftwire.raft.admin.internal.AdminService;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.host.internal.placement.Catalog;
@@ -14,10 +13,8 @@ import io.raftwire.raft.host.internal.placement.HostFacts;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.RaftNode;
-import io.raftwire.raft.node.internal.Host;
 import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
-import io.raftwire.raft.node.internal.config.Arguments;
-import io.raftwire.raft.node.internal.config.HostConfig;
+import io.raftwire.raft.node.internal.lifecycle.ReplicaRuntime;
 import io.raftwire.raft.node.internal.membership.BarredMembers;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.proto.AdminRequest;
@@ -26,6 +23,9 @@ import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.HostRemoval;
 import io.raftwire.raft.node.internal.proto.MemberRecord;
 import io.raftwire.raft.node.internal.proto.Operation;
+import io.raftwire.raft.node.internal.runtime.Arguments;
+import io.raftwire.raft.node.internal.runtime.HostConfig;
+import io.raftwire.raft.node.internal.serve.AdminService;
 import io.raftwire.raft.node.internal.startup.Restore;
 import io.raftwire.raft.node.spi.Environment;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ import reactor.core.scheduler.Scheduler;
 /** Carries out the admin requests that change groups and hosts. From any thread. */
 final class HostOperations {
 
-  private final Host host;
+  private final ReplicaRuntime host;
   private final HostConfig config;
   private final GroupStore store;
   private final GroupRegistry groups;

@@ -2,14 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.host.internal;
 
-import io.raftwire.raft.admin.Move;
+import io.raftwire.raft.catalog.Move;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.host.internal.placement.Planner;
-import io.raftwire.raft.node.internal.Host;
-import io.raftwire.raft.node.internal.config.Arguments;
+import io.raftwire.raft.node.internal.lifecycle.ReplicaRuntime;
 import io.raftwire.raft.node.internal.proto.CatalogCommand;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
+import io.raftwire.raft.node.internal.runtime.Arguments;
 import io.raftwire.raft.node.internal.startup.Restore;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.storage.snapshot.BackupFile;
@@ -33,7 +33,7 @@ import reactor.core.publisher.Mono;
  * the planner moves restored replicas to the other hosts.
  */
 record HostRestore(
-    Host host,
+    ReplicaRuntime host,
     GroupStore store,
     GroupRegistry groups,
     Reconciler reconciler,
@@ -121,7 +121,8 @@ record HostRestore(
     Function<List<Long>, Flux<Long>> run =
         ids ->
             Flux.fromIterable(ids)
-                .flatMap(group -> groups.serially(group, () -> step.apply(group)), Host.PACE);
+                .flatMap(
+                    group -> groups.serially(group, () -> step.apply(group)), ReplicaRuntime.PACE);
     Flux<Long> round =
         host.onIoThread(() -> admitted(backup))
             .flatMapMany(run)
@@ -189,7 +190,8 @@ record HostRestore(
     return Flux.fromIterable(ids)
         .filter(group -> reconciler.catalog.group(group) == null)
         .map(group -> reconciler.node().propose(omit.toBuilder().setGroup(group).build()))
-        .flatMap(command -> command.retryWhen(reconciler.node().whileOverloaded()), Host.PACE)
+        .flatMap(
+            command -> command.retryWhen(reconciler.node().whileOverloaded()), ReplicaRuntime.PACE)
         .then();
   }
 

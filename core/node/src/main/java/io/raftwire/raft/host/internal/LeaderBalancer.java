@@ -4,8 +4,8 @@ package io.raftwire.raft.host.internal;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.host.RaftHost;
-import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.internal.proto.MemberReport;
+import io.raftwire.raft.node.internal.runtime.HostConfig;
 import io.raftwire.raft.node.internal.runtime.HostMonitor;
 import io.raftwire.raft.node.internal.runtime.HostedGroup;
 import io.raftwire.raft.node.internal.runtime.RunningGroups;

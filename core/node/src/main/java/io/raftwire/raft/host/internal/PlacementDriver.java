@@ -4,7 +4,7 @@ package io.raftwire.raft.host.internal;
 
 import io.raftwire.MemberId;
 import io.raftwire.internal.LogLimiter;
-import io.raftwire.raft.admin.Move;
+import io.raftwire.raft.catalog.Move;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.host.internal.placement.Catalog;
@@ -15,12 +15,12 @@ import io.raftwire.raft.host.internal.placement.HostHistory;
 import io.raftwire.raft.host.internal.placement.Planner;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.NodeStatus;
-import io.raftwire.raft.node.internal.Host;
-import io.raftwire.raft.node.internal.config.HostConfig;
+import io.raftwire.raft.node.internal.lifecycle.ReplicaRuntime;
 import io.raftwire.raft.node.internal.proto.CatalogCommand;
 import io.raftwire.raft.node.internal.proto.MemberRecord;
 import io.raftwire.raft.node.internal.proto.MemberReport;
 import io.raftwire.raft.node.internal.proto.Operation;
+import io.raftwire.raft.node.internal.runtime.HostConfig;
 import io.raftwire.raft.node.internal.runtime.HostMonitor;
 import io.raftwire.raft.node.internal.runtime.Ticker;
 import io.raftwire.raft.node.spi.Environment;
@@ -66,7 +66,7 @@ public final class PlacementDriver implements Ticker.Target {
   public record Settings(
       int replicas, String zone, int priority, boolean balanceReplicas, Duration deadHostTimeout) {}
 
-  private final Host host;
+  private final ReplicaRuntime host;
   private final HostConfig config;
   private final HostMonitor monitor;
   private final Reconciler reconciler;
@@ -89,7 +89,7 @@ public final class PlacementDriver implements Ticker.Target {
   private long plannedIndex;
   private long plannedNanos;
 
-  PlacementDriver(Host host, Reconciler reconciler, Settings settings) {
+  PlacementDriver(ReplicaRuntime host, Reconciler reconciler, Settings settings) {
     this.host = host;
     this.config = host.config;
     this.monitor = host.monitor();
@@ -326,7 +326,7 @@ public final class PlacementDriver implements Ticker.Target {
   private Mono<Void> startMoves() {
     return host.onIoThread(this::plan)
         .flatMapMany(plan -> Flux.fromIterable(plan.starts()))
-        .flatMap(this::start, Host.PACE)
+        .flatMap(this::start, ReplicaRuntime.PACE)
         .then();
   }
 

@@ -9,7 +9,7 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.RaftwireException;
 import io.raftwire.internal.LogLimiter;
-import io.raftwire.raft.admin.GroupHealth;
+import io.raftwire.raft.catalog.GroupHealth;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.host.RaftHost;
@@ -20,16 +20,16 @@ import io.raftwire.raft.host.internal.placement.HostReadiness.Phase;
 import io.raftwire.raft.host.internal.placement.HostReadiness.Place;
 import io.raftwire.raft.host.internal.placement.ReplicaStep;
 import io.raftwire.raft.node.NodeStatus;
-import io.raftwire.raft.node.internal.DefaultRaftNode;
-import io.raftwire.raft.node.internal.Host;
-import io.raftwire.raft.node.internal.Lifecycle;
 import io.raftwire.raft.node.internal.concurrent.Termination;
-import io.raftwire.raft.node.internal.config.Arguments;
-import io.raftwire.raft.node.internal.config.HostConfig;
+import io.raftwire.raft.node.internal.lifecycle.DefaultRaftNode;
+import io.raftwire.raft.node.internal.lifecycle.Lifecycle;
+import io.raftwire.raft.node.internal.lifecycle.ReplicaRuntime;
 import io.raftwire.raft.node.internal.proto.CatalogCommand;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.MemberRecord;
 import io.raftwire.raft.node.internal.proto.Operation;
+import io.raftwire.raft.node.internal.runtime.Arguments;
+import io.raftwire.raft.node.internal.runtime.HostConfig;
 import io.raftwire.raft.node.internal.runtime.Ticker;
 import io.raftwire.raft.node.internal.startup.LocalIdentity;
 import io.raftwire.raft.node.spi.Environment;
@@ -93,7 +93,7 @@ final class Reconciler implements Ticker.Target {
 
   final Catalog catalog;
 
-  private final Host host;
+  private final ReplicaRuntime host;
   private final HostConfig config;
   private final GroupStore store;
   private final GroupRegistry groups;
@@ -119,7 +119,7 @@ final class Reconciler implements Ticker.Target {
   private long lastGroup = -1;
 
   /** Creates a reconciler, given the number of replicas of a new group. */
-  Reconciler(Host host, GroupStore store, GroupRegistry groups, int replicas) {
+  Reconciler(ReplicaRuntime host, GroupStore store, GroupRegistry groups, int replicas) {
     this.host = host;
     this.config = host.config;
     this.catalog = new Catalog(this::changed, config.environment()::probe);

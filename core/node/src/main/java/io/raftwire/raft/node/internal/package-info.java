@@ -1,8 +1,7 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The implementation of the node's API. Not exported. This package assembles, starts and stops
- * replicas: a {@code Host} owns what they share, and a single node is a host with one group.
+ * The implementation of the node's API. Not exported.
  *
  * <h2>The path of one write</h2>
  *

@@ -7,8 +7,8 @@ import static io.raftwire.testing.simulation.scenario.PlacementChecker.hostsOf;
 import static io.raftwire.testing.simulation.scenario.PlacementChecker.raft;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.admin.Move;
-import io.raftwire.raft.admin.Placement;
+import io.raftwire.raft.catalog.Move;
+import io.raftwire.raft.catalog.Placement;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.testing.simulation.disk.Disk;
 import io.raftwire.testing.simulation.kernel.RunSettings;

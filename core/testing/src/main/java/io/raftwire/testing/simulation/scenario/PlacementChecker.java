@@ -3,8 +3,8 @@
 package io.raftwire.testing.simulation.scenario;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.admin.Move;
-import io.raftwire.raft.admin.Placement;
+import io.raftwire.raft.catalog.Move;
+import io.raftwire.raft.catalog.Placement;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.testing.simulation.kernel.HostStatistic;
 import io.raftwire.testing.simulation.kernel.SimulationLoop;

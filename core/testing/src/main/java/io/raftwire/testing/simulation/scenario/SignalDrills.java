@@ -3,8 +3,8 @@
 package io.raftwire.testing.simulation.scenario;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.admin.GroupHealth;
-import io.raftwire.raft.admin.Placement;
+import io.raftwire.raft.catalog.GroupHealth;
+import io.raftwire.raft.catalog.Placement;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftNode;

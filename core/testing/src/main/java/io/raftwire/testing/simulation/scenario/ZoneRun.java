@@ -9,7 +9,7 @@ import static io.raftwire.testing.simulation.scenario.PlacementChecker.raft;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.RaftwireException;
-import io.raftwire.raft.admin.Placement;
+import io.raftwire.raft.catalog.Placement;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.BackupInfo;
 import io.raftwire.raft.node.Members;

@@ -3,7 +3,7 @@
 package io.raftwire.raft.host.internal.placement;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.admin.GroupHealth;
+import io.raftwire.raft.catalog.GroupHealth;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.GroupRecordOrBuilder;

@@ -3,7 +3,7 @@
 package io.raftwire.raft.host.internal.placement;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.admin.GroupHealth;
+import io.raftwire.raft.catalog.GroupHealth;
 import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
 import java.util.Optional;

@@ -3,9 +3,9 @@
 package io.raftwire.raft.host.internal.placement;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.admin.GroupHealth;
-import io.raftwire.raft.admin.Move;
-import io.raftwire.raft.admin.Move.Cause;
+import io.raftwire.raft.catalog.GroupHealth;
+import io.raftwire.raft.catalog.Move;
+import io.raftwire.raft.catalog.Move.Cause;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.host.internal.placement.HostFacts.State;
 import io.raftwire.raft.node.internal.proto.GroupRecord;

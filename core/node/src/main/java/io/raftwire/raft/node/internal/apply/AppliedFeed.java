@@ -9,6 +9,7 @@ import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.RaftReplica;
 import io.raftwire.raft.node.SlowSubscriberException;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.raft.node.internal.session.SessionCommand;
 import io.raftwire.raftpb.Entry;
 import java.util.ArrayDeque;
 import java.util.List;

@@ -5,6 +5,7 @@ package io.raftwire.raft.node.internal.apply;
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.node.Positions;
+import io.raftwire.raft.node.internal.session.SessionCommand;
 import io.raftwire.raft.node.internal.time.Timestamps;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;

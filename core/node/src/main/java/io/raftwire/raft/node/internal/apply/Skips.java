@@ -3,9 +3,9 @@
 package io.raftwire.raft.node.internal.apply;
 
 import io.raftwire.raft.node.internal.concurrent.Isolation;
-import io.raftwire.raft.node.internal.config.Addressing;
-import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.internal.proto.SkipsRecord;
+import io.raftwire.raft.node.internal.runtime.Addressing;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.util.Collections;

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.leadership;
 
-import io.raftwire.raft.node.internal.config.NodeContext;
-import io.raftwire.raft.node.internal.raft.RaftState;
+import io.raftwire.raft.node.internal.peers.RaftState;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raftpb.Message;
 
 /**

@@ -3,10 +3,10 @@
 package io.raftwire.raft.node.internal.leadership;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.node.internal.config.Addressing;
-import io.raftwire.raft.node.internal.config.NodeContext;
-import io.raftwire.raft.node.internal.raft.RaftState;
+import io.raftwire.raft.node.internal.peers.RaftState;
+import io.raftwire.raft.node.internal.runtime.Addressing;
 import io.raftwire.raft.node.internal.runtime.LogWriter.Pace;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.util.List;
 import org.slf4j.Logger;

@@ -4,12 +4,12 @@ package io.raftwire.raft.node.internal.leadership;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.RawNode;
-import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.internal.log.Divergence;
+import io.raftwire.raft.node.internal.peers.Peers;
+import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
-import io.raftwire.raft.node.internal.raft.Peers;
-import io.raftwire.raft.node.internal.raft.RaftState;
 import io.raftwire.raft.node.internal.runtime.HostMonitor;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ package io.raftwire.raft.node.internal.log;
 
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.node.internal.concurrent.Request;
-import io.raftwire.raft.node.internal.config.NodeContext;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.LogAccess;
 import io.raftwire.raft.storage.wal.GroupLog;

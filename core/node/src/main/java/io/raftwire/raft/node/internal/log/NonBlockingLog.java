@@ -4,8 +4,8 @@ package io.raftwire.raft.node.internal.log;
 
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.LogStorage;
-import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.internal.runtime.LogReader;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raft.storage.wal.GroupLog;
 import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Entry;

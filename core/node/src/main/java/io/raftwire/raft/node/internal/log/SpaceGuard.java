@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.log;
 
-import io.raftwire.raft.node.internal.config.NodeContext;
-import io.raftwire.raft.node.internal.raft.RaftState;
+import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.runtime.HostMemory;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raft.node.internal.runtime.Volume;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;

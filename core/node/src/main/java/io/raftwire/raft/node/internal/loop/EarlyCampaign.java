@@ -4,11 +4,11 @@ package io.raftwire.raft.node.internal.loop;
 
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.node.Member;
-import io.raftwire.raft.node.internal.config.NodeContext;
-import io.raftwire.raft.node.internal.interop.ClusterMode;
+import io.raftwire.raft.node.internal.foreign.ClusterMode;
 import io.raftwire.raft.node.internal.membership.MemberChanges;
-import io.raftwire.raft.node.internal.raft.Peers;
-import io.raftwire.raft.node.internal.raft.RaftState;
+import io.raftwire.raft.node.internal.peers.Peers;
+import io.raftwire.raft.node.internal.peers.RaftState;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import java.util.List;
 
 /**

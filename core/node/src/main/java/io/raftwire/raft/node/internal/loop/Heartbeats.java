@@ -4,12 +4,12 @@ package io.raftwire.raft.node.internal.loop;
 
 import io.raftwire.raft.RawNode;
 import io.raftwire.raft.node.internal.apply.Applier;
-import io.raftwire.raft.node.internal.interop.ClusterMode;
+import io.raftwire.raft.node.internal.foreign.ClusterMode;
 import io.raftwire.raft.node.internal.leadership.LeaderContact;
 import io.raftwire.raft.node.internal.leadership.Quiescence;
+import io.raftwire.raft.node.internal.peers.Peers;
+import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
-import io.raftwire.raft.node.internal.raft.Peers;
-import io.raftwire.raft.node.internal.raft.RaftState;
 import io.raftwire.raft.node.internal.read.Lease;
 import io.raftwire.raft.node.internal.runtime.PeerMessages;
 import io.raftwire.raftpb.Message;

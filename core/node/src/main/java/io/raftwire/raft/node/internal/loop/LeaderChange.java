@@ -3,12 +3,12 @@
 package io.raftwire.raft.node.internal.loop;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.internal.leadership.ElectionPacer;
 import io.raftwire.raft.node.internal.leadership.LeaderContact;
 import io.raftwire.raft.node.internal.leadership.Leadership;
-import io.raftwire.raft.node.internal.raft.RaftState;
+import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.read.Reads;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

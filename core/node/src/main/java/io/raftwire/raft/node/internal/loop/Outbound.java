@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.loop;
 
-import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.internal.leadership.Health;
-import io.raftwire.raft.node.internal.raft.Peers;
+import io.raftwire.raft.node.internal.peers.Peers;
 import io.raftwire.raft.node.internal.read.Lease;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raft.node.internal.snapshot.SnapshotManager;
 import io.raftwire.raftpb.Message;
 

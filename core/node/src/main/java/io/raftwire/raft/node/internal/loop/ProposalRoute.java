@@ -4,11 +4,11 @@ package io.raftwire.raft.node.internal.loop;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.node.internal.leadership.LeaderContact;
+import io.raftwire.raft.node.internal.peers.Peers;
+import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.proposal.Proposals;
 import io.raftwire.raft.node.internal.proto.Notice;
 import io.raftwire.raft.node.internal.proto.ProposalCheck;
-import io.raftwire.raft.node.internal.raft.Peers;
-import io.raftwire.raft.node.internal.raft.RaftState;
 import io.raftwire.raft.node.internal.runtime.HostMonitor;
 import java.util.List;
 

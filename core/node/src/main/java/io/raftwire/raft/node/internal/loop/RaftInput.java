@@ -2,15 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.loop;
 
-import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.internal.leadership.ElectionPacer;
 import io.raftwire.raft.node.internal.leadership.LeaderContact;
 import io.raftwire.raft.node.internal.log.DeferredMessages;
 import io.raftwire.raft.node.internal.log.Divergence;
+import io.raftwire.raft.node.internal.peers.Peers;
+import io.raftwire.raft.node.internal.peers.RaftState;
+import io.raftwire.raft.node.internal.peers.ReplicaEndpoint;
 import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
-import io.raftwire.raft.node.internal.raft.Peers;
-import io.raftwire.raft.node.internal.raft.RaftState;
-import io.raftwire.raft.node.internal.transport.ReplicaEndpoint;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 

@@ -6,13 +6,13 @@ import io.raftwire.MemberId;
 import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.concurrent.Request;
-import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.internal.leadership.Leadership;
 import io.raftwire.raft.node.internal.membership.Reconfiguration;
+import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
 import io.raftwire.raft.node.internal.proto.Operation;
-import io.raftwire.raft.node.internal.raft.RaftState;
 import io.raftwire.raft.node.internal.read.Reads;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import java.util.List;
 
 /**

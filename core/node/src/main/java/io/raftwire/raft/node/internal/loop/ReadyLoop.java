@@ -6,7 +6,7 @@ import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.Ready;
 import io.raftwire.raft.node.internal.leadership.ElectionPacer;
 import io.raftwire.raft.node.internal.log.DeferredMessages;
-import io.raftwire.raft.node.internal.raft.RaftState;
+import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.read.Reads;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;

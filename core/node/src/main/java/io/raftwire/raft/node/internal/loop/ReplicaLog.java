@@ -3,14 +3,14 @@
 package io.raftwire.raft.node.internal.loop;
 
 import io.raftwire.raft.Ready;
-import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.internal.log.CatchUp;
 import io.raftwire.raft.node.internal.log.LogAppender;
 import io.raftwire.raft.node.internal.log.NonBlockingLog;
 import io.raftwire.raft.node.internal.log.SpaceGuard;
-import io.raftwire.raft.node.internal.raft.Peers;
-import io.raftwire.raft.node.internal.raft.RaftState;
+import io.raftwire.raft.node.internal.peers.Peers;
+import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.runtime.HostMemory;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raft.storage.wal.GroupLog;
 import io.raftwire.raftpb.Message;
 import java.util.concurrent.Executor;

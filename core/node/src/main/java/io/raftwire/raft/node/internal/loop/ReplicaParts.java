@@ -4,11 +4,11 @@ package io.raftwire.raft.node.internal.loop;
 
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.internal.apply.Applier;
-import io.raftwire.raft.node.internal.interop.ClusterMode;
-import io.raftwire.raft.node.internal.raft.KnownUrls;
+import io.raftwire.raft.node.internal.foreign.ClusterMode;
+import io.raftwire.raft.node.internal.peers.HostTransport;
+import io.raftwire.raft.node.internal.peers.KnownUrls;
+import io.raftwire.raft.node.internal.peers.ReplicaEndpoint;
 import io.raftwire.raft.node.internal.startup.Recovery;
-import io.raftwire.raft.node.internal.transport.HostTransport;
-import io.raftwire.raft.node.internal.transport.ReplicaEndpoint;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;

@@ -7,7 +7,7 @@ import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
 import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raft.node.internal.concurrent.Termination;
-import io.raftwire.raft.node.internal.config.NodeContext;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -7,7 +7,7 @@ import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
-import io.raftwire.raft.node.internal.config.Arguments;
+import io.raftwire.raft.node.internal.runtime.Arguments;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

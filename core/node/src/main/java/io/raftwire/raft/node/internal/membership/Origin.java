@@ -3,7 +3,7 @@
 package io.raftwire.raft.node.internal.membership;
 
 import io.raftwire.PeerUrls;
-import io.raftwire.raft.node.internal.raft.KnownUrls;
+import io.raftwire.raft.node.internal.peers.KnownUrls;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

@@ -6,9 +6,9 @@ import static io.raftwire.raft.node.internal.membership.StepResponses.require;
 import static io.raftwire.raft.node.internal.membership.StepResponses.waiting;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.node.internal.config.NodeContext;
+import io.raftwire.raft.node.internal.peers.Roster;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
-import io.raftwire.raft.node.internal.raft.Roster;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import java.util.List;
 
 /**

@@ -5,11 +5,11 @@ package io.raftwire.raft.node.internal.proposal;
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.RequestException.Reason;
-import io.raftwire.raft.node.internal.apply.LocalCommand;
-import io.raftwire.raft.node.internal.apply.Outcome;
-import io.raftwire.raft.node.internal.apply.SessionCommand.Caller;
-import io.raftwire.raft.node.internal.apply.Sessions;
 import io.raftwire.raft.node.internal.concurrent.Request;
+import io.raftwire.raft.node.internal.session.LocalCommand;
+import io.raftwire.raft.node.internal.session.Outcome;
+import io.raftwire.raft.node.internal.session.SessionCommand.Caller;
+import io.raftwire.raft.node.internal.session.Sessions;
 import io.raftwire.raftpb.ConfChange;
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raft.node.internal.concurrent.SubscriptionSpan;
-import io.raftwire.raft.node.internal.config.NodeContext;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.time.Duration;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.proposal;
 
-import io.raftwire.raft.node.internal.config.NodeContext;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 

@@ -4,9 +4,6 @@ package io.raftwire.raft.node.internal.runtime;
 
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
-import io.raftwire.raft.node.internal.config.Addressing;
-import io.raftwire.raft.node.internal.config.HostConfig;
-import io.raftwire.raft.node.internal.config.NodeContext;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;

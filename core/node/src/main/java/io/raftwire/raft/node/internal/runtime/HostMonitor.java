@@ -6,8 +6,6 @@ import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.internal.LogLimiter;
-import io.raftwire.raft.node.internal.config.Addressing;
-import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.internal.proto.GroupRange;
 import io.raftwire.raft.node.internal.proto.MemberReport;
 import io.raftwire.raft.node.internal.proto.Notice;

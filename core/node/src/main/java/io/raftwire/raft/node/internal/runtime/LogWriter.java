@@ -7,7 +7,6 @@ import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.node.internal.concurrent.SerialExecutor;
 import io.raftwire.raft.node.internal.concurrent.Termination;
-import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.spi.DirectoryLock;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.storage.directory.DataDirectory;

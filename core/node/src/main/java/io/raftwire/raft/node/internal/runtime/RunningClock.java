@@ -3,7 +3,6 @@
 package io.raftwire.raft.node.internal.runtime;
 
 import io.raftwire.internal.LogLimiter;
-import io.raftwire.raft.node.internal.config.HostConfig;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.runtime;
 
-import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.spi.Environment;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

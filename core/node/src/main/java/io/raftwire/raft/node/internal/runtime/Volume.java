@@ -7,7 +7,6 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.internal.file.FreeSpace;
-import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.storage.wal.WriteAheadLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;

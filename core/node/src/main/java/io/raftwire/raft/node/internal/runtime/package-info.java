@@ -1,9 +1,9 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the groups of a process share: threads, budgets, the log and the reports. The log thread
- * owns {@code LogWriter}, each {@code RaftWorker} owns a {@code Ticker}, and the first one runs
- * {@code HostMonitor}. The host sees a replica only as a {@code HostedGroup}.
+ * What the groups of a process share: settings, threads, budgets, the log and the reports. The log
+ * thread owns {@code LogWriter}, each {@code RaftWorker} owns a {@code Ticker}, and the first one
+ * runs {@code HostMonitor}. The host sees a replica only as a {@code HostedGroup}.
  *
  * <p>A group is pinned to one Raft worker. State machines run on whichever apply thread is free, in
  * turns of 10 ms. A spare thread of the {@code ElasticPool} stands in for one that has been blocked

@@ -3,7 +3,7 @@
 package io.raftwire.raft.node.internal.startup;
 
 import io.raftwire.internal.LogLimiter;
-import io.raftwire.raft.node.internal.config.NodeContext;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import java.util.Map;
 import java.util.TreeMap;
 import org.slf4j.Logger;

@@ -5,7 +5,7 @@ package io.raftwire.raft.node.internal.time;
 import static io.raftwire.raft.node.internal.time.QuorumClock.TOLERANCE_MILLIS;
 
 import io.raftwire.internal.LogLimiter;
-import io.raftwire.raft.node.internal.config.HostConfig;
+import io.raftwire.raft.node.internal.runtime.HostConfig;
 import io.raftwire.raft.node.internal.runtime.HostMonitor;
 import io.raftwire.raft.node.internal.runtime.HostedGroup;
 import io.raftwire.raft.node.internal.runtime.RunningGroups;

@@ -3,7 +3,7 @@
 package io.raftwire.raft.node.internal.time;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.node.internal.config.HostConfig;
+import io.raftwire.raft.node.internal.runtime.HostConfig;
 import io.raftwire.raft.node.internal.runtime.HostMonitor;
 import io.raftwire.raft.node.spi.Environment;
 import java.util.Arrays;

@@ -6,10 +6,10 @@ import static io.raftwire.raft.node.internal.time.QuorumClock.TOLERANCE_MILLIS;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.RaftRole;
-import io.raftwire.raft.node.internal.config.NodeContext;
+import io.raftwire.raft.node.internal.peers.Peers;
+import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.proto.ControlResponse;
-import io.raftwire.raft.node.internal.raft.Peers;
-import io.raftwire.raft.node.internal.raft.RaftState;
+import io.raftwire.raft.node.internal.runtime.NodeContext;
 import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

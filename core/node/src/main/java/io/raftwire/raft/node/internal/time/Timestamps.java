@@ -4,7 +4,7 @@ package io.raftwire.raft.node.internal.time;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.raftwire.raft.node.internal.apply.SessionCommand;
+import io.raftwire.raft.node.internal.session.SessionCommand;
 import java.nio.ByteBuffer;
 
 /**

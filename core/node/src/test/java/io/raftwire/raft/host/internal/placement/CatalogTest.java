@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
-import io.raftwire.raft.admin.GroupHealth;
+import io.raftwire.raft.catalog.GroupHealth;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.Member;

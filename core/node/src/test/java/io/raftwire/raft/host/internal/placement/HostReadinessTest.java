@@ -5,7 +5,7 @@ package io.raftwire.raft.host.internal.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.admin.GroupHealth;
+import io.raftwire.raft.catalog.GroupHealth;
 import io.raftwire.raft.host.internal.placement.HostReadiness.Phase;
 import io.raftwire.raft.host.internal.placement.HostReadiness.Place;
 import io.raftwire.raft.node.NodeStatus.Condition;

@@ -5,7 +5,7 @@ package io.raftwire.raft.host.internal.placement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.admin.Move;
+import io.raftwire.raft.catalog.Move;
 import io.raftwire.raft.host.internal.placement.HostFacts.State;
 import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.HostRemoval;

@@ -10,6 +10,7 @@ import io.raftwire.raft.node.Applied;
 import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.SlowSubscriberException;
 import io.raftwire.raft.node.StateMachine;
+import io.raftwire.raft.node.internal.session.SessionCommand;
 import io.raftwire.raftpb.Entry;
 import java.io.IOException;
 import java.time.Instant;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.node.Positions;
+import io.raftwire.raft.node.internal.session.SessionCommand;
 import io.raftwire.raft.node.internal.time.Timestamps;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;

@@ -9,7 +9,7 @@ import io.raftwire.raft.RaftConfig;
 import io.raftwire.raft.RawNode;
 import io.raftwire.raft.Ready;
 import io.raftwire.raft.node.internal.TestReplica;
-import io.raftwire.raft.node.internal.raft.RaftState;
+import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.SnapshotMetadata;

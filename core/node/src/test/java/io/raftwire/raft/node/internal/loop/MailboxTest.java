@@ -2,14 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.loop;
 
-import static io.raftwire.raft.node.internal.ScriptedReplica.Call.EMPTY;
-import static io.raftwire.raft.node.internal.ScriptedReplica.Call.PENDING;
-import static io.raftwire.raft.node.internal.ScriptedReplica.LARGE;
-import static io.raftwire.raft.node.internal.ScriptedReplica.entry;
-import static io.raftwire.raft.node.internal.ScriptedReplica.learner;
-import static io.raftwire.raft.node.internal.ScriptedReplica.put;
-import static io.raftwire.raft.node.internal.ScriptedReplica.remove;
-import static io.raftwire.raft.node.internal.ScriptedReplica.voter;
+import static io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.Call.EMPTY;
+import static io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.Call.PENDING;
+import static io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.LARGE;
+import static io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.entry;
+import static io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.learner;
+import static io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.put;
+import static io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.remove;
+import static io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.voter;
 import static io.raftwire.raftpb.MessageType.MsgHeartbeat;
 import static io.raftwire.raftpb.MessageType.MsgReadIndexResp;
 import static io.raftwire.raftpb.MessageType.MsgTimeoutNow;
@@ -23,9 +23,9 @@ import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.NodeStatus;
-import io.raftwire.raft.node.internal.ScriptedReplica;
-import io.raftwire.raft.node.internal.ScriptedReplica.Call;
 import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
+import io.raftwire.raft.node.internal.lifecycle.ScriptedReplica;
+import io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.Call;
 import io.raftwire.raft.node.internal.proto.ClusterView;
 import io.raftwire.raft.node.internal.proto.OutcomeRecord;
 import io.raftwire.raft.node.spi.Environment.Pool;

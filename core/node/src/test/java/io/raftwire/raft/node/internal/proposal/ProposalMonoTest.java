@@ -2,16 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.proposal;
 
-import static io.raftwire.raft.node.internal.ScriptedReplica.Call.EMPTY;
-import static io.raftwire.raft.node.internal.ScriptedReplica.Call.PENDING;
+import static io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.Call.EMPTY;
+import static io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.Call.PENDING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.client.RequestException.Reason;
-import io.raftwire.raft.node.internal.ScriptedReplica;
-import io.raftwire.raft.node.internal.ScriptedReplica.Call;
 import io.raftwire.raft.node.internal.concurrent.Request;
+import io.raftwire.raft.node.internal.lifecycle.ScriptedReplica;
+import io.raftwire.raft.node.internal.lifecycle.ScriptedReplica.Call;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

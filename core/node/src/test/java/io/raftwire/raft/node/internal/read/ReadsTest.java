@@ -12,7 +12,7 @@ import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raft.node.internal.log.Divergence;
-import io.raftwire.raft.node.internal.raft.RaftState;
+import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raftpb.MessageType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -9,7 +9,6 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.internal.LoggedLines;
-import io.raftwire.raft.node.internal.config.Addressing;
 import io.raftwire.raft.node.internal.proto.MemberReport;
 import io.raftwire.raft.node.internal.proto.Notice;
 import io.raftwire.raftpb.Message;

@@ -11,7 +11,6 @@ import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.concurrent.SupervisedEnvironment;
-import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.spi.DirectoryLock;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.HostRecorder;

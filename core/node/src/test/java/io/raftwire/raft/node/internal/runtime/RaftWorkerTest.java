@@ -9,7 +9,6 @@ import io.raftwire.raft.node.internal.NodeContexts;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.concurrent.ElasticPool;
 import io.raftwire.raft.node.internal.concurrent.SerialExecutor;
-import io.raftwire.raft.node.internal.config.HostConfig;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -10,7 +10,7 @@ import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.raft.node.DurableStateMachine;
 import io.raftwire.raft.node.Positions;
-import io.raftwire.raft.node.internal.ScriptedReplica;
+import io.raftwire.raft.node.internal.lifecycle.ScriptedReplica;
 import io.raftwire.raft.node.internal.proto.StoredGroup;
 import io.raftwire.raft.storage.identity.Identity;
 import io.raftwire.raft.storage.snapshot.SnapshotDirectory;

@@ -1,0 +1,421 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.node.internal.serve;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.MemberId;
+import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.group.GroupRequest.Session;
+import io.raftwire.group.GroupResponse;
+import io.raftwire.group.GroupResponse.Status;
+import io.raftwire.internal.TakeUntil;
+import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.client.Codecs;
+import io.raftwire.raft.client.CommandRejectedException;
+import io.raftwire.raft.client.CommandTooLargeException;
+import io.raftwire.raft.client.ReadConsistency;
+import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.client.RequestIdReusedException;
+import io.raftwire.raft.client.internal.RequestId;
+import io.raftwire.raft.node.NodeStatus;
+import io.raftwire.raft.node.NodeStatus.Condition;
+import io.raftwire.raft.node.Positions;
+import io.raftwire.raft.node.Queryable;
+import io.raftwire.raft.node.StateMachine;
+import io.raftwire.raft.node.internal.concurrent.CodecQueue;
+import io.raftwire.raft.node.internal.lifecycle.DefaultRaftNode;
+import io.raftwire.raft.node.internal.proposal.EncodedCommand;
+import io.raftwire.raft.node.internal.runtime.HostConfig;
+import io.raftwire.raft.node.internal.session.Digests;
+import io.raftwire.raft.node.internal.session.SessionCommand;
+import io.raftwire.raft.node.internal.session.SessionCommand.Caller;
+import io.raftwire.raft.node.internal.session.SessionException;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Serves a request on one replica, whether it comes from this process, another host or a client. A
+ * replica that is not ready refuses at once, so that the sender can try another one, and so that
+ * the failure is definite. Results and values are signalled on the apply thread. Methods may be
+ * called from any thread.
+ *
+ * @param codecs runs the application's codecs, which must not run on an event loop
+ */
+record ReplicaService<C, R extends @Nullable Object, S extends StateMachine<C, R>>(
+    DefaultRaftNode<C, R, S> replica, CodecQueue codecs) {
+
+  // The message of a codec's exception may quote the whole request.
+  private static final int MAX_MESSAGE_CHARS = 1000;
+  private static final int MAX_DECODED_WATCH_BYTES = 256;
+  private static final Set<Kind> BODILESS = Set.of(Kind.PING, Kind.LOCATE, Kind.CLOSE);
+
+  private static final GroupResponse NO_RESULT = GroupResponse.ok(null);
+
+  /** Returns whether a replica would serve a request now. */
+  static boolean accepts(NodeStatus status, GroupRequest request) {
+    // A replica that has just joined has no members, and no state yet either.
+    return isServing(status)
+        || (request.kind() == Kind.QUERY
+            && request.consistency().equals("stale")
+            && status.appliedIndex() >= request.minIndex()
+            && status.condition() == Condition.NO_LEADER
+            && !status.members().voters().isEmpty());
+  }
+
+  /** Returns why the fields of a request are invalid, or null. No replica would serve it then. */
+  static @Nullable GroupResponse validate(GroupRequest request, int maxBodyBytes) {
+    try {
+      checkSize(request, request.body(), "maxCommandBytes", maxBodyBytes);
+      // The authorizer does not see such a request, so any client could load the links with it.
+      if (BODILESS.contains(request.kind()) && !request.body().isEmpty()) {
+        throw new IllegalArgumentException(
+            "body: %d bytes (expected: none in a %s)"
+                .formatted(request.body().size(), request.kind()));
+      }
+      consistency(request);
+      check(request.session(), request.kind() == Kind.CLOSE);
+      Exception invalid =
+          request.requestId().isEmpty() ? null : RequestId.validate(request.requestId());
+      return invalid == null ? null : failure(invalid);
+    } catch (IllegalArgumentException e) {
+      return failure(e);
+    }
+  }
+
+  // Without disk space, reads succeed, and commands get the error that names the remedy.
+  private static boolean isServing(NodeStatus status) {
+    return status.ready() || status.condition() == Condition.NO_DISK_SPACE;
+  }
+
+  Flux<GroupResponse> exchange(GroupRequest request) {
+    NodeStatus status = replica.status();
+    if (!accepts(status, request)) {
+      return Flux.just(notReady(status));
+    }
+    // Holding a command would let any client stall the session that this host's callers share.
+    GroupResponse tooNew = checkVersion(request, replica.node.settings());
+    if (tooNew != null) {
+      return Flux.just(tooNew);
+    }
+    return switch (request.kind()) {
+      case PING, LOCATE -> Flux.just(located(NO_RESULT, false));
+      case COMMAND -> respond(command(request));
+      // It is decoded where it runs, which saves a hand-off.
+      case QUERY ->
+          respond(
+              replica.read(
+                  isBehind(request) ? ReadConsistency.LINEARIZABLE : consistency(request),
+                  /* direct= */ true,
+                  machine -> decodeQuery(replica.spec.codecs(), request).apply(machine)));
+      case CLOSE -> respond(close(Objects.requireNonNull(request.session()).id()));
+      case WATCH ->
+          codecs
+              .call(request.group(), () -> watchedQuery(request))
+              .flatMapMany(this::watch)
+              .onErrorResume(e -> Mono.just(failure(e)));
+    };
+  }
+
+  // A linearizable query sees the caller's commands, and cannot wait for an index that never comes.
+  private boolean isBehind(GroupRequest request) {
+    return replica.status().appliedIndex() < request.minIndex();
+  }
+
+  private Flux<GroupResponse> respond(Mono<GroupResponse> response) {
+    return response
+        .onErrorResume(e -> Mono.just(failure(e)))
+        .map(one -> located(one, one.isOk()))
+        .flux();
+  }
+
+  private GroupResponse located(GroupResponse response, boolean applied) {
+    NodeStatus status = replica.status();
+    MemberId leader = status.leader().orElse(MemberId.of(0));
+    return new GroupResponse(
+        response.status(),
+        response.indeterminate(),
+        response.body(),
+        // The commit index may include later commands, which the caller's stale queries need not
+        // see.
+        applied
+            ? Positions.entryIndex(replica.lifecycle.applier.appliedPosition())
+            : status.commitIndex(),
+        replica.node.settings().addressing().hostOf(leader).value(),
+        null);
+  }
+
+  private GroupResponse notReady(NodeStatus status) {
+    String problem = replica.node + " is not ready: " + status.condition().label();
+    return GroupResponse.failure(Status.NO_LEADER, false, problem);
+  }
+
+  // ---- commands
+
+  private Mono<GroupResponse> command(GroupRequest request) {
+    Codec<C> commands = replica.spec.codecs().commands();
+    ByteString id = ByteString.copyFromUtf8(request.requestId());
+    return codecs
+        .call(request.group(), () -> entryOf(commands, request))
+        .flatMap(
+            entry -> {
+              Session number = request.session();
+              return replica.propose(
+                  id,
+                  number == null ? null : new Caller(number, limits()),
+                  new EncodedCommand(entry, request.applicationVersion()),
+                  id.isEmpty() ? null : replica.lookup(id));
+            })
+        .map(this::result)
+        .defaultIfEmpty(NO_RESULT);
+  }
+
+  // A committed command that cannot be decoded would stop every replica.
+  private ByteString entryOf(Codec<C> commands, GroupRequest request) {
+    C command = decode(commands, request);
+    ByteString entry;
+    try {
+      entry = commands.normalize(command, request.body());
+      if (!entry.equals(request.body())) {
+        Objects.requireNonNull(commands.decode(entry), "decode returned null");
+      }
+    } catch (Throwable e) {
+      throw new IllegalArgumentException("the codec cannot normalize the command: " + e, e);
+    }
+    checkSize(request, entry, "maxCommandBytes", replica.node.maxCommandBytes());
+    return entry;
+  }
+
+  /** Returns the refusal of a request that this release could misread, or null. */
+  static @Nullable GroupResponse checkVersion(GroupRequest request, HostConfig config) {
+    if (request.applicationVersion() <= config.applicationVersion()) {
+      return null;
+    }
+    String problem =
+        "the %s's application version: %d (expected: at most %d, that of %s)"
+            .formatted(
+                noun(request), request.applicationVersion(), config.applicationVersion(), config);
+    return GroupResponse.failure(Status.REJECTED, false, problem);
+  }
+
+  private SessionCommand.Limits limits() {
+    return replica.lifecycle.applier.budget().limits();
+  }
+
+  // Only an authorized command opens a session. So this gives no other client access to the log.
+  private Mono<GroupResponse> close(long session) {
+    EncodedCommand none = new EncodedCommand(ByteString.EMPTY, 0);
+    return replica
+        .lifecycle
+        .raft
+        .read(
+            ReadConsistency.LINEARIZABLE,
+            false,
+            () -> replica.lifecycle.applier.hasSession(session))
+        .filter(open -> open)
+        .flatMap(
+            open ->
+                replica.propose(ByteString.EMPTY, Caller.closing(session, limits()), none, null))
+        .thenReturn(NO_RESULT);
+  }
+
+  private static void check(@Nullable Session session, boolean required) {
+    if (session == null
+        ? required
+        : session.floor() < 1
+            || session.sequence() < session.floor()
+            || session.sequence() - session.floor() >= Session.WINDOW
+            // That floor closes a session.
+            || session.sequence() == Long.MAX_VALUE
+            || session.issuedAt() < 0
+            || session.after() < 0) {
+      throw new IllegalArgumentException(
+          "session: %s (expected: 1 <= floor <= sequence < floor + %d, an index, and after >= 0)"
+              .formatted(session, Session.WINDOW));
+    }
+  }
+
+  private GroupResponse result(R value) {
+    try {
+      return GroupResponse.ok(
+          Objects.requireNonNull(replica.spec.codecs().results().encode(value)));
+    } catch (Throwable e) {
+      String problem = "the command was applied, but the codec cannot encode its result: " + e;
+      return GroupResponse.failure(Status.RESULT_UNAVAILABLE, true, problem);
+    }
+  }
+
+  // ---- queries
+
+  private static ReadConsistency consistency(GroupRequest request) {
+    return switch (request.consistency()) {
+      case "", "linearizable" -> ReadConsistency.LINEARIZABLE;
+      case "lease" -> ReadConsistency.LEASE;
+      case "stale" -> ReadConsistency.STALE;
+      default ->
+          throw new IllegalArgumentException(
+              "consistency: "
+                  + request.consistency()
+                  + " (expected: linearizable, lease or stale)");
+    };
+  }
+
+  // The port charges a watch for its body. Large queries that stayed decoded could fill the heap.
+  private Function<S, GroupResponse> watchedQuery(GroupRequest request) {
+    return request.body().size() <= MAX_DECODED_WATCH_BYTES
+        ? decodeQuery(replica.spec.codecs(), request)
+        : machine -> decodeQuery(replica.spec.codecs(), request).apply(machine);
+  }
+
+  private <Q, V extends @Nullable Object> Function<S, GroupResponse> decodeQuery(
+      Codecs<C, R, Q, V> types, GroupRequest request) {
+    Q query = decode(types.queries(), request);
+    Kind kind = request.kind();
+    return machine -> run(machine, query, types.values(), kind);
+  }
+
+  @SuppressWarnings("unchecked") // The builder has required the interface for these codecs.
+  private <Q, V extends @Nullable Object> GroupResponse run(
+      S machine, Q query, Codec<V> values, Kind kind) {
+    try {
+      V value = ((Queryable<Q, V>) machine).query(query);
+      if (value == null && kind == Kind.WATCH) {
+        return GroupResponse.failure(
+            Status.QUERY_FAILED, false, "the query of a watch returned null (expected: a value)");
+      }
+      return GroupResponse.ok(value == null ? null : Objects.requireNonNull(values.encode(value)));
+    } catch (CommandRejectedException e) {
+      return failure(e);
+    } catch (Throwable e) {
+      return GroupResponse.failure(Status.QUERY_FAILED, false, shorten("the query failed: " + e));
+    }
+  }
+
+  private Flux<GroupResponse> watch(Function<S, GroupResponse> query) {
+    // The replica's own watch would stay silent for the request timeout before it fails.
+    Mono<NodeStatus> unready = replica.statuses().filter(status -> !isServing(status)).next();
+    // No operator may prefetch, because the value that it holds would not be charged to any budget.
+    return replica
+        .watchDirectly(query.andThen(Watched::new))
+        .map(Watched::take)
+        .transform(TakeUntil.other(unready))
+        .concatWith(Mono.fromSupplier(() -> notReady(replica.status())))
+        .takeUntil(response -> !response.isOk());
+  }
+
+  /**
+   * A value of a watch. The watch keeps its last value for comparison, so the value keeps only a
+   * digest once it is emitted. Many watches of a large value could otherwise fill the memory.
+   */
+  private static final class Watched {
+    private final @Nullable ByteString digest;
+    private volatile @Nullable GroupResponse response;
+
+    Watched(GroupResponse response) {
+      this.response = response;
+      ByteString body = response.body();
+      this.digest = response.isOk() && body != null ? Digests.of(body) : null;
+    }
+
+    GroupResponse take() {
+      GroupResponse taken = Objects.requireNonNull(response);
+      response = null;
+      return taken;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Watched watched && Objects.equals(digest, watched.digest);
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hashCode(digest);
+    }
+  }
+
+  // ---- codecs and errors
+
+  /** Returns a request's command or query. Called on an apply thread. */
+  static Object decode(Codecs<?, ?, ?, ?> types, GroupRequest request) {
+    return decode(codecOf(types, request), request);
+  }
+
+  /** Refuses a remote client's request that would take too long to decode. */
+  static void checkClientSize(Codecs<?, ?, ?, ?> types, GroupRequest request) {
+    int max = codecOf(types, request).maxRequestBytes();
+    checkSize(request, request.body(), "the codec's maxRequestBytes", max);
+  }
+
+  private static void checkSize(GroupRequest request, ByteString body, String setting, int max) {
+    if (body.size() > max) {
+      throw new CommandTooLargeException(
+          "%s: %d bytes (expected: at most %s, %d)"
+              .formatted(noun(request), body.size(), setting, max));
+    }
+  }
+
+  private static Codec<?> codecOf(Codecs<?, ?, ?, ?> types, GroupRequest request) {
+    return request.kind() == Kind.COMMAND ? types.commands() : types.queries();
+  }
+
+  /** Runs a codec on a request's body. Whatever it throws makes the request invalid. */
+  private static <T> T decode(Codec<T> codec, GroupRequest request) {
+    T value;
+    int needed;
+    try {
+      value = Objects.requireNonNull(codec.decode(request.body()), "decode returned null");
+      needed = codec.applicationVersion(value);
+    } catch (Throwable e) {
+      throw new IllegalArgumentException(
+          "the codec cannot decode the " + noun(request) + ": " + e, e);
+    }
+    // Otherwise a client could omit the version, and have an older release authorize a new field.
+    if (needed > request.applicationVersion()) {
+      throw new IllegalArgumentException(
+          "the declared application version: %d (expected: at least %d, which the %s needs)"
+              .formatted(request.applicationVersion(), needed, noun(request)));
+    }
+    return value;
+  }
+
+  private static String noun(GroupRequest request) {
+    return request.kind() == Kind.COMMAND ? "command" : "query";
+  }
+
+  static GroupResponse failure(Throwable error) {
+    String message = String.valueOf(error.getMessage());
+    if (error instanceof RequestException e) {
+      Status status =
+          switch (e.reason()) {
+            case NO_LEADER, LEADER_CHANGED -> Status.NO_LEADER;
+            case NOT_RUNNING, REMOVED -> Status.NOT_RUNNING;
+            case OVERLOADED -> Status.OVERLOADED;
+            case TIMEOUT -> Status.TIMEOUT;
+            case REJECTED -> Status.REJECTED;
+            case RESULT_UNAVAILABLE -> Status.RESULT_UNAVAILABLE;
+          };
+      return GroupResponse.failure(status, e.isIndeterminate(), message);
+    } else if (error instanceof RequestIdReusedException) {
+      return GroupResponse.failure(Status.REQUEST_ID_REUSED, false, message);
+    } else if (error instanceof CommandRejectedException) {
+      return GroupResponse.failure(Status.COMMAND_REJECTED, false, message);
+    } else if (error instanceof SessionException e) {
+      return GroupResponse.failure(e.status(), false, message);
+    } else if (error instanceof IllegalArgumentException) {
+      Status status = error instanceof CommandTooLargeException ? Status.TOO_LARGE : Status.INVALID;
+      return GroupResponse.failure(status, false, shorten(message));
+    }
+    return GroupResponse.failure(Status.NOT_RUNNING, true, error.toString());
+  }
+
+  private static String shorten(String message) {
+    return message.length() > MAX_MESSAGE_CHARS
+        ? message.substring(0, MAX_MESSAGE_CHARS) + "..."
+        : message;
+  }
+}
