@@ -224,8 +224,40 @@
       </dependency>
       <dependency>
         <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-node</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-admin-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-host</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
         <artifactId>raftwire-testing</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-simulation</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-reactor-http-base</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-reactor-http-base</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.raftwire</groupId>
@@ -234,8 +266,47 @@
       </dependency>
       <dependency>
         <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-reactor-http</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-reactor-http-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-reactor-http-multiplex</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-reactor-http-multiplex</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
         <artifactId>raftwire-metrics</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-metrics</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-metrics-node</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-metrics-node</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.raftwire</groupId>

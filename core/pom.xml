@@ -20,7 +20,11 @@
     <module>client</module>
     <module>json</module>
     <module>node</module>
+    <module>admin</module>
+    <module>host</module>
     <module>testing</module>
+    <module>simulation</module>
+    <module>integration-tests</module>
   </modules>
 
   <properties>

@@ -10,7 +10,7 @@ global:
   evaluation_interval: 5s
 
 rule_files:
-  - ../metrics/src/main/resources/META-INF/raftwire/alerts.yml
+  - ../metrics/transport/src/main/resources/META-INF/raftwire/alerts.yml
 
 scrape_configs:
   # java -jar raftwire-etcd.jar cluster

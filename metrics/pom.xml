@@ -7,66 +7,22 @@
     <artifactId>raftwire-parent</artifactId>
     <version>0.1.0</version>
   </parent>
-  <artifactId>raftwire-metrics</artifactId>
-  <name>Raftwire Metrics</name>
-  <description>Micrometer meters for a Raftwire transport and Raft node, with a dashboard and alert rules</description>
+  <artifactId>raftwire-metrics-parent</artifactId>
+  <packaging>pom</packaging>
+  <name>Raftwire Meters</name>
+  <description>The Micrometer meters of the transport and of the node</description>
+
+  <modules>
+    <module>transport</module>
+    <module>node</module>
+  </modules>
 
   <properties>
-    <release.skip>false</release.skip>
     <skipTests>${skipLibraryTests}</skipTests>
     <forkCount>1</forkCount>
-    <!-- The API names types of the node, which is optional and so cannot be required transitively. -->
-    <lint.exclusions>,-exports</lint.exclusions>
-    <!-- The browser tests need Playwright, which is large; the interop profile enables both. -->
-    <test.browser>**/browser/*.java</test.browser>
   </properties>
 
   <dependencies>
-    <dependency>
-      <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-transport</artifactId>
-      <exclusions>
-        <!-- All of Netty comes from Reactor Netty, so that a user's newer one replaces all of it. -->
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>netty-buffer</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- For the meters of a node or a host, whose users have this dependency themselves. -->
-    <dependency>
-      <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-node</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-core</artifactId>
-    </dependency>
-    <!-- For the live dashboard. -->
-    <dependency>
-      <groupId>io.projectreactor.netty</groupId>
-      <artifactId>reactor-netty-http</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>netty-codec-native-quic</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>netty-resolver-dns-native-macos</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>uplot</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
@@ -78,31 +34,9 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-testing</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
       <scope>test</scope>
-    </dependency>
-    <!-- A real tracer. The tests also show that tracing does not need context-propagation. -->
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-tracing-bridge-brave</artifactId>
-      <version>1.5.6</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>io.micrometer</groupId>
-          <artifactId>context-propagation</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>io.zipkin.aws</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -131,11 +65,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-pkitesting</artifactId>
       <scope>test</scope>
@@ -146,54 +75,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <testExcludes>
-                <testExclude>${test.browser}</testExclude>
-              </testExcludes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- The ledger example's tests run the dashboard on a real Prometheus with these helpers. -->
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>test-jar</goal>
-            </goals>
-            <configuration>
-              <excludes>
-                <exclude>logback-test.xml</exclude>
-              </excludes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
-
-  <profiles>
-    <profile>
-      <id>interop</id>
-      <properties>
-        <test.browser>none</test.browser>
-      </properties>
-      <dependencies>
-        <dependency>
-          <groupId>com.microsoft.playwright</groupId>
-          <artifactId>playwright</artifactId>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

@@ -7,28 +7,27 @@
     <artifactId>raftwire-parent</artifactId>
     <version>0.1.0</version>
   </parent>
-  <artifactId>raftwire-reactor-http</artifactId>
-  <name>Raftwire Reactor HTTP</name>
-  <description>etcd's peer protocol over Reactor Netty</description>
+  <artifactId>raftwire-reactor-http-parent</artifactId>
+  <packaging>pom</packaging>
+  <name>Raftwire HTTP Protocols</name>
+  <description>The protocols of peers, clients and hosts over Reactor Netty</description>
+
+  <modules>
+    <module>base</module>
+    <module>transport</module>
+    <module>client</module>
+    <module>multiplex</module>
+    <module>integration-tests</module>
+  </modules>
 
   <properties>
-    <release.skip>false</release.skip>
     <skipTests>${skipLibraryTests}</skipTests>
     <test.agent>${blockhound.agent}</test.agent>
+    <!-- Internal packages are exported to our other modules. ProjectArchitectureTest checks the API. -->
+    <lint.exclusions>,-exports</lint.exclusions>
   </properties>
 
   <dependencies>
-    <dependency>
-      <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-transport</artifactId>
-      <exclusions>
-        <!-- All of Netty comes from Reactor Netty, so that a user's newer one replaces all of it. -->
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>netty-buffer</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <dependency>
       <groupId>io.projectreactor.netty</groupId>
       <artifactId>reactor-netty-http</artifactId>
@@ -44,10 +43,6 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -56,12 +51,6 @@
       <artifactId>jspecify</artifactId>
     </dependency>
 
-    <!-- For the tests that run real nodes over HTTP. -->
-    <dependency>
-      <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-node</artifactId>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>io.projectreactor</groupId>
       <artifactId>reactor-test</artifactId>
@@ -91,26 +80,6 @@
     <dependency>
       <groupId>io.projectreactor.tools</groupId>
       <artifactId>blockhound</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.reactivestreams</groupId>
-      <artifactId>reactive-streams-tck</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.testng</groupId>
-      <artifactId>testng</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.support</groupId>
-      <artifactId>testng-engine</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -160,69 +129,6 @@
                     <raftwire.test.sslProvider>OPENSSL</raftwire.test.sslProvider>
                   </systemPropertyVariables>
                   <reportsDirectory>${project.build.directory}/surefire-reports-openssl</reportsDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- Benchmarks of this module's internal classes:
-         mvn verify -Pjmh -pl reactor-http -am -DskipTests -Djmh.args="Lane -prof gc" -->
-    <profile>
-      <id>jmh</id>
-      <properties>
-        <jmh.args>.*</jmh.args>
-      </properties>
-      <dependencies>
-        <dependency>
-          <groupId>org.openjdk.jmh</groupId>
-          <artifactId>jmh-core</artifactId>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>compile-jmh</id>
-                <phase>test-compile</phase>
-                <goals>
-                  <goal>testCompile</goal>
-                </goals>
-                <configuration>
-                  <compileSourceRoots>
-                    <compileSourceRoot>${project.basedir}/src/jmh/java</compileSourceRoot>
-                  </compileSourceRoots>
-                  <useModulePath>false</useModulePath>
-                  <annotationProcessorPaths combine.self="override">
-                    <path>
-                      <groupId>org.openjdk.jmh</groupId>
-                      <artifactId>jmh-generator-annprocess</artifactId>
-                      <version>${jmh.version}</version>
-                    </path>
-                  </annotationProcessorPaths>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <version>3.5.0</version>
-            <executions>
-              <execution>
-                <id>jmh</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>java</executable>
-                  <classpathScope>test</classpathScope>
-                  <commandlineArgs>-cp %classpath org.openjdk.jmh.Main ${jmh.args}</commandlineArgs>
                 </configuration>
               </execution>
             </executions>

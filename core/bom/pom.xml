@@ -65,7 +65,27 @@
       </dependency>
       <dependency>
         <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-admin-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-host</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
         <artifactId>raftwire-testing</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-simulation</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-reactor-http-base</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -75,7 +95,22 @@
       </dependency>
       <dependency>
         <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-reactor-http-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-reactor-http-multiplex</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
         <artifactId>raftwire-metrics</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftwire</groupId>
+        <artifactId>raftwire-metrics-node</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -9,11 +9,13 @@
   </parent>
   <artifactId>raftwire-node</artifactId>
   <name>Raftwire Node</name>
-  <description>A Raft node with a write-ahead log and snapshots, and a host for many of them</description>
+  <description>A Raft node with a write-ahead log and snapshots</description>
 
   <properties>
     <release.skip>false</release.skip>
     <forkCount>1</forkCount>
+    <!-- Internal packages are exported to our other modules. ProjectArchitectureTest checks the API. -->
+    <lint.exclusions>,-exports</lint.exclusions>
   </properties>
 
   <dependencies>
@@ -47,6 +49,17 @@
           </execution>
         </executions>
       </plugin>
+      <!-- The tests of other modules use this module's fixtures. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -61,11 +74,6 @@
             <artifactId>pitest-maven</artifactId>
             <configuration>
               <targetClasses>
-                <param>io.raftwire.raft.admin.RaftFiles*</param>
-                <param>io.raftwire.raft.host.internal.placement.Catalog*</param>
-                <param>io.raftwire.raft.host.internal.placement.GroupRecords</param>
-                <param>io.raftwire.raft.host.internal.placement.HostReadiness*</param>
-                <param>io.raftwire.raft.host.internal.placement.Planner*</param>
                 <param>io.raftwire.raft.node.internal.apply.*</param>
                 <param>io.raftwire.raft.node.internal.serve.*</param>
                 <param>io.raftwire.raft.node.internal.session.*</param>
@@ -92,8 +100,6 @@
                 <param>io.raftwire.raft.node.internal.time.*</param>
               </targetClasses>
               <targetTests>
-                <param>io.raftwire.raft.admin.*</param>
-                <param>io.raftwire.raft.host.internal.placement.*</param>
                 <param>io.raftwire.raft.node.internal.*</param>
               </targetTests>
             </configuration>

@@ -9,10 +9,11 @@
   </parent>
   <artifactId>raftwire-testing</artifactId>
   <name>Raftwire Testing</name>
-  <description>A test cluster, an in-memory network and a deterministic simulation for state machines</description>
+  <description>A test cluster, an in-memory network and fault injection</description>
 
   <properties>
     <release.skip>false</release.skip>
+    <forkCount>1</forkCount>
   </properties>
 
   <dependencies>
@@ -26,57 +27,5 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-client</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>context-propagation</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
-
-  <profiles>
-    <!-- The simulations only compute, so they get the optimizing compiler, in a JVM of their own. -->
-    <profile>
-      <id>long</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-test</id>
-                <configuration>
-                  <excludes>
-                    <exclude>**/*SimulationTest.java</exclude>
-                    <exclude>**/SimulatedTimeTest.java</exclude>
-                    <exclude>**/simulation/scenario/*Test.java</exclude>
-                  </excludes>
-                </configuration>
-              </execution>
-              <execution>
-                <id>simulations</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <includes combine.self="override">
-                    <include>**/*SimulationTest.java</include>
-                    <include>**/SimulatedTimeTest.java</include>
-                    <include>**/simulation/scenario/*Test.java</include>
-                  </includes>
-                  <forkCount>1</forkCount>
-                  <argLine>${argLine} -XX:TieredStopAtLevel=4 -Xms768m</argLine>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

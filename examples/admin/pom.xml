@@ -20,7 +20,7 @@
   <dependencies>
     <dependency>
       <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-node</artifactId>
+      <artifactId>raftwire-host</artifactId>
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
@@ -52,7 +52,7 @@
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-metrics</artifactId>
+      <artifactId>raftwire-metrics-node</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -64,6 +64,11 @@
       <groupId>io.raftwire</groupId>
       <artifactId>raftwire-client</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-reactor-http-multiplex</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

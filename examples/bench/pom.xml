@@ -19,15 +19,15 @@
   <dependencies>
     <dependency>
       <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-node</artifactId>
+      <artifactId>raftwire-host</artifactId>
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-testing</artifactId>
+      <artifactId>raftwire-simulation</artifactId>
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-reactor-http</artifactId>
+      <artifactId>raftwire-reactor-http-multiplex</artifactId>
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
@@ -63,18 +63,8 @@
     </dependency>
 
     <dependency>
-      <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-json</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

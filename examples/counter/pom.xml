@@ -27,7 +27,7 @@
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-metrics</artifactId>
+      <artifactId>raftwire-metrics-node</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -43,6 +43,16 @@
       <groupId>io.raftwire</groupId>
       <artifactId>raftwire-client</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-host</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-reactor-http-multiplex</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -28,7 +28,7 @@
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-metrics</artifactId>
+      <artifactId>raftwire-metrics-node</artifactId>
     </dependency>
     <!-- Only for FaultyTransport, with which EtcdCluster and the status page partition members. -->
     <dependency>

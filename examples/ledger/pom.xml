@@ -86,7 +86,7 @@
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-metrics</artifactId>
+      <artifactId>raftwire-metrics-node</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>
@@ -99,7 +99,13 @@
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-testing</artifactId>
+      <artifactId>raftwire-simulation</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-metrics</artifactId>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>

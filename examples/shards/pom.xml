@@ -19,7 +19,7 @@
   <dependencies>
     <dependency>
       <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-node</artifactId>
+      <artifactId>raftwire-host</artifactId>
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
@@ -27,11 +27,11 @@
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-reactor-http</artifactId>
+      <artifactId>raftwire-reactor-http-multiplex</artifactId>
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-metrics</artifactId>
+      <artifactId>raftwire-metrics-node</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -30,7 +30,7 @@
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-testing</artifactId>
+      <artifactId>raftwire-simulation</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -55,6 +55,16 @@
       <groupId>io.raftwire</groupId>
       <artifactId>raftwire-client</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-reactor-http-multiplex</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

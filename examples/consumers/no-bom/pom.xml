@@ -28,7 +28,7 @@
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
-      <artifactId>raftwire-metrics</artifactId>
+      <artifactId>raftwire-metrics-node</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

@@ -4,11 +4,13 @@ import org.jspecify.annotations.NullMarked;
 
 /** The handle of a Raft group, and a client; see {@link io.raftwire.raft.client}. */
 @NullMarked
-@SuppressWarnings("module") // The module that it exports to is compiled later.
+@SuppressWarnings("module") // The modules that it exports to are compiled later.
 module io.raftwire.client {
   requires transitive io.raftwire.transport;
   requires static transitive org.jspecify;
 
+  exports io.raftwire.group;
+  exports io.raftwire.multiplex;
   exports io.raftwire.raft.client;
   exports io.raftwire.raft.client.internal to
       io.raftwire.node;

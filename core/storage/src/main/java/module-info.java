@@ -4,7 +4,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** A write-ahead log for Raft; see {@link io.raftwire.raft.storage.DiskStorage}. */
 @NullMarked
-@SuppressWarnings("module") // The module that it exports to is compiled later.
+@SuppressWarnings("module") // The modules that it exports to are compiled later.
 module io.raftwire.storage {
   requires transitive io.raftwire.raft;
   requires static transitive org.jspecify;
@@ -12,13 +12,21 @@ module io.raftwire.storage {
 
   exports io.raftwire.raft.storage;
   exports io.raftwire.raft.storage.directory to
+      io.raftwire.admin,
+      io.raftwire.host,
       io.raftwire.node;
   exports io.raftwire.raft.storage.file to
       io.raftwire.node;
   exports io.raftwire.raft.storage.identity to
+      io.raftwire.admin,
+      io.raftwire.host,
       io.raftwire.node;
   exports io.raftwire.raft.storage.snapshot to
+      io.raftwire.admin,
+      io.raftwire.host,
       io.raftwire.node;
   exports io.raftwire.raft.storage.wal to
+      io.raftwire.admin,
+      io.raftwire.host,
       io.raftwire.node;
 }

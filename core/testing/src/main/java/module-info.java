@@ -3,10 +3,11 @@
 import org.jspecify.annotations.NullMarked;
 
 /**
- * A test cluster, a deterministic simulation and fault injection; see {@link io.raftwire.testing}
- * and {@link io.raftwire.faults}.
+ * A test cluster and fault injection; see {@link io.raftwire.testing} and {@link
+ * io.raftwire.faults}.
  */
 @NullMarked
+@SuppressWarnings("module") // The modules that it exports to are compiled later.
 module io.raftwire.testing {
   requires transitive io.raftwire.node;
   requires static transitive org.jspecify;
@@ -15,4 +16,6 @@ module io.raftwire.testing {
 
   exports io.raftwire.faults;
   exports io.raftwire.testing;
+  exports io.raftwire.testing.internal to
+      io.raftwire.simulation;
 }

@@ -16,21 +16,28 @@ module io.raftwire.transport {
   requires static reactor.blockhound;
 
   exports io.raftwire;
-  exports io.raftwire.group;
-  exports io.raftwire.multiplex;
   exports io.raftwire.raftpb;
   exports io.raftwire.internal to
+      io.raftwire.admin,
       io.raftwire.client,
+      io.raftwire.host,
       io.raftwire.http,
+      io.raftwire.http.base,
+      io.raftwire.http.client,
+      io.raftwire.http.multiplex,
       io.raftwire.metrics,
       io.raftwire.node,
       io.raftwire.storage,
       io.raftwire.testing;
   exports io.raftwire.internal.file to
+      io.raftwire.admin,
+      io.raftwire.host,
       io.raftwire.node,
       io.raftwire.storage;
   exports io.raftwire.internal.linkage to
       io.raftwire.http,
+      io.raftwire.http.base,
+      io.raftwire.http.client,
       io.raftwire.metrics,
       io.raftwire.node;
 }

@@ -9,7 +9,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftwire.MemberId;
 import io.raftwire.http.RaftHttpTransport;
-import io.raftwire.metrics.RaftwireMetrics;
+import io.raftwire.metrics.node.RaftwireMetrics;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;

@@ -4,7 +4,7 @@
 module io.raftwire.it.modules {
   requires io.raftwire.http;
   requires io.raftwire.json;
-  requires io.raftwire.metrics;
+  requires io.raftwire.metrics.node;
   requires io.raftwire.node;
 
   opens io.raftwire.it.modules;

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire;
 
-import io.raftwire.multiplex.MultiplexTransport;
-
 /** The reason why the transport dropped a message that it had accepted or received. */
 public enum DropReason {
   /** A lane or queue was full. */
@@ -22,7 +20,7 @@ public enum DropReason {
   LOCAL_TYPE("local-type"),
   /** It is an opaque {@linkplain Payloads payload}, and the stream's reader is an etcd member. */
   PAYLOAD_FOR_ETCD("payload-for-etcd"),
-  /** Its group does not run on this host of a {@link MultiplexTransport}. */
+  /** Its group does not run on this host of a {@code MultiplexTransport}. */
   UNKNOWN_GROUP("unknown-group");
 
   private final String label;

@@ -2,8 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Support for testing a service: {@link io.raftwire.testing.TestCluster} runs real nodes on an
- * in-memory network, and {@link io.raftwire.testing.Simulation} runs a state machine under faults,
- * deterministically and in virtual time.
+ * in-memory network.
  */
 @NullMarked
 package io.raftwire.testing;

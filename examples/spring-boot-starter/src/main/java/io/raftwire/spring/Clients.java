@@ -9,10 +9,10 @@ import static io.raftwire.spring.Settings.optional;
 import static io.raftwire.spring.Settings.required;
 
 import io.raftwire.PeerUrls;
-import io.raftwire.http.RaftHttpConnector;
+import io.raftwire.http.client.RaftHttpConnector;
 import io.raftwire.http.tls.PeerTls;
-import io.raftwire.metrics.ClientTracer;
 import io.raftwire.metrics.MicrometerRecorder;
+import io.raftwire.metrics.node.ClientTracer;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftClient;

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.spring;
 
-import io.raftwire.http.RaftHttpClientPort;
-import io.raftwire.http.RaftHttpConnector;
+import io.raftwire.http.client.RaftHttpClientPort;
+import io.raftwire.http.client.RaftHttpConnector;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.raft.host.RaftHostBuilder;
 import io.raftwire.raft.node.RaftNodeBuilder;

@@ -7,7 +7,7 @@ import static io.raftwire.spring.InvalidSetupException.property;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.group.ClientPort;
-import io.raftwire.http.RaftHttpClientPort;
+import io.raftwire.http.client.RaftHttpClientPort;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.tls.PeerTls;
 import io.raftwire.raft.host.RaftHostBuilder;

@@ -12,7 +12,7 @@ import io.raftwire.TransportRecorder;
 import io.raftwire.group.ClientPort;
 import io.raftwire.group.ClientRecorder;
 import io.raftwire.group.GroupResponse;
-import io.raftwire.http.RaftHttpClientPort;
+import io.raftwire.http.client.RaftHttpClientPort;
 import io.raftwire.raft.client.RaftClient;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

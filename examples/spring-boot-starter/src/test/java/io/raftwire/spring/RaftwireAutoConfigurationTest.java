@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
-import io.raftwire.http.HttpMultiplexTransport;
+import io.raftwire.http.multiplex.HttpMultiplexTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.RaftGroup;
 import io.raftwire.raft.client.RequestException;

@@ -4,13 +4,12 @@ package io.raftwire.raft.catalog;
 
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
-import io.raftwire.raft.host.RaftHost;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * What one host knows about all hosts and groups; see {@link RaftHost#catalog}. Each method returns
+ * What one host knows about all hosts and groups; see {@code RaftHost.catalog}. Each method returns
  * an immutable copy of the present state, sends no request, and may be called from any thread.
  */
 public interface CatalogView {

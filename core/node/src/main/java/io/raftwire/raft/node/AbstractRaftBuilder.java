@@ -11,7 +11,6 @@ import io.raftwire.PeerUrls;
 import io.raftwire.group.ClientPort;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.client.Codec;
-import io.raftwire.raft.host.RaftHostBuilder;
 import io.raftwire.raft.node.internal.concurrent.SupervisedEnvironment;
 import io.raftwire.raft.node.internal.membership.InitialMembers;
 import io.raftwire.raft.node.internal.runtime.Addressing;
@@ -32,12 +31,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * The settings that {@link RaftNodeBuilder} and {@link RaftHostBuilder} have in common. On a host,
+ * The settings that {@link RaftNodeBuilder} and {@code RaftHostBuilder} have in common. On a host,
  * they apply to each group unless noted.
  *
  * @param <B> the type of the builder
  */
-@SuppressWarnings("exports") // The protected members are only for the two builders of this module.
+@SuppressWarnings(
+    "exports") // The protected members are only for the builders of a node and of a host.
 public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
   @Nullable Path directory;
   protected @Nullable PeerUrls urls;

@@ -7,7 +7,6 @@ import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.InvalidRequestIdException;
 import io.raftwire.raft.client.RequestException;
-import io.raftwire.raft.host.RaftHost;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -145,7 +144,7 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
   Mono<Void> resetTime();
 
   /**
-   * Returns the operations on the cluster's members. On a {@link RaftHost}, only the leadership can
+   * Returns the operations on the cluster's members. On a {@code RaftHost}, only the leadership can
    * be transferred here, because the host's methods place the replicas.
    */
   Membership membership();

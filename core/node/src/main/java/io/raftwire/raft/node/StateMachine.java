@@ -3,7 +3,6 @@
 package io.raftwire.raft.node;
 
 import io.raftwire.raft.client.CommandRejectedException;
-import io.raftwire.raft.host.RaftHost;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All methods, and the functions passed to {@link RaftNode#read}, are called one at a time on
  * the apply thread, so the state needs no locks. They may block. A single node keeps that thread
- * until it terminates. On a {@link RaftHost} that is any of several threads, one at a time, so the
+ * until it terminates. On a {@code RaftHost} that is any of several threads, one at a time, so the
  * state must not be bound to a thread.
  *
  * @param <C> the command type

@@ -97,7 +97,8 @@ final class ClusterWatch {
       collect();
     }
     if (reports.isEmpty()) {
-      String none = given + " has no report (expected: a member with raftwire-metrics' recorder)";
+      String none =
+          given + " has no report (expected: a member with the recorder of RaftwireMetrics)";
       throw new IOException("--url: " + Objects.requireNonNullElse(error, none));
     }
     while (true) {

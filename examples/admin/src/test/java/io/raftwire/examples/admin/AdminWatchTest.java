@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.raftwire.metrics.RaftwireMetrics;
+import io.raftwire.metrics.node.RaftwireMetrics;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.RaftNode;
 import java.io.PrintWriter;

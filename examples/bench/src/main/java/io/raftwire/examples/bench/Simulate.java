@@ -4,7 +4,7 @@ package io.raftwire.examples.bench;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.raftwire.testing.Simulation;
+import io.raftwire.simulation.Simulation;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import org.slf4j.LoggerFactory;

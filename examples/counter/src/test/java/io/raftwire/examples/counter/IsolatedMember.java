@@ -5,8 +5,8 @@ package io.raftwire.examples.counter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.http.HttpMultiplexTransport;
 import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.http.multiplex.HttpMultiplexTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.host.RaftHost;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftwire.examples.etcd.EtcdCluster;
-import io.raftwire.metrics.Dashboard;
-import io.raftwire.metrics.Prometheus;
+import io.raftwire.metrics.node.Dashboard;
+import io.raftwire.metrics.node.Prometheus;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

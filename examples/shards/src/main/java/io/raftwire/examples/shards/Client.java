@@ -4,7 +4,7 @@ package io.raftwire.examples.shards;
 
 import io.raftwire.examples.shards.Api.Add;
 import io.raftwire.examples.shards.Api.Get;
-import io.raftwire.http.RaftHttpConnector;
+import io.raftwire.http.client.RaftHttpConnector;
 import io.raftwire.raft.client.RaftClient;
 import reactor.core.publisher.Flux;
 

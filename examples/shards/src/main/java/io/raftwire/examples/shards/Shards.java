@@ -6,10 +6,10 @@ import static java.util.stream.Collectors.joining;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftwire.MemberId;
-import io.raftwire.http.HttpMultiplexTransport;
-import io.raftwire.http.RaftHttpClientPort;
-import io.raftwire.metrics.RaftwireMetrics;
+import io.raftwire.http.client.RaftHttpClientPort;
+import io.raftwire.http.multiplex.HttpMultiplexTransport;
 import io.raftwire.metrics.dashboard.RaftwireDashboard;
+import io.raftwire.metrics.node.RaftwireMetrics;
 import io.raftwire.raft.host.RaftHost;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@
 package io.raftwire.examples.shards;
 
 import io.raftwire.group.GroupConnector;
-import io.raftwire.http.RaftHttpConnector;
+import io.raftwire.http.client.RaftHttpConnector;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftClient;

@@ -41,7 +41,7 @@ class MarkdownLinksTest {
   void everyAlertNamesItsRunbook() throws IOException {
     String guide = "core/node/OPERATIONS.md";
     Set<String> anchors = anchors(ROOT.resolve(guide));
-    Path rules = ROOT.resolve("metrics/src/main/resources/META-INF/raftwire/alerts.yml");
+    Path rules = ROOT.resolve("metrics/transport/src/main/resources/META-INF/raftwire/alerts.yml");
     assertThat(List.of(Files.readString(rules).split("- alert: ", -1)).stream().skip(1))
         .isNotEmpty()
         .allSatisfy(

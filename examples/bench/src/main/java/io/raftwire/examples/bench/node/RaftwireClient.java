@@ -8,7 +8,7 @@ import io.raftwire.PeerUrl;
 import io.raftwire.group.GroupConnector;
 import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupResponse;
-import io.raftwire.http.RaftHttpConnector;
+import io.raftwire.http.client.RaftHttpConnector;
 import io.raftwire.raft.client.RaftClient;
 import io.raftwire.raft.client.RaftGroup;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.examples.bench.node.RaftwireCluster.Counter;
-import io.raftwire.http.HttpMultiplexTransport;
+import io.raftwire.http.multiplex.HttpMultiplexTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.NodeStatus;

@@ -17,7 +17,7 @@ import io.raftwire.metrics.CertificateExpiryMetrics;
 import io.raftwire.metrics.EtcdText;
 import io.raftwire.metrics.MeterNames;
 import io.raftwire.metrics.MicrometerRecorder;
-import io.raftwire.metrics.RaftNodeMetrics;
+import io.raftwire.metrics.node.RaftNodeMetrics;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.time.Duration;
 import java.util.List;

@@ -6,7 +6,6 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.group.ClientPort;
 import io.raftwire.internal.LogLimiter;
-import io.raftwire.raft.host.RaftHostBuilder;
 import io.raftwire.raft.node.internal.concurrent.SupervisedEnvironment;
 import io.raftwire.raft.node.spi.DirectoryLock;
 import io.raftwire.raft.node.spi.Environment;
@@ -19,7 +18,7 @@ import org.slf4j.event.Level;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * The validated settings that a host's groups have in common; {@link RaftHostBuilder} documents
+ * The validated settings that a host's groups have in common; {@code RaftHostBuilder} documents
  * them.
  *
  * @param ownId that of the host, which is also that of a single node

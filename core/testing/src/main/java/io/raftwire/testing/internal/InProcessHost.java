@@ -1,0 +1,265 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.testing.internal;
+
+import io.raftwire.LinkFailure;
+import io.raftwire.MemberId;
+import io.raftwire.MessageClass;
+import io.raftwire.PeerChannel;
+import io.raftwire.PeerUrl;
+import io.raftwire.PeerUrls;
+import io.raftwire.SendOutcome;
+import io.raftwire.TransportEvent;
+import io.raftwire.TransportStoppedException;
+import io.raftwire.group.GroupService;
+import io.raftwire.multiplex.GroupMessage;
+import io.raftwire.multiplex.HostPeer;
+import io.raftwire.multiplex.MultiplexTransport;
+import io.raftwire.raftpb.Message;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+
+/** The peers and fluxes of a host's transport without sockets. Subclasses carry the messages. */
+public abstract class InProcessHost implements MultiplexTransport {
+
+  private volatile @Nullable GroupService service;
+
+  public final Context context;
+
+  // The map is sorted, because a simulation must iterate over it in a reproducible order.
+  protected final Map<MemberId, Remote> peers = new ConcurrentSkipListMap<>();
+
+  // A lock around the emission would deadlock two hosts that respond on the sender's thread.
+  private final Sinks.Many<Frame> inbound =
+      Sinks.unsafe().many().unicast().onBackpressureBuffer(new ConcurrentLinkedQueue<Frame>());
+  private final Sinks.Many<TransportEvent> events = Sinks.many().replay().limit(64);
+
+  protected InProcessHost(Context context) {
+    this.context = context;
+  }
+
+  protected abstract boolean running();
+
+  protected abstract boolean isConnected(Remote peer);
+
+  /** Called when a peer is new, has other URLs, or was removed. */
+  protected abstract void peersChanged();
+
+  /** Sends a valid message, or returns {@link SendOutcome#FULL}. */
+  protected abstract SendOutcome transmit(Remote peer, GroupMessage message);
+
+  /** Returns a {@code Mono} that completes when a refused message should be offered again. */
+  protected abstract Mono<Void> pause();
+
+  protected boolean hasCapacity(Remote peer) {
+    return isConnected(peer);
+  }
+
+  /** Implements {@link HostPeer#receiveProgress}. */
+  protected long receiveProgress(Remote peer) {
+    return 0;
+  }
+
+  /** Returns whether this transport accepts a connection that a host has opened to a host id. */
+  public final boolean accepts(InProcessHost sender, MemberId to) {
+    String own = context.clusterName();
+    String other = sender.context.clusterName();
+    return running()
+        && context.hostId().equals(to)
+        && (own.isEmpty() || other.isEmpty() || own.equals(other));
+  }
+
+  /** Makes a host that has connected a peer, and returns that peer. */
+  public final Remote accept(InProcessHost sender) {
+    Remote fresh = new Remote(sender.context.hostId(), sender.context.urls());
+    Remote peer = Objects.requireNonNullElse(peers.putIfAbsent(fresh.id, fresh), fresh);
+    if (peer.equals(fresh)) {
+      peersChanged();
+    } else {
+      peer.announce(fresh.urls);
+    }
+    return peer;
+  }
+
+  /** Emits a frame when there is demand. May be called concurrently. */
+  public final void deliver(Frame frame) {
+    inbound.tryEmitNext(frame);
+  }
+
+  /** Reports the state of a link, if it has changed. Calls must not overlap. */
+  protected final void report(Remote peer, boolean active) {
+    if (peer.active == active) {
+      return;
+    }
+    peer.active = active;
+    if (active) {
+      events.tryEmitNext(new TransportEvent.PeerActive(peer.id, PeerChannel.MESSAGE));
+    } else {
+      events.tryEmitNext(new TransportEvent.PeerInactive(peer.id, failure()));
+      reportLoss(peer.id);
+    }
+  }
+
+  protected final void reportLoss(MemberId host) {
+    events.tryEmitNext(new TransportEvent.PeerUnreachable(host, failure()));
+  }
+
+  protected static LinkFailure failure() {
+    return LinkFailure.of(PeerChannel.MESSAGE, "send", LinkFailure.Reason.CONNECT, "not reachable");
+  }
+
+  protected final void complete() {
+    inbound.tryEmitComplete();
+    events.tryEmitComplete();
+  }
+
+  @Override
+  public Optional<PeerUrls> advertisedUrls() {
+    return Optional.of(context.urls());
+  }
+
+  @Override
+  public HostPeer addPeer(MemberId host, PeerUrls urls) {
+    if (host.value() == 0 || host.equals(context.hostId())) {
+      throw new IllegalArgumentException("host: " + host + " (expected: another host's id)");
+    }
+    Remote peer = peers.computeIfAbsent(host, id -> new Remote(id, urls));
+    peer.add(urls);
+    peersChanged();
+    return peer;
+  }
+
+  @Override
+  public void removePeer(MemberId host) {
+    if (peers.computeIfPresent(host, (id, peer) -> peer.added ? null : peer) == null) {
+      peersChanged();
+    }
+  }
+
+  @Override
+  public @Nullable HostPeer peer(MemberId host) {
+    return peers.get(host);
+  }
+
+  @Override
+  public Flux<Frame> inbound() {
+    return inbound.asFlux();
+  }
+
+  @Override
+  public Flux<TransportEvent> events() {
+    return events.asFlux();
+  }
+
+  /** A host that was added, or that has connected by itself. */
+  public final class Remote implements HostPeer {
+    private final MemberId id;
+    private volatile PeerUrls urls;
+    private volatile boolean added;
+    private boolean active;
+
+    private Remote(MemberId id, PeerUrls urls) {
+      this.id = id;
+      this.urls = urls;
+    }
+
+    private synchronized void add(PeerUrls given) {
+      added = true;
+      urls = given;
+    }
+
+    private synchronized void announce(PeerUrls announced) {
+      if (!added) {
+        urls = announced;
+      }
+    }
+
+    public List<PeerUrl> urls() {
+      return urls.urls();
+    }
+
+    public boolean added() {
+      return added;
+    }
+
+    private boolean isOpen() {
+      return running() && equals(peers.get(id));
+    }
+
+    @Override
+    public MemberId id() {
+      return id;
+    }
+
+    @Override
+    public boolean isConnected() {
+      return isOpen() && InProcessHost.this.isConnected(this);
+    }
+
+    @Override
+    public boolean hasCapacity(long group, long bytes) {
+      return isOpen() && InProcessHost.this.hasCapacity(this);
+    }
+
+    @Override
+    public long receiveProgress() {
+      return InProcessHost.this.receiveProgress(this);
+    }
+
+    @Override
+    public SendOutcome send(GroupMessage message) {
+      if (!isOpen()) {
+        return SendOutcome.STOPPED;
+      }
+      MessageClass type = MessageClass.of(message.message());
+      if (type == MessageClass.LOCAL || type == MessageClass.SNAPSHOT) {
+        misused(message.message());
+        return type == MessageClass.LOCAL ? SendOutcome.LOCAL_TYPE : SendOutcome.SNAPSHOT;
+      }
+      return message.message().getSerializedSize() > context.maxMessageBytes()
+          ? SendOutcome.TOO_LARGE
+          : transmit(this, message);
+    }
+
+    @Override
+    public Mono<Void> send(Publisher<GroupMessage> messages) {
+      return Flux.from(messages).concatMap(this::offer, 0).then();
+    }
+
+    private Mono<SendOutcome> offer(GroupMessage message) {
+      return Mono.fromSupplier(() -> send(message))
+          .filter(outcome -> outcome != SendOutcome.FULL)
+          .repeatWhenEmpty(attempts -> attempts.concatMap(attempt -> pause().thenReturn(attempt)))
+          .handle(
+              (outcome, sink) -> {
+                if (outcome == SendOutcome.STOPPED) {
+                  sink.error(new TransportStoppedException("send"));
+                } else if (!outcome.queued()) {
+                  sink.error(new IllegalArgumentException("message: " + outcome));
+                }
+              });
+    }
+  }
+
+  @Override
+  public void serve(GroupService forwarded) {
+    service = forwarded;
+  }
+
+  /** Returns the service for the requests that other hosts forward, if there is one. */
+  public @Nullable GroupService service() {
+    return service;
+  }
+
+  /** Called with a message whose type must not be sent to a peer. */
+  protected void misused(Message message) {}
+}

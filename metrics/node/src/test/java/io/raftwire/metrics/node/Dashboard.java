@@ -1,0 +1,118 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.metrics.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftwire.metrics.MicrometerRecorder;
+import io.raftwire.metrics.node.Prometheus.Sample;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Evaluates the variables and panels of the shipped dashboard the way Grafana does. */
+public final class Dashboard {
+
+  private static final Pattern LABEL_VALUES = Pattern.compile("label_values\\((.+), (\\w+)\\)");
+
+  private final Prometheus prometheus;
+  private final Map<String, List<String>> panels = new LinkedHashMap<>();
+  private final Map<String, JsonNode> collapsedRows = new HashMap<>();
+  private final Map<String, String> variables = new HashMap<>();
+  private final Map<String, String> selection = new HashMap<>();
+
+  /** Loads the dashboard with "All" selected in every variable. */
+  public Dashboard(Prometheus prometheus) throws IOException {
+    this.prometheus = prometheus;
+    JsonNode dashboard;
+    try (InputStream json =
+        MicrometerRecorder.class.getResourceAsStream("/META-INF/raftwire/grafana-dashboard.json")) {
+      dashboard = new ObjectMapper().readTree(json);
+    }
+    add(dashboard.at("/panels"));
+    assertThat(panels).hasSizeGreaterThan(20);
+    for (JsonNode variable : dashboard.at("/templating/list")) {
+      if (variable.at("/type").asText().equals("query")) {
+        variables.put(variable.at("/name").asText(), variable.at("/query/query").asText());
+        selection.put(variable.at("/name").asText(), variable.at("/allValue").asText());
+      }
+    }
+    // Four times the default scrape interval of a Grafana data source.
+    selection.put("__rate_interval", "1m");
+  }
+
+  private void add(JsonNode list) {
+    for (JsonNode panel : list) {
+      String title = panel.at("/title").asText();
+      if (panel.has("targets")) {
+        panels.put(title, panel.at("/targets").findValuesAsText("expr"));
+      } else if (panel.at("/collapsed").asBoolean()) {
+        collapsedRows.put(title, panel.at("/panels"));
+      }
+    }
+  }
+
+  /** Expands a collapsed row, whose panels are not evaluated otherwise. */
+  public void expand(String row) {
+    assertThat(collapsedRows).containsKey(row);
+    add(collapsedRows.remove(row));
+  }
+
+  /** Returns the values that a variable's drop-down offers. */
+  public List<String> options(String variable) {
+    Matcher query = LABEL_VALUES.matcher(interpolate(variables.get(variable)));
+    assertThat(query.matches()).as("%s is a label_values query", variable).isTrue();
+    return prometheus.query(query.group(1)).stream()
+        .map(sample -> sample.labels().get(query.group(2)))
+        .distinct()
+        .toList();
+  }
+
+  /** Selects one value of a variable, escaped for a regular expression in a PromQL string. */
+  public void select(String variable, String value) {
+    selection.put(variable, value.replace(".", "\\\\."));
+  }
+
+  /** Returns the samples of all queries of a panel. */
+  public List<Sample> samples(String title) {
+    assertThat(panels).containsKey(title);
+    List<Sample> samples = new ArrayList<>();
+    panels.get(title).forEach(query -> samples.addAll(run(query)));
+    return samples;
+  }
+
+  /** Returns the titles of the panels in which at least one query has no data. */
+  public List<String> panelsWithoutData() {
+    return panels.keySet().stream()
+        .filter(title -> panels.get(title).stream().anyMatch(query -> run(query).isEmpty()))
+        .toList();
+  }
+
+  /** Returns the titles of the panels that show a value other than zero. */
+  public List<String> nonZeroPanels() {
+    return panels.keySet().stream()
+        .filter(title -> samples(title).stream().anyMatch(sample -> sample.value() != 0))
+        .toList();
+  }
+
+  private List<Sample> run(String query) {
+    return prometheus.query(interpolate(query));
+  }
+
+  private String interpolate(String query) {
+    String result = query;
+    for (Map.Entry<String, String> variable : selection.entrySet()) {
+      result = result.replace("$" + variable.getKey(), variable.getValue());
+    }
+    assertThat(result).as("query with all variables replaced").doesNotContain("$");
+    return result;
+  }
+}

@@ -1,0 +1,147 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.metrics.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftwire.metrics.Documented;
+import io.raftwire.metrics.RaftwireMeter;
+import io.raftwire.metrics.docs.DocumentedMeter;
+import java.awt.Rectangle;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks {@code grafana-dashboard.json} without Grafana. */
+class GrafanaDashboardTest {
+
+  private static final Path FILE =
+      Path.of("../transport/src/main/resources/META-INF/raftwire/grafana-dashboard.json")
+          .toAbsolutePath();
+
+  private final ObjectMapper json = new ObjectMapper();
+  private final List<JsonNode> charts = new ArrayList<>();
+  private JsonNode dashboard;
+
+  @BeforeEach
+  void read() throws IOException {
+    dashboard = json.readTree(FILE.toFile());
+    for (JsonNode panel : dashboard.get("panels")) {
+      if (panel.get("type").asText().equals("row")) {
+        panel.get("panels").forEach(charts::add);
+      } else {
+        charts.add(panel);
+      }
+    }
+    assertThat(charts).hasSizeGreaterThan(40);
+  }
+
+  @Test
+  void noPanelsOverlap() {
+    assertNoOverlap(dashboard.get("panels"), 0);
+  }
+
+  private static void assertNoOverlap(JsonNode panels, int top) {
+    List<Rectangle> taken = new ArrayList<>();
+    for (JsonNode panel : panels) {
+      JsonNode at = panel.get("gridPos");
+      Rectangle area =
+          new Rectangle(
+              at.get("x").asInt(), at.get("y").asInt(), at.get("w").asInt(), at.get("h").asInt());
+      String title = panel.get("title").asText();
+      assertThat(new Rectangle(0, top, 24, 10_000).contains(area))
+          .as("%s is within the grid, and below its row", title)
+          .isTrue();
+      assertThat(taken).as("the areas before %s at %s", title, area).noneMatch(area::intersects);
+      taken.add(area);
+      // Grafana moves the later panels down when it expands a collapsed row.
+      assertNoOverlap(panel.path("panels"), area.y + area.height);
+    }
+  }
+
+  @Test
+  void everyPanelHasAUnitThatFitsItsQueries() {
+    for (JsonNode chart : charts) {
+      assertThat(chart.get("targets")).isNotEmpty();
+      for (String query : chart.get("targets").findValuesAsText("expr")) {
+        assertThat(chart.at("/fieldConfig/defaults/unit").asText())
+            .as("the unit of %s", chart.get("title"))
+            .isIn(units(query));
+      }
+    }
+  }
+
+  private static List<String> units(String query) {
+    boolean rate = query.contains("rate(") || query.contains("_per_second");
+    if (query.contains("_bytes") || query.contains("resource=\"bytes\"")) {
+      return List.of(rate ? "Bps" : "bytes");
+    }
+    if (query.contains("_seconds") && !query.matches("[^/]*_seconds_count[^/]*")) {
+      return rate && !query.contains("_bucket") && !query.contains("_count")
+          ? List.of("percentunit")
+          : List.of("s");
+    }
+    return rate ? List.of("mps", "cps", "ops") : List.of("none", "short");
+  }
+
+  @Test
+  void idsAndTitlesAreUnique() {
+    assertThat(dashboard.get("panels").findValuesAsText("id")).doesNotHaveDuplicates();
+    assertThat(charts).extracting(chart -> chart.get("title")).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void everyMeterHasAPanel() {
+    assertThat(String.join("\n", dashboard.findValuesAsText("expr")))
+        .contains(
+            Stream.<DocumentedMeter[]>of(
+                    RaftwireMeter.values(), NodeMeter.values(), HostMeter.values())
+                .flatMap(Stream::of)
+                .map(Documented::prometheusName)
+                // Only groups that the user has selected have these.
+                .filter(name -> !name.startsWith("raftwire_group_"))
+                .toList());
+  }
+
+  @Test
+  @Tag("interop")
+  void grafanasSdkDecodesItStrictlyAndRefusesUnknownFields(@TempDir Path directory)
+      throws Exception {
+    Program.require("go", "golang-go");
+    List<String> command =
+        new ArrayList<>(
+            List.of("go", "-C", "src/test/go/grafana", "run", "-trimpath", ".", FILE.toString()));
+    List<String> places =
+        List.of(
+            "",
+            "/templating/list/1",
+            "/panels/1",
+            "/panels/1/options/legend",
+            "/panels/1/targets/0",
+            "/panels/1/fieldConfig/defaults",
+            "/panels/" + (dashboard.get("panels").size() - 1) + "/gridPos");
+    for (int i = 0; i < places.size(); i++) {
+      JsonNode broken = dashboard.deepCopy();
+      ((ObjectNode) broken.at(places.get(i))).put("misspelled" + i, true);
+      Path file = directory.resolve(i + ".json");
+      json.writeValue(file.toFile(), broken);
+      command.add(file.toString());
+    }
+
+    String output = Program.run(command.toArray(String[]::new));
+
+    assertThat(output).contains(FILE + ": ok");
+    for (int i = 0; i < places.size(); i++) {
+      assertThat(output).as("an unknown field in '%s'", places.get(i)).contains("misspelled" + i);
+    }
+  }
+}

@@ -1,0 +1,348 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.metrics;
+
+import static io.micrometer.core.instrument.Meter.Type.COUNTER;
+import static io.micrometer.core.instrument.Meter.Type.GAUGE;
+import static io.micrometer.core.instrument.Meter.Type.TIMER;
+import static io.raftwire.metrics.RaftwireTag.CERTIFICATE;
+import static io.raftwire.metrics.RaftwireTag.CHANNEL;
+import static io.raftwire.metrics.RaftwireTag.CLASS;
+import static io.raftwire.metrics.RaftwireTag.DIRECTION;
+import static io.raftwire.metrics.RaftwireTag.KIND;
+import static io.raftwire.metrics.RaftwireTag.MEMORY;
+import static io.raftwire.metrics.RaftwireTag.OUTCOME;
+import static io.raftwire.metrics.RaftwireTag.PEER;
+import static io.raftwire.metrics.RaftwireTag.REASON;
+import static io.raftwire.metrics.RaftwireTag.RESOURCE;
+import static io.raftwire.metrics.RaftwireTag.STATUS;
+
+import io.micrometer.common.docs.KeyName;
+import io.micrometer.core.instrument.Meter;
+import io.raftwire.metrics.docs.DocumentedMeter;
+import io.raftwire.metrics.internal.Buckets;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The meters of the {@link MeterNames#RAFTWIRE} naming scheme. Bytes are serialized protobuf sizes.
+ * Wire bytes are counted at the sockets. A gauge whose value is unknown is absent.
+ */
+@SuppressWarnings("ImmutableEnumChecker") // the lists are from List.of or Stream.toList
+public enum RaftwireMeter implements DocumentedMeter {
+  /** Messages sent. */
+  SENT_MESSAGES(
+      "raftwire.sent.messages",
+      COUNTER,
+      "messages",
+      "Messages written to the socket, or posted successfully",
+      PEER,
+      CHANNEL),
+  /** Bytes of messages sent. */
+  SENT_BYTES("raftwire.sent.bytes", COUNTER, "bytes", "Size of the messages sent", PEER, CHANNEL),
+  /** Wire bytes sent. */
+  SENT_WIRE_BYTES(
+      "raftwire.sent.wire.bytes",
+      COUNTER,
+      "bytes",
+      "Bytes written to the sockets of peers and clients, including HTTP framing and TLS",
+      PEER,
+      CHANNEL),
+  /** Messages received. */
+  RECEIVED_MESSAGES(
+      "raftwire.received.messages",
+      COUNTER,
+      "messages",
+      "Messages received, excluding link heartbeats",
+      PEER,
+      CHANNEL),
+  /** Bytes of messages received. */
+  RECEIVED_BYTES(
+      "raftwire.received.bytes", COUNTER, "bytes", "Size of the messages received", PEER, CHANNEL),
+  /** Wire bytes received. */
+  RECEIVED_WIRE_BYTES(
+      "raftwire.received.wire.bytes",
+      COUNTER,
+      "bytes",
+      "Bytes read from the sockets of peers and clients, including HTTP framing and TLS",
+      PEER,
+      CHANNEL),
+  /** Bytes that compression has saved. */
+  COMPRESSION_SAVED_BYTES(
+      "raftwire.compression.saved.bytes",
+      COUNTER,
+      "bytes",
+      "Bytes by which compression has shortened the data sent",
+      PEER,
+      CHANNEL),
+  /** Send failures. */
+  SEND_FAILURES(
+      "raftwire.send.failures",
+      COUNTER,
+      "failures",
+      "Messages not sent because the lane was full or the channel failed",
+      PEER,
+      CHANNEL),
+  /** Receive failures. */
+  RECEIVE_FAILURES(
+      "raftwire.receive.failures",
+      COUNTER,
+      "failures",
+      "Inbound data rejected because of a protocol violation or a full queue",
+      PEER,
+      CHANNEL),
+  /** Messages dropped. */
+  DROPPED_MESSAGES(
+      "raftwire.dropped.messages",
+      COUNTER,
+      "messages",
+      "Outbound and inbound messages dropped by the transport",
+      PEER,
+      CHANNEL,
+      CLASS,
+      REASON),
+  /** Bytes of messages dropped. */
+  DROPPED_BYTES(
+      "raftwire.dropped.bytes",
+      COUNTER,
+      "bytes",
+      "Size of the messages dropped",
+      PEER,
+      CHANNEL,
+      CLASS,
+      REASON),
+  /** Depth of a lane in messages. */
+  QUEUE_MESSAGES(
+      "raftwire.queue.messages",
+      GAUGE,
+      "messages",
+      "Messages queued in the lane of a channel",
+      PEER,
+      CHANNEL),
+  /** Depth of a lane in bytes. */
+  QUEUE_BYTES(
+      "raftwire.queue.bytes",
+      GAUGE,
+      "bytes",
+      "Size of the messages queued in the lane of a channel",
+      PEER,
+      CHANNEL),
+  /** Time in a lane. */
+  QUEUE_TIME(
+      "raftwire.queue.time",
+      TIMER,
+      "seconds",
+      "Time for which the oldest message of each batch was queued",
+      Buckets.exponential(Duration.ofNanos(100_000), 4, 10),
+      PEER,
+      CHANNEL),
+  /** Whether the peer is active. */
+  PEER_ACTIVE(
+      "raftwire.peer.active",
+      GAUGE,
+      "",
+      "1 if the peer is active, otherwise 0; the sum is the number of active peers",
+      PEER),
+  /** Whether this member injects a partition from the peer. */
+  PEER_PARTITIONED(
+      "raftwire.peer.partitioned",
+      GAUGE,
+      "",
+      "1 while this member's FaultyTransport cuts either direction of the link, otherwise 0",
+      PEER),
+  /** Peer disconnects. */
+  PEER_DISCONNECTS(
+      "raftwire.peer.disconnects",
+      COUNTER,
+      "disconnects",
+      "Transitions of a peer from active to inactive, by channel and reason",
+      PEER,
+      CHANNEL,
+      REASON),
+  /** Streams opened. */
+  OPENED_STREAMS(
+      "raftwire.opened.streams",
+      COUNTER,
+      "streams",
+      "Streams opened; each after the first on a channel is a reconnect",
+      PEER,
+      CHANNEL,
+      DIRECTION),
+  /** Streams closed. */
+  CLOSED_STREAMS(
+      "raftwire.closed.streams",
+      COUNTER,
+      "streams",
+      "Streams closed, by reason",
+      PEER,
+      CHANNEL,
+      DIRECTION,
+      REASON),
+  /** Age of a stream. */
+  STREAM_AGE(
+      "raftwire.stream.age",
+      GAUGE,
+      "seconds",
+      "Age of the open stream; absent if none is open",
+      PEER,
+      CHANNEL,
+      DIRECTION),
+  /** Lifetime of streams. */
+  STREAM_LIFETIME(
+      "raftwire.stream.lifetime",
+      TIMER,
+      "seconds",
+      "Lifetime of closed streams",
+      PEER,
+      CHANNEL,
+      DIRECTION),
+  /** Snapshots in flight. */
+  SNAPSHOT_INFLIGHT(
+      "raftwire.snapshot.inflight",
+      GAUGE,
+      "transfers",
+      "Snapshot transfers in flight",
+      PEER,
+      DIRECTION),
+  /** Progress of snapshots. */
+  SNAPSHOT_PROGRESS(
+      "raftwire.snapshot.progress",
+      GAUGE,
+      "bytes",
+      "Body bytes transferred so far by the snapshots in flight, or 0 if there are none",
+      PEER,
+      DIRECTION),
+  /** Bytes of snapshots. */
+  SNAPSHOT_BYTES(
+      "raftwire.snapshot.bytes",
+      COUNTER,
+      "bytes",
+      "Body bytes transferred by all snapshots; its rate is the transfer throughput",
+      PEER,
+      DIRECTION),
+  /** Duration of snapshots. */
+  SNAPSHOT_DURATION(
+      "raftwire.snapshot.duration",
+      TIMER,
+      "seconds",
+      "Duration of successful snapshot transfers",
+      Buckets.exponential(Duration.ofMillis(100), 2, 14),
+      PEER,
+      DIRECTION),
+  /** Snapshots that failed. */
+  SNAPSHOT_FAILURES(
+      "raftwire.snapshot.failures",
+      COUNTER,
+      "failures",
+      "Failed snapshot transfers, by reason",
+      PEER,
+      DIRECTION,
+      REASON),
+  /** Round-trip time. */
+  PROBE_ROUND_TRIP(
+      "raftwire.probe.rtt",
+      TIMER,
+      "seconds",
+      "Round-trip time of probes on the connections of a channel",
+      Buckets.exponential(Duration.ofNanos(100_000), 2, 16),
+      PEER,
+      CHANNEL),
+  /** The current round-trip time. */
+  PEER_ROUND_TRIP(
+      "raftwire.peer.rtt",
+      GAUGE,
+      "seconds",
+      "Round-trip time of the last probe; absent if it has failed, or the peer is inactive",
+      PEER),
+  /** Probes that failed. */
+  PROBE_FAILURES(
+      "raftwire.probe.failures", COUNTER, "failures", "Probes that failed", PEER, CHANNEL),
+  /** Clock difference. */
+  CLOCK_DIFFERENCE(
+      "raftwire.clock.difference",
+      GAUGE,
+      "seconds",
+      "The peer's clock minus this member's; absent without a round-trip time",
+      PEER),
+  /** Requests at the client port. */
+  CLIENT_REQUESTS(
+      "raftwire.client.requests",
+      COUNTER,
+      "requests",
+      "Commands, queries and watches to which the client port has responded, by status",
+      KIND,
+      STATUS),
+  /** What the client port uses. */
+  CLIENT_USED(
+      "raftwire.client.used",
+      GAUGE,
+      "",
+      "Connections, watches or bytes that the client port currently holds",
+      RESOURCE),
+  /** What the client port may use. */
+  CLIENT_LIMIT(
+      "raftwire.client.limit",
+      GAUGE,
+      "",
+      "Connections, watches or bytes at which the client port refuses more",
+      RESOURCE),
+  /** Stalls of the inbound flux. */
+  INBOUND_STALLS(
+      "raftwire.inbound.stalls",
+      TIMER,
+      "seconds",
+      "Periods in which inbound messages were queued and the subscriber had no demand"),
+  /** Current stalls of the inbound flux. */
+  INBOUND_STALLED(
+      "raftwire.inbound.stalled", GAUGE, "", "Inbound fluxes that are currently stalled"),
+  /** Memory of Netty's buffers. */
+  BUFFER_MEMORY(
+      "raftwire.buffer.memory",
+      GAUGE,
+      "bytes",
+      "Memory held by the buffer allocator, in use or pooled",
+      MEMORY),
+  /** Remaining validity of a certificate. */
+  CERTIFICATE_EXPIRY(
+      "raftwire.certificate.expiry",
+      GAUGE,
+      "seconds",
+      "Time until the certificate expires; negative once it has expired",
+      CERTIFICATE),
+  /** Whole validity period of a transport's certificate. */
+  CERTIFICATE_VALIDITY(
+      "raftwire.certificate.validity",
+      GAUGE,
+      "seconds",
+      "Length of the whole validity period of the transport's certificate",
+      CERTIFICATE),
+  /** Certificate reloads. */
+  CERTIFICATE_RELOADS(
+      "raftwire.certificate.reloads",
+      COUNTER,
+      "reloads",
+      "Attempts to reload changed certificates, by outcome",
+      OUTCOME);
+
+  private final Definition definition;
+
+  RaftwireMeter(
+      String name, Meter.Type type, String baseUnit, String description, KeyName... tags) {
+    this(name, type, baseUnit, description, List.of(), tags);
+  }
+
+  RaftwireMeter(
+      String name,
+      Meter.Type type,
+      String baseUnit,
+      String description,
+      List<Duration> buckets,
+      KeyName... tags) {
+    this.definition = new Definition(name, type, baseUnit, description, buckets, List.of(tags));
+  }
+
+  @Override
+  public Definition definition() {
+    return definition;
+  }
+}

@@ -1,0 +1,67 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.metrics;
+
+import io.micrometer.common.docs.KeyName;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.docs.ObservationDocumentation;
+
+/** The observations that a recorder creates when it has an {@code ObservationRegistry}. */
+public enum RaftwireObservation implements ObservationDocumentation {
+  /**
+   * A message or snapshot POST, from the creation of the request to its response or failure. Its
+   * context is a {@code SenderContext}, so that a tracer can add its headers.
+   */
+  REQUEST("raftwire.request"),
+  /**
+   * One attempt of a client or a host to send a request to a group, until its first response. Its
+   * context is a {@code SenderContext}.
+   */
+  CALL("raftwire.call"),
+  /** The other end of a {@link #CALL}. Its context is a {@code ReceiverContext}. */
+  SERVE("raftwire.serve"),
+  /** One subscription to a node's {@code propose}, with the events commit and apply. */
+  PROPOSE("raftwire.propose"),
+  /** One subscription to a node's {@code read}, with the event apply before the query runs. */
+  READ("raftwire.read");
+
+  /** The value of {@link RaftwireTag#REASON} for a successful request. */
+  static final String NO_REASON = "none";
+
+  /** The event of {@link #PROPOSE} at which its command is committed. */
+  public static final Observation.Event COMMIT = Observation.Event.of("commit");
+
+  /** The event of {@link #PROPOSE} at which its command has been applied. */
+  public static final Observation.Event APPLY = Observation.Event.of("apply");
+
+  private final String observationName;
+
+  RaftwireObservation(String observationName) {
+    this.observationName = observationName;
+  }
+
+  @Override
+  public String getName() {
+    return observationName;
+  }
+
+  @Override
+  public KeyName[] getLowCardinalityKeyNames() {
+    return switch (this) {
+      case REQUEST -> new KeyName[] {RaftwireTag.PEER, RaftwireTag.CHANNEL, RaftwireTag.REASON};
+      case CALL, SERVE ->
+          new KeyName[] {RaftwireTag.CHANNEL, RaftwireTag.KIND, RaftwireTag.OUTCOME};
+      case PROPOSE -> new KeyName[] {RaftwireTag.OUTCOME};
+      case READ -> new KeyName[] {RaftwireTag.CONSISTENCY, RaftwireTag.OUTCOME};
+    };
+  }
+
+  @Override
+  public Observation.Event[] getEvents() {
+    return switch (this) {
+      case REQUEST, CALL, SERVE -> new Observation.Event[0];
+      case PROPOSE -> new Observation.Event[] {COMMIT, APPLY};
+      case READ -> new Observation.Event[] {APPLY};
+    };
+  }
+}

@@ -1,0 +1,287 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.metrics;
+
+import io.raftwire.DropReason;
+import io.raftwire.LinkFailure;
+import io.raftwire.MessageClass;
+import io.raftwire.PeerChannel;
+import io.raftwire.PeerRecorder;
+import io.raftwire.PeerUrls;
+import io.raftwire.metrics.internal.MeterSet;
+import io.raftwire.metrics.report.Link;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * Records one peer in the {@link MeterNames#RAFTWIRE} naming scheme, and passes the events that
+ * etcd also has meters for to the recorder of that scheme. Meters are registered at zero in
+ * advance, because Prometheus misses the first increment of a series that starts above zero. Meters
+ * with a {@code class} or {@code reason} tag are registered on first use.
+ */
+final class RaftwirePeerRecorder implements PeerRecorder {
+
+  private static final List<PeerChannel> STREAMS = List.of(PeerChannel.MSGAPP, PeerChannel.MESSAGE);
+  private static final List<PeerChannel> POSTS =
+      List.of(PeerChannel.PIPELINE, PeerChannel.SNAPSHOT);
+
+  private final MeterSet meters;
+  private final PeerRecorder etcd;
+  private final RequestObserver requests;
+  private final Link link;
+  private final BiFunction<Supplier<PeerUrls>, Mono<String>, Runnable> show;
+  private final Runnable onClose;
+  private volatile Runnable hide = () -> {};
+  // The number of open streams by channel and direction. Guarded by this.
+  private final Map<List<?>, Integer> streams = new HashMap<>();
+  // Guarded by this.
+  private boolean active;
+
+  RaftwirePeerRecorder(
+      MeterSet meters,
+      PeerRecorder etcd,
+      RequestObserver requests,
+      Link link,
+      BiFunction<Supplier<PeerUrls>, Mono<String>, Runnable> show,
+      Runnable onClose) {
+    this.link = link;
+    this.show = show;
+    this.meters = meters;
+    this.etcd = etcd;
+    this.requests = requests;
+    this.onClose = onClose;
+  }
+
+  @Override
+  public Request request(PeerChannel channel, BiConsumer<String, String> header) {
+    return requests.begin(channel, header);
+  }
+
+  @Override
+  public void reachableAt(Supplier<PeerUrls> urls, Mono<String> report) {
+    hide = show.apply(urls, report);
+  }
+
+  @Override
+  public void close() {
+    hide.run();
+    onClose.run();
+  }
+
+  // ---- messages --------------------------------------------------------------------------------
+
+  @Override
+  public void sent(PeerChannel channel, long messages, long messageBytes) {
+    etcd.sent(channel, messages, messageBytes);
+    count(RaftwireMeter.SENT_MESSAGES, messages, channel.label());
+    count(RaftwireMeter.SENT_BYTES, messageBytes, channel.label());
+  }
+
+  @Override
+  public void received(PeerChannel channel, long messages, long messageBytes) {
+    etcd.received(channel, messages, messageBytes);
+    count(RaftwireMeter.RECEIVED_MESSAGES, messages, channel.label());
+    count(RaftwireMeter.RECEIVED_BYTES, messageBytes, channel.label());
+  }
+
+  @Override
+  public void transferred(PeerChannel channel, Direction direction, long bytes) {
+    link.transferred(channel, direction, bytes);
+    count(
+        direction == Direction.SEND
+            ? RaftwireMeter.SENT_WIRE_BYTES
+            : RaftwireMeter.RECEIVED_WIRE_BYTES,
+        bytes,
+        channel.label());
+  }
+
+  // Random data grows by a few bytes, but a counter must not decrease.
+  @Override
+  public void compressed(PeerChannel channel, long rawBytes, long bytes) {
+    long saved = Math.max(0, rawBytes - bytes);
+    link.saved(saved);
+    count(RaftwireMeter.COMPRESSION_SAVED_BYTES, saved, channel.label());
+  }
+
+  @Override
+  public void sendFailed(PeerChannel channel) {
+    etcd.sendFailed(channel);
+    count(RaftwireMeter.SEND_FAILURES, 1, channel.label());
+  }
+
+  @Override
+  public void receiveFailed(PeerChannel channel) {
+    etcd.receiveFailed(channel);
+    count(RaftwireMeter.RECEIVE_FAILURES, 1, channel.label());
+  }
+
+  @Override
+  public void dropped(
+      PeerChannel channel,
+      MessageClass messageClass,
+      DropReason reason,
+      long messages,
+      long bytes) {
+    String[] tags = {channel.label(), messageClass.label(), reason.label()};
+    count(RaftwireMeter.DROPPED_MESSAGES, messages, tags);
+    count(RaftwireMeter.DROPPED_BYTES, bytes, tags);
+  }
+
+  @Override
+  public void queued(PeerChannel channel, long nanos) {
+    link.queued(channel, nanos);
+    meters.timer(RaftwireMeter.QUEUE_TIME, channel.label()).record(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  // ---- links -----------------------------------------------------------------------------------
+
+  /** Lanes are reported first. They distinguish a peer, which has streams, from a remote. */
+  @Override
+  public void lane(PeerChannel channel, Lane lane) {
+    etcd.lane(channel, lane);
+    link.lane(channel, lane);
+    meters.gauge(RaftwireMeter.QUEUE_MESSAGES, lane::messages, channel.label());
+    meters.gauge(RaftwireMeter.QUEUE_BYTES, lane::bytes, channel.label());
+    meters.timer(RaftwireMeter.QUEUE_TIME, channel.label());
+    if (STREAMS.contains(channel)) {
+      registerTrafficMeters(channel);
+      for (Direction direction : Direction.values()) {
+        meters.counter(RaftwireMeter.OPENED_STREAMS, channel.label(), direction.label());
+        meters.timer(RaftwireMeter.STREAM_LIFETIME, channel.label(), direction.label());
+      }
+      meters.gaugeValue(RaftwireMeter.PEER_ACTIVE);
+      meters.gaugeIfKnown(RaftwireMeter.PEER_PARTITIONED, () -> link.isPartitioned() ? 1 : 0);
+      meters.timer(RaftwireMeter.PROBE_ROUND_TRIP, PeerChannel.PIPELINE.label());
+      meters.counter(RaftwireMeter.PROBE_FAILURES, PeerChannel.PIPELINE.label());
+    } else {
+      POSTS.forEach(this::registerTrafficMeters);
+    }
+    // Every peer gets the snapshot gauges, also a host's peer, which has no pipeline lane.
+    for (Direction direction : Direction.values()) {
+      meters.gaugeValue(RaftwireMeter.SNAPSHOT_INFLIGHT, direction.label());
+      meters.gaugeValue(RaftwireMeter.SNAPSHOT_PROGRESS, direction.label());
+      meters.counter(RaftwireMeter.SNAPSHOT_BYTES, direction.label());
+      meters.timer(RaftwireMeter.SNAPSHOT_DURATION, direction.label());
+    }
+  }
+
+  private void registerTrafficMeters(PeerChannel channel) {
+    sent(channel, 0, 0);
+    received(channel, 0, 0);
+    meters.counter(RaftwireMeter.SENT_WIRE_BYTES, channel.label());
+    meters.counter(RaftwireMeter.RECEIVED_WIRE_BYTES, channel.label());
+    meters.counter(RaftwireMeter.SEND_FAILURES, channel.label());
+    meters.counter(RaftwireMeter.RECEIVE_FAILURES, channel.label());
+  }
+
+  @Override
+  public synchronized void active() {
+    active = true;
+    etcd.active();
+    meters.gaugeValue(RaftwireMeter.PEER_ACTIVE).set(1);
+  }
+
+  @Override
+  public synchronized void inactive(LinkFailure cause) {
+    active = false;
+    etcd.inactive(cause);
+    meters.gaugeValue(RaftwireMeter.PEER_ACTIVE).set(0);
+    forgetProbe();
+    count(RaftwireMeter.PEER_DISCONNECTS, 1, cause.channel().label(), cause.reason().label());
+  }
+
+  @Override
+  public void streamOpened(PeerChannel channel, Direction direction) {
+    countStream(channel, direction, 1);
+    count(RaftwireMeter.OPENED_STREAMS, 1, channel.label(), direction.label());
+  }
+
+  @Override
+  public void streamClosed(
+      PeerChannel channel, Direction direction, LinkFailure.Reason reason, Duration age) {
+    countStream(channel, direction, -1);
+    count(RaftwireMeter.CLOSED_STREAMS, 1, channel.label(), direction.label(), reason.label());
+    meters.timer(RaftwireMeter.STREAM_LIFETIME, channel.label(), direction.label()).record(age);
+  }
+
+  // A stream may open before its predecessor closes.
+  private synchronized void countStream(PeerChannel channel, Direction direction, int change) {
+    int open = streams.merge(List.of(channel, direction), change, Integer::sum);
+    long since = System.nanoTime();
+    if (change > 0 || open == 0) {
+      meters.gaugeIfKnown(
+          RaftwireMeter.STREAM_AGE,
+          open == 0 ? null : () -> System.nanoTime() - since,
+          channel.label(),
+          direction.label());
+    }
+    link.streamChanged(direction, change);
+  }
+
+  // ---- snapshots -------------------------------------------------------------------------------
+
+  @Override
+  public void snapshotStarted(Direction direction) {
+    etcd.snapshotStarted(direction);
+    meters.gaugeValue(RaftwireMeter.SNAPSHOT_INFLIGHT, direction.label()).incrementAndGet();
+  }
+
+  @Override
+  public void snapshotProgress(Direction direction, long bytes) {
+    meters.gaugeValue(RaftwireMeter.SNAPSHOT_PROGRESS, direction.label()).addAndGet(bytes);
+    count(RaftwireMeter.SNAPSHOT_BYTES, bytes, direction.label());
+  }
+
+  @Override
+  public void snapshotEnded(
+      Direction direction, long bytes, Duration duration, LinkFailure.@Nullable Reason failure) {
+    etcd.snapshotEnded(direction, bytes, duration, failure);
+    meters.gaugeValue(RaftwireMeter.SNAPSHOT_PROGRESS, direction.label()).addAndGet(-bytes);
+    meters.gaugeValue(RaftwireMeter.SNAPSHOT_INFLIGHT, direction.label()).decrementAndGet();
+    if (failure == null) {
+      meters.timer(RaftwireMeter.SNAPSHOT_DURATION, direction.label()).record(duration);
+    } else {
+      count(RaftwireMeter.SNAPSHOT_FAILURES, 1, direction.label(), failure.label());
+    }
+  }
+
+  // ---- probes ----------------------------------------------------------------------------------
+
+  @Override
+  public synchronized void probed(PeerChannel over, Duration roundTrip, Duration clockDifference) {
+    etcd.probed(over, roundTrip, clockDifference);
+    meters.timer(RaftwireMeter.PROBE_ROUND_TRIP, over.label()).record(roundTrip);
+    // Any process at the peer's address responds to a probe, such as a member of another cluster.
+    if (!active) {
+      return;
+    }
+    link.probed(roundTrip);
+    long differenceNanos = TimeUnit.NANOSECONDS.convert(clockDifference);
+    meters.gaugeIfKnown(RaftwireMeter.PEER_ROUND_TRIP, roundTrip::toNanos);
+    meters.gaugeIfKnown(RaftwireMeter.CLOCK_DIFFERENCE, () -> differenceNanos);
+  }
+
+  @Override
+  public void probeFailed(PeerChannel over) {
+    count(RaftwireMeter.PROBE_FAILURES, 1, over.label());
+    forgetProbe();
+  }
+
+  private void forgetProbe() {
+    link.probed(null);
+    meters.gaugeIfKnown(RaftwireMeter.PEER_ROUND_TRIP, null);
+    meters.gaugeIfKnown(RaftwireMeter.CLOCK_DIFFERENCE, null);
+  }
+
+  private void count(RaftwireMeter meter, long amount, String... tags) {
+    meters.counter(meter, tags).increment((double) amount);
+  }
+}

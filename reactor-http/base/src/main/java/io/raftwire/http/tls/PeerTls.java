@@ -1,0 +1,440 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.http.tls;
+
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.ReferenceCountedOpenSslContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.raftwire.MemberId;
+import io.raftwire.TransportRecorder;
+import io.raftwire.http.tls.internal.CurrentSslContext;
+import java.nio.file.Path;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+
+/**
+ * The TLS configuration of peer connections. Immutable; transports may share an instance.
+ *
+ * <p>With PEM files, new connections use the most recently loaded contents. A started transport
+ * reloads the files every {@link #checkInterval()}. A client's certificate is checked again for
+ * each further request, and while its exchange or watch at a client port runs. Open streams between
+ * peers are not affected.
+ *
+ * <p>With {@code io.netty:netty-tcnative-boringssl-static} on the class path, connections use
+ * BoringSSL, which is faster than the JDK's TLS; see {@link #providerFor}.
+ */
+public final class PeerTls {
+
+  private static final Logger log = LoggerFactory.getLogger(PeerTls.class);
+
+  private final @Nullable PemFiles files;
+  private final Duration checkInterval;
+  private final AtomicReference<Credentials> shared;
+  private final boolean verifyHostName;
+  private final boolean verifyClientAddress;
+
+  private PeerTls(
+      @Nullable PemFiles files,
+      Duration checkInterval,
+      AtomicReference<Credentials> shared,
+      boolean verifyHostName,
+      boolean verifyClientAddress) {
+    this.files = files;
+    this.checkInterval = checkInterval;
+    this.shared = shared;
+    this.verifyHostName = verifyHostName;
+    this.verifyClientAddress = verifyClientAddress;
+  }
+
+  /**
+   * Creates a configuration from user-supplied Netty contexts.
+   *
+   * @param server the context for inbound connections, or null if there are none
+   * @param client the context for outbound connections, or null if there are none
+   * @param own the certificates that the contexts present, which Netty does not expose. Without
+   *     them, there is no warning and no meter of their {@link #expiry}.
+   */
+  public static PeerTls of(
+      @Nullable SslContext server, @Nullable SslContext client, X509Certificate... own) {
+    Credentials given = Credentials.given(server, client, own);
+    return new PeerTls(null, Duration.ZERO, new AtomicReference<>(given), true, true);
+  }
+
+  /**
+   * Returns a builder for a configuration from PEM files, like etcd's {@code --peer-cert-file} and
+   * {@code --peer-key-file}. The member presents the same certificate as a client and as a server.
+   *
+   * @param certificate this member's certificate, followed by those of intermediate CAs
+   * @param key its unencrypted private key in PKCS#8, PKCS#1 or SEC1 format
+   */
+  public static Builder fromPem(Path certificate, Path key) {
+    return new Builder(certificate, key);
+  }
+
+  /**
+   * Returns the provider that {@link #fromPem} chooses. Use it to build the contexts for {@link
+   * #of}. It is BoringSSL or OpenSSL if Netty has loaded that, and if all keys are RSA, P-256 or
+   * P-384. Otherwise it is the JDK, because BoringSSL fails the handshake with a peer whose key is
+   * P-521 or Ed25519.
+   *
+   * <p>If only a peer has such a key, set {@link SslProvider#JDK} with {@link Builder#configure},
+   * or start the JVM with {@code -Dio.netty.handler.ssl.noOpenSsl=true}.
+   *
+   * @param certificates this member's certificates and those of the trusted CAs, whose keys suggest
+   *     those of the peers
+   */
+  public static SslProvider providerFor(Collection<X509Certificate> certificates) {
+    boolean supported =
+        certificates.stream().map(X509Certificate::getPublicKey).allMatch(PeerTls::suitsBoringSsl);
+    return supported ? SslContext.defaultServerProvider() : SslProvider.JDK;
+  }
+
+  private static boolean suitsBoringSsl(PublicKey key) {
+    return key instanceof ECPublicKey ec
+        ? Set.of(256, 384).contains(ec.getParams().getOrder().bitLength())
+        : key.getAlgorithm().equals("RSA");
+  }
+
+  /**
+   * Returns the name of the library that new connections use, such as {@code BoringSSL} or {@code
+   * JDK}. If the two contexts differ, it is both names, as in {@code BoringSSL and JDK}.
+   */
+  public String providerName() {
+    return Stream.of(current().server(), current().client())
+        .filter(Objects::nonNull)
+        .map(one -> one instanceof ReferenceCountedOpenSslContext ? OpenSsl.versionString() : "JDK")
+        .distinct()
+        .collect(Collectors.joining(" and "));
+  }
+
+  /**
+   * Returns a copy that does or does not verify a server's certificate against the host in its URL.
+   * Default: true. Use false for peers behind NAT; any certificate from the trusted CA is then
+   * accepted.
+   */
+  public PeerTls verifyHostName(boolean verify) {
+    return new PeerTls(files, checkInterval, shared, verify, verifyClientAddress);
+  }
+
+  /** Returns whether a server's certificate must match the host in its URL. */
+  public boolean verifiesHostName() {
+    return verifyHostName;
+  }
+
+  /**
+   * Returns a copy that does or does not verify the IP address of a client against the subject
+   * alternative names (SANs) of its certificate. Default: true. False corresponds to etcd's {@code
+   * --peer-skip-client-san-verification}, for peers that connect through a proxy or NAT.
+   *
+   * <p>As in etcd ({@code client/pkg/transport/listener_tls.go}), the connection is closed without
+   * a response unless the address equals an IP SAN, its reverse lookup returns a DNS SAN or a name
+   * below a wildcard SAN, or a DNS SAN resolves to it. A certificate without IP and DNS SANs is
+   * valid for any address. Clients without a certificate and clients of a Unix domain socket are
+   * not affected.
+   */
+  public PeerTls verifyClientAddress(boolean verify) {
+    return new PeerTls(files, checkInterval, shared, verifyHostName, verify);
+  }
+
+  /** Returns whether a client's address is {@linkplain #verifyClientAddress verified}. */
+  public boolean verifiesClientAddress() {
+    return verifyClientAddress;
+  }
+
+  /** Returns whether there is a context for inbound connections. */
+  public boolean hasServer() {
+    return current().server() != null;
+  }
+
+  /** Returns whether there is a context for outbound connections. */
+  public boolean hasClient() {
+    return current().client() != null;
+  }
+
+  /**
+   * Returns the context for inbound connections. It remains valid across reloads.
+   *
+   * @throws IllegalStateException if there is none
+   */
+  public SslContext serverContext() {
+    return context("server", Credentials::server);
+  }
+
+  /**
+   * Returns the context for outbound connections. It remains valid across reloads.
+   *
+   * @throws IllegalStateException if there is none
+   */
+  public SslContext clientContext() {
+    return context("client", Credentials::client);
+  }
+
+  private SslContext context(String role, Function<Credentials, @Nullable SslContext> part) {
+    if (part.apply(current()) == null) {
+      throw new IllegalStateException("TLS: no " + role + " context (expected: one)");
+    }
+    return new CurrentSslContext(() -> Objects.requireNonNull(part.apply(current())));
+  }
+
+  /**
+   * Checks whether the client of an inbound connection is authorized as a peer. Intended for
+   * connections to the application's own server, whose TLS configuration may be less strict.
+   * Accepts every client unless client certificates are required. Call it on the connection's event
+   * loop. Repeated calls are cheap: the result is cached in the session until the files change. An
+   * expired certificate is rejected.
+   *
+   * <p>Contexts passed to {@link #of} do not expose their trust managers. With them, any
+   * certificate that the application's server has accepted is sufficient.
+   *
+   * @param session the connection's session, or null if it does not use TLS
+   * @return the reason for rejecting the client, or null if it is authorized
+   */
+  public @Nullable String refuse(@Nullable SSLSession session) {
+    return current().refuse(session);
+  }
+
+  /**
+   * Returns when the first of the certificates expires that new connections present, including
+   * those of intermediate CAs. Empty if user-supplied contexts came without their certificates.
+   */
+  public Optional<Instant> expiry() {
+    return current().firstToExpire().map(certificate -> certificate.getNotAfter().toInstant());
+  }
+
+  /** Returns the interval at which a started transport reloads the files. Zero means never. */
+  public Duration checkInterval() {
+    return checkInterval;
+  }
+
+  /**
+   * Reloads the files. Blocks, so do not call it on an event loop.
+   *
+   * @return whether the files have changed; false for user-supplied contexts
+   * @throws IllegalArgumentException if a file is missing or invalid. The message names the file,
+   *     and new connections keep using the previous credentials.
+   */
+  public boolean reload() {
+    if (files == null) {
+      return false;
+    }
+    synchronized (shared) {
+      Credentials next = files.load(current());
+      return !next.equals(shared.getAndSet(next));
+    }
+  }
+
+  /**
+   * Reloads the files every {@link #checkInterval} on a background thread, until the result is
+   * disposed. A transport does this by itself; call it if another server uses {@link
+   * #serverContext}. If a reload fails, it is logged and the previous credentials stay in use.
+   *
+   * <p>It logs the {@link #providerName}. It also checks the {@link #expiry}, at once and then
+   * every minute. It logs one warning when less than 7 days and less than a quarter of the
+   * certificate's validity period remain, and another when the certificate has expired.
+   *
+   * @param id the member that the log lines name
+   * @param recorder is notified of each change, each failure and the expiry
+   */
+  public Disposable watch(MemberId id, TransportRecorder recorder) {
+    log.info("{}: the TLS provider is {}, for {}", id, providerName(), this);
+    CertificateWatch watch = new CertificateWatch(id, this, recorder);
+    watch.start();
+    return watch::stop;
+  }
+
+  /**
+   * Replaces the contexts that were passed to {@link #of}, for new connections. Open connections
+   * are not affected, but those of a client port have a max age. May be called from any thread.
+   *
+   * @param server null only if this configuration has no server context, like that of a client
+   * @param own the certificates that the new contexts present, as for {@link #of}
+   * @throws IllegalStateException if this configuration is from PEM files
+   */
+  public void update(@Nullable SslContext server, SslContext client, X509Certificate... own) {
+    if (hasServer()) {
+      Objects.requireNonNull(server, "server");
+    }
+    Objects.requireNonNull(client, "client");
+    if (files != null) {
+      throw new IllegalStateException("TLS: from " + this + " (expected: given contexts)");
+    }
+    shared.set(Credentials.given(server, client, own));
+  }
+
+  /** Returns the credentials for new connections, a new instance after each change. */
+  Credentials current() {
+    return Objects.requireNonNull(shared.get());
+  }
+
+  /** Returns the path of this member's certificate file, if there is one. */
+  @Override
+  public String toString() {
+    return files == null ? "given contexts" : files.certificate().toString();
+  }
+
+  /** A builder for the optional settings of a configuration from PEM files. */
+  public static final class Builder {
+
+    private static final Duration MAX_INTERVAL = Duration.ofDays(3650);
+
+    private final Path certificate;
+    private final Path key;
+    private Path clientCertificate;
+    private Path clientKey;
+    private @Nullable Path trustedCa;
+    private @Nullable Path revocationLists;
+    private @Nullable Boolean clientAuth;
+    private List<String> commonNames = List.of();
+    private List<String> hostNames = List.of();
+    private Duration checkInterval = Duration.ofMinutes(1);
+    private Consumer<SslContextBuilder> settings = context -> {};
+
+    private Builder(Path certificate, Path key) {
+      this.certificate = Objects.requireNonNull(certificate, "certificate");
+      this.key = Objects.requireNonNull(key, "key");
+      this.clientCertificate = certificate;
+      this.clientKey = key;
+    }
+
+    /**
+     * Sets the certificate and key to present when dialing a peer, like etcd's {@code
+     * --peer-client-cert-file} and {@code --peer-client-key-file}. Default: those of the listener.
+     */
+    public Builder clientCertificate(Path certificate, Path key) {
+      this.clientCertificate = Objects.requireNonNull(certificate, "certificate");
+      this.clientKey = Objects.requireNonNull(key, "key");
+      return this;
+    }
+
+    /**
+     * Sets the file with the CA certificates against which peers are verified, like etcd's {@code
+     * --peer-trusted-ca-file}. Default: the Java platform's trust store.
+     */
+    public Builder trustedCa(@Nullable Path trustedCa) {
+      this.trustedCa = trustedCa;
+      return this;
+    }
+
+    /**
+     * Sets whether connecting peers must present a certificate, like etcd's {@code
+     * --peer-client-cert-auth}. Requires a {@link #trustedCa}. Default: true if one is set.
+     */
+    public Builder clientAuth(boolean clientAuth) {
+      this.clientAuth = clientAuth;
+      return this;
+    }
+
+    /**
+     * Sets the file with certificate revocation lists (CRLs) in PEM or DER, like etcd's {@code
+     * --peer-crl-file}. Revoked certificates are rejected on inbound and outbound connections. A
+     * trusted CA's CRL must have a valid signature. Expired CRLs still apply. A revoked
+     * intermediate CA is no longer trusted, even if the file of trusted CAs has it. Default: none.
+     */
+    public Builder revocationLists(@Nullable Path revocationLists) {
+      this.revocationLists = revocationLists;
+      return this;
+    }
+
+    /**
+     * Sets the common names, one of which a peer's certificate must have, like etcd's {@code
+     * --peer-cert-allowed-cn}. Names must match exactly, on inbound and outbound connections.
+     * Requires {@link #clientAuth}. Default: any name is allowed.
+     */
+    public Builder allowedCommonNames(String... names) {
+      this.commonNames = List.of(names);
+      return this;
+    }
+
+    /**
+     * Sets the host names or IP addresses, for one of which a peer's certificate must be valid,
+     * like etcd's {@code --peer-cert-allowed-hostname}. Only subject alternative names are matched,
+     * on inbound and outbound connections. Requires {@link #clientAuth}. Default: any host is
+     * allowed.
+     */
+    public Builder allowedHostNames(String... names) {
+      this.hostNames = List.of(names);
+      return this;
+    }
+
+    /**
+     * Sets the interval at which a started transport reloads the files. Zero means never. Default:
+     * 1 minute.
+     */
+    public Builder checkInterval(Duration checkInterval) {
+      if (checkInterval.isNegative() || checkInterval.compareTo(MAX_INTERVAL) > 0) {
+        throw new IllegalArgumentException(
+            "checkInterval: " + checkInterval + " (expected: PT0S to " + MAX_INTERVAL + ")");
+      }
+      this.checkInterval = checkInterval;
+      return this;
+    }
+
+    /**
+     * Adds a customizer, for example for TLS versions and cipher suites. It is applied to the
+     * server and client contexts each time they are built from the files. Customizers run in the
+     * order in which they were added, and cannot override the key material or the trust manager.
+     */
+    public Builder configure(Consumer<SslContextBuilder> settings) {
+      this.settings = this.settings.andThen(settings);
+      return this;
+    }
+
+    /**
+     * Loads the files and returns the configuration. Blocks.
+     *
+     * @throws IllegalArgumentException if a file is missing or invalid, or settings conflict. The
+     *     message names the file or setting.
+     */
+    public PeerTls build() {
+      boolean requireClientAuth = clientAuth == null ? trustedCa != null : clientAuth;
+      boolean hosts = commonNames.isEmpty();
+      AllowedNames names = new AllowedNames(hosts, hosts ? hostNames : commonNames);
+      if (requireClientAuth && trustedCa == null) {
+        throw new IllegalArgumentException(
+            "trustedCa: null (expected: a file, because client certificates are required)");
+      }
+      if (!hosts && !hostNames.isEmpty()) {
+        throw new IllegalArgumentException(
+            "allowed names of peers: common names %s and host names %s (expected: one kind)"
+                .formatted(commonNames, hostNames));
+      }
+      if (!requireClientAuth && !names.names().isEmpty()) {
+        throw new IllegalArgumentException(
+            "allowed names of peers: %s (expected: none, unless client certificates are required)"
+                .formatted(names.names()));
+      }
+      PemFiles files =
+          new PemFiles(
+              certificate,
+              key,
+              clientCertificate,
+              clientKey,
+              trustedCa,
+              revocationLists,
+              requireClientAuth,
+              names,
+              settings);
+      return new PeerTls(files, checkInterval, new AtomicReference<>(files.load(null)), true, true);
+    }
+  }
+}

@@ -1,0 +1,371 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.http.client;
+
+import io.raftwire.ClusterId;
+import io.raftwire.MemberId;
+import io.raftwire.PeerChannel;
+import io.raftwire.PeerRecorder;
+import io.raftwire.PeerUrl;
+import io.raftwire.PeerUrls;
+import io.raftwire.TransportRecorder;
+import io.raftwire.group.ClientPort;
+import io.raftwire.group.ClientRecorder;
+import io.raftwire.http.client.exchange.FloodLimiter;
+import io.raftwire.http.client.exchange.Gate;
+import io.raftwire.http.client.exchange.GroupHandler;
+import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.http.server.Endpoint;
+import io.raftwire.http.server.Listeners;
+import io.raftwire.http.server.Quota;
+import io.raftwire.http.server.ReceiveBudget;
+import io.raftwire.http.server.RequestGuard;
+import io.raftwire.http.server.Router;
+import io.raftwire.http.server.TransportResources;
+import io.raftwire.http.tls.PeerTls;
+import io.raftwire.internal.LogLimiter;
+import io.raftwire.internal.RecorderGuard;
+import io.raftwire.internal.TransportThreads;
+import io.raftwire.internal.linkage.Linkage;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/**
+ * Serves commands, queries and watches over HTTP, to a {@link RaftHttpConnector} or to {@code
+ * curl}, and nothing else. Its event loops and its limits are separate from those of the peer port.
+ * Without {@linkplain Builder#tls client certificates}, an {@link Authenticator} or an {@link
+ * ClientPort.Authorizer}, every client that reaches the port may read and write all groups.
+ *
+ * <p>A certificate that has expired, or that reloaded PEM files no longer trust, loses its
+ * exchanges and watches within about a second. Credentials that the authenticator no longer accepts
+ * lose their watches within about 5 s. Exchanges and connections have a max age of about 10
+ * minutes, at which a {@code RaftClient} moves to a new one without failing a request or a watch.
+ *
+ * <p>One principal gets at most three quarters of each limit, and several leave a part to the next
+ * one. An anonymous connection counts as a principal of its own. At a limit, a request gets {@code
+ * HOST_OVERLOADED}, and a {@code RaftClient} tries another host. Immutable.
+ */
+public final class RaftHttpClientPort implements ClientPort {
+
+  private static final Logger log = LoggerFactory.getLogger(RaftHttpClientPort.class);
+
+  // A DNS name, a URI and an IP address. A directory name could equal another client's subject.
+  private static final Set<?> PRINCIPAL_NAME_TYPES = Set.of(2, 6, 7);
+
+  /**
+   * Names the principal of a request. Request ids, sessions and the shares of the limits belong to
+   * that name, so it must stay the same when the client renews its token or its certificate.
+   */
+  @FunctionalInterface
+  public interface Authenticator {
+
+    /**
+     * Returns the principal's name, an empty one for an anonymous client, or null to deny the
+     * request. It is called on an event loop for each request, and every 5 s for each connection
+     * with a watch. It must not block. An exception is logged, and denies the request.
+     *
+     * @param certificate the client's certificate, which TLS has verified; null without one
+     * @param authorization the {@code Authorization} header, which has not been verified, or null
+     */
+    @Nullable String authenticate(
+        @Nullable X509Certificate certificate, @Nullable String authorization);
+  }
+
+  private final PeerUrl url;
+  private final PeerUrls listenUrls;
+  private final @Nullable PeerTls tls;
+  private final Authenticator authenticator;
+  private final @Nullable Authorizer authorizer;
+  private final int maxConnections;
+  private final int maxWatches;
+  private final long memoryBytes;
+  private final Duration timeout;
+  private final Duration maxAge;
+  private final LogLimiter authenticatorWarning = new LogLimiter();
+
+  private RaftHttpClientPort(Builder builder) {
+    this.url = builder.url;
+    this.listenUrls =
+        builder.listenUrl == null
+            ? Listeners.defaultUrls(PeerUrls.of(url))
+            : PeerUrls.of(builder.listenUrl);
+    this.tls = builder.tls;
+    this.authorizer = builder.authorizer;
+    this.maxConnections = builder.maxConnections;
+    this.authenticator = builder.authenticator;
+    this.maxWatches = builder.maxWatches;
+    this.memoryBytes = builder.memoryBytes;
+    this.timeout = builder.timeout;
+    this.maxAge = builder.maxAge;
+    // The port would otherwise serve in plain text, although its owner has asked for TLS.
+    if (tls != null && !listenUrls.urls().get(0).secure()) {
+      throw new IllegalArgumentException(
+          "client URL: " + listenUrls + " (expected: https, because tls is set)");
+    }
+    config(MemberId.of(1)).build(); // Validates the other settings.
+  }
+
+  /** Returns a port without TLS and without an authorizer, like {@code builder(url).build()}. */
+  public static RaftHttpClientPort at(String url) {
+    return builder(url).build();
+  }
+
+  /**
+   * Returns a builder.
+   *
+   * @param url where clients reach this process, such as {@code https://a:2379}. Port 0 is replaced
+   *     by the one that is bound.
+   * @throws IllegalArgumentException if the URL is invalid
+   */
+  public static Builder builder(String url) {
+    return new Builder(PeerUrl.parse(url));
+  }
+
+  private RaftHttpConfig.Builder config(MemberId id) {
+    RaftHttpConfig.Builder config =
+        RaftHttpConfig.builder(id, ClusterId.of(0))
+            .listenUrls(listenUrls)
+            .linkTimeout(timeout)
+            .maxConnections(maxConnections);
+    // Clients are behind NAT and proxies, so their certificates do not name their addresses.
+    return tls == null ? config : config.tls(tls.verifyClientAddress(false));
+  }
+
+  @Override
+  public Mono<Listener> bind(Context context) {
+    // The resources read files when they are created.
+    return Linkage.<Listener>guard(() -> open(context))
+        .singleOrEmpty()
+        .subscribeOn(TransportThreads.WORKERS);
+  }
+
+  private Mono<Listener> open(Context context) {
+    MemberId id = context.id();
+    RaftHttpConfig config =
+        config(id).recorder(context.recorder()).maxMessageBytes(context.maxBodyBytes()).build();
+    long bytes = memoryBytes > 0 ? memoryBytes : Gate.defaultBytes(context.maxBodyBytes());
+    ClientRecorder requests =
+        RecorderGuard.of(
+            ClientRecorder.class, context.requests(), ClientRecorder.NONE, url.toString());
+    Gate gate =
+        new Gate(
+            principal -> context.services().of(principal, authorizer),
+            this::authenticate,
+            new Quota(maxConnections),
+            new Quota(maxWatches),
+            new Quota(bytes),
+            Gate.refusalsFor(bytes),
+            new FloodLimiter(System::nanoTime),
+            context.maxBodyBytes(),
+            requests,
+            timeout,
+            maxAge);
+    Map.of(
+            Resource.CONNECTIONS,
+            gate.connections(),
+            Resource.WATCHES,
+            gate.watches(),
+            Resource.BYTES,
+            gate.bytes())
+        .forEach((resource, quota) -> requests.limit(resource, quota::used, quota.limit()));
+    TransportResources resources =
+        TransportResources.create(config, "", new ReceiveBudget(gate.bytes()));
+    PeerRecorder recorder = config.recorder().unknownPeers(id);
+    RequestGuard guard =
+        new RequestGuard(config, () -> recorder, resources.connector(), PeerChannel.CLIENT);
+    Map<Endpoint, Endpoint.Handler> handlers =
+        Stream.of(Endpoint.CLIENT, Endpoint.CLIENT_EXCHANGE)
+            .collect(
+                Collectors.toMap(at -> at, at -> new GroupHandler(at, gate, guard::checkTrust)));
+    AtomicBoolean closing = new AtomicBoolean();
+    Router router = new Router(resources, closing::get, guard, handlers);
+    Listeners listeners = new Listeners(resources, guard);
+    // The owner's recorder has one figure for the expiry, which is that of the peer certificate.
+    Disposable certificates = tls == null ? () -> {} : tls.watch(id, TransportRecorder.noop());
+    Mono<Void> close =
+        Flux.concatDelayError(
+                Mono.fromRunnable(() -> closing.set(true)),
+                Mono.fromRunnable(certificates::dispose),
+                listeners.unbind(),
+                listeners.close(),
+                resources.connector().close(),
+                resources.loops().close())
+            .then()
+            .cache();
+    return resources
+        .connector()
+        .loopsStarted()
+        .then(listeners.bind(router::handle))
+        .map(
+            bound -> {
+              boolean ephemeral = url.socketPath().isEmpty() && url.port() == 0;
+              PeerUrl reached = ephemeral ? url.withPort(bound.urls().get(0).port()) : url;
+              log.info(
+                  "{}: serving clients at {}, listening on {}", id, reached, listeners.addresses());
+              return new Listener(reached, close);
+            })
+        .onErrorResume(cause -> close.onErrorComplete().then(Mono.error(cause)));
+  }
+
+  private @Nullable String authenticate(
+      @Nullable X509Certificate certificate, @Nullable String authorization) {
+    try {
+      return authenticator.authenticate(certificate, authorization);
+    } catch (Throwable e) {
+      // The message may quote the client's credentials.
+      authenticatorWarning.warn(
+          log, "{}: denied a request: the authenticator threw {}", url, e.getClass().getName());
+      log.debug("{}: the authenticator failed", url, e);
+      return null;
+    }
+  }
+
+  private static @Nullable String principalOf(X509Certificate certificate) {
+    String subject = certificate.getSubjectX500Principal().getName();
+    if (!subject.isEmpty()) {
+      return subject;
+    }
+    // An empty name would make all such clients anonymous, so they would share their request ids.
+    try {
+      String names =
+          Stream.ofNullable(certificate.getSubjectAlternativeNames())
+              .flatMap(Collection::stream)
+              .filter(typeAndName -> PRINCIPAL_NAME_TYPES.contains(typeAndName.get(0)))
+              .map(typeAndName -> String.valueOf(typeAndName.get(1)))
+              .sorted()
+              .collect(Collectors.joining(" "));
+      return names.isEmpty() ? null : names;
+    } catch (CertificateParsingException unreadable) {
+      return null;
+    }
+  }
+
+  /** The settings of a client port. Not thread-safe. */
+  public static final class Builder {
+    private final PeerUrl url;
+    private @Nullable PeerUrl listenUrl;
+    private @Nullable PeerTls tls;
+    private @Nullable Authorizer authorizer;
+    private Authenticator authenticator =
+        (certificate, authorization) -> certificate == null ? "" : principalOf(certificate);
+    private int maxConnections = Gate.defaultMaxConnections();
+    private int maxWatches = Gate.defaultMaxWatches();
+    private long memoryBytes;
+    private Duration timeout = Duration.ofSeconds(5);
+    private Duration maxAge = Duration.ofMinutes(10);
+
+    private Builder(PeerUrl url) {
+      this.url = url;
+    }
+
+    /**
+     * Sets where to listen. By default that is the port's URL, with all addresses in the place of a
+     * host name.
+     *
+     * @throws IllegalArgumentException if the URL is invalid
+     */
+    public Builder listenUrl(String url) {
+      this.listenUrl = PeerUrl.parse(url);
+      return this;
+    }
+
+    /**
+     * Sets the certificate of an https port, and which client certificates it requires. A client's
+     * address is not compared with its certificate. PEM files are reloaded. Use another CA than for
+     * the peers, or a client's certificate would also be accepted at the peer port.
+     */
+    public Builder tls(PeerTls tls) {
+      this.tls = Objects.requireNonNull(tls, "tls");
+      return this;
+    }
+
+    /**
+     * Sets who sends a request. By default the principal is the subject of the client's
+     * certificate, such as {@code CN=alice}, and a client without one is anonymous. A certificate
+     * with an empty subject (RFC 5280, section 4.1.2.6) is named by its DNS names, URIs and
+     * addresses, sorted and separated by spaces. A certificate without any of them is denied.
+     */
+    public Builder authenticator(Authenticator authenticator) {
+      this.authenticator = Objects.requireNonNull(authenticator, "authenticator");
+      return this;
+    }
+
+    /** Sets which requests are served; by default, all. */
+    public Builder authorizer(Authorizer authorizer) {
+      this.authorizer = Objects.requireNonNull(authorizer, "authorizer");
+      return this;
+    }
+
+    /**
+     * Sets the limit of connections that have carried an authorized request, above 0. As many other
+     * connections may be open, of which the longest idle one is closed for a new one. The default
+     * is one per 128 KiB of heap, from 1,024 to 16,384.
+     */
+    public Builder maxConnections(int connections) {
+      this.maxConnections = connections;
+      return this;
+    }
+
+    /**
+     * Sets the limit of watches, above 0. The default is one per 32 KiB of heap, from 1,024 to
+     * 65,536.
+     */
+    public Builder maxWatches(int watches) {
+      this.maxWatches = (int) positive("maxWatches", watches);
+      return this;
+    }
+
+    /**
+     * Sets the bytes for pending requests, and for results and values that are not written yet. A
+     * larger command or result is refused. The default is an eighth of the heap, and at least twice
+     * the largest command.
+     */
+    public Builder memoryBytes(long bytes) {
+      this.memoryBytes = positive("memoryBytes", bytes);
+      return this;
+    }
+
+    private static long positive(String name, long value) {
+      if (value <= 0) {
+        throw new IllegalArgumentException(name + ": " + value + " (expected: > 0)");
+      }
+      return value;
+    }
+
+    // For tests. The connectors retire their idle connections after the default.
+    Builder timeout(Duration timeout) {
+      this.timeout = timeout;
+      return this;
+    }
+
+    // For tests.
+    Builder maxAge(Duration maxAge) {
+      this.maxAge = maxAge;
+      return this;
+    }
+
+    /**
+     * Returns the port, which its node or host binds.
+     *
+     * @throws IllegalArgumentException if a setting is out of range, or the scheme and {@link #tls}
+     *     disagree
+     */
+    public RaftHttpClientPort build() {
+      return new RaftHttpClientPort(this);
+    }
+  }
+}

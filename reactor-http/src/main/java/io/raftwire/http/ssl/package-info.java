@@ -1,7 +1,0 @@
-// Copyright 2026 The Raftwire Authors
-// SPDX-License-Identifier: Apache-2.0
-/** The delegating context that certificate reloading and the dialer share. Not exported. */
-@NullMarked
-package io.raftwire.http.ssl;
-
-import org.jspecify.annotations.NullMarked;

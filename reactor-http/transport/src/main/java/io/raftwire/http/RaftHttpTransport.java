@@ -1,0 +1,424 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.http;
+
+import io.netty.buffer.ByteBuf;
+import io.raftwire.ClusterId;
+import io.raftwire.Delivery;
+import io.raftwire.MemberId;
+import io.raftwire.Peer;
+import io.raftwire.PeerChannel;
+import io.raftwire.PeerRecorder;
+import io.raftwire.PeerUrl;
+import io.raftwire.PeerUrls;
+import io.raftwire.RaftTransport;
+import io.raftwire.SendOutcome;
+import io.raftwire.TransportEvent;
+import io.raftwire.TransportFactory;
+import io.raftwire.TransportRecorder;
+import io.raftwire.TransportStoppedException;
+import io.raftwire.UnknownPeerException;
+import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.http.control.ControlHandler;
+import io.raftwire.http.dial.PeerDialer;
+import io.raftwire.http.netty.EventLoops;
+import io.raftwire.http.peer.PeerRegistry;
+import io.raftwire.http.peer.Remote;
+import io.raftwire.http.pipeline.PipelineHandler;
+import io.raftwire.http.probe.Prober;
+import io.raftwire.http.queue.Inbox;
+import io.raftwire.http.remote.EventBus;
+import io.raftwire.http.server.Endpoint;
+import io.raftwire.http.server.RequestGuard;
+import io.raftwire.http.server.Router;
+import io.raftwire.http.server.TransportLifecycle;
+import io.raftwire.http.server.TransportLifecycle.State;
+import io.raftwire.http.server.TransportResources;
+import io.raftwire.http.snapshot.SnapshotHandler;
+import io.raftwire.http.stream.StreamHandler;
+import io.raftwire.http.stream.StreamLoops;
+import io.raftwire.http.tls.PeerTls;
+import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.MessageType;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.netty.http.client.HttpClient;
+import reactor.netty.http.server.HttpServerRequest;
+import reactor.netty.http.server.HttpServerResponse;
+import reactor.netty.http.server.HttpServerRoutes;
+
+/**
+ * A {@link RaftTransport} that speaks etcd's peer protocol (rafthttp) over HTTP/1.1.
+ *
+ * <pre>{@code
+ * RaftHttpTransport transport =
+ *     RaftHttpTransport.create(
+ *         RaftHttpConfig.builder(MemberId.of(1), ClusterId.of(0x1000))
+ *             .listenUrls(PeerUrls.of("http://127.0.0.1:2380"))
+ *             .build());
+ * }</pre>
+ */
+public final class RaftHttpTransport implements RaftTransport {
+
+  /** The path at which the peer port serves {@link TransportRecorder#report}. */
+  public static final String REPORT_PATH = Endpoint.REPORT.path().pattern();
+
+  // This is Reactor Netty's default.
+  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
+
+  private final RaftHttpConfig config;
+  private final EventLoops loops;
+  private final EventBus events = new EventBus();
+  private final Inbox inbox;
+  private final PeerRegistry members;
+  private final TransportLifecycle lifecycle;
+  private final Router router;
+  private final List<Consumer<? super HttpServerRoutes>> additionalRoutes =
+      new CopyOnWriteArrayList<>();
+  private volatile Mono<Void> afterStop = Mono.empty();
+
+  RaftHttpTransport(RaftHttpConfig config, @Nullable ControlHandler control) {
+
+    TransportResources resources = TransportResources.create(config, "");
+    this.config = config;
+    this.loops = resources.loops();
+    StreamLoops streams =
+        new StreamLoops(loops::nextForStream, loops.linkScheduler(), resources.budget());
+    this.inbox = new Inbox(config.laneBytes(), config.recorder());
+    this.members = new PeerRegistry(config, resources.connector(), streams, inbox, events);
+    RequestGuard guard =
+        new RequestGuard(config, members, resources.connector(), PeerChannel.CONTROL);
+    this.lifecycle = new TransportLifecycle(resources, guard, new PeerService());
+    StreamHandler stream = new StreamHandler(config, members, members::writer, streams);
+
+    Map<Endpoint, Endpoint.Handler> handlers = new EnumMap<>(Endpoint.class);
+    handlers.put(Endpoint.PIPELINE, new PipelineHandler(config, guard, members, inbox)::handle);
+    handlers.put(Endpoint.SNAPSHOT, new SnapshotHandler(config, guard, members, inbox)::handle);
+    handlers.put(Endpoint.STREAM, (request, response, body) -> stream.handle(request, response));
+    handlers.put(Endpoint.PROBE, (request, response, body) -> Prober.respond(response));
+    handlers.put(Endpoint.REPORT, (request, response, body) -> Prober.report(config, response));
+    if (control != null) {
+      if (config.clusterId().value() == 0) {
+        // The peers see a member that has not started, instead of one from another cluster.
+        handlers.keySet().retainAll(Set.of(Endpoint.PROBE));
+      }
+      handlers.put(Endpoint.CONTROL, control::handle);
+    }
+    this.router = new Router(resources, lifecycle::refusesRequests, guard, handlers);
+  }
+
+  /** Creates a transport, which opens no socket until it is started. */
+  public static RaftHttpTransport create(RaftHttpConfig config) {
+    return new RaftHttpTransport(config, null);
+  }
+
+  /** Returns a factory of transports with the default settings, for a Raft node. */
+  public static TransportFactory factory() {
+    return factory(builder -> {});
+  }
+
+  /**
+   * Returns a factory of transports for a Raft node, which supplies the ids, URLs, snapshot store
+   * and recorder. Control requests are served at {@code POST /raftwire/control}, with the
+   * protection of {@linkplain #addRoutes additional routes}.
+   *
+   * @param customizer changes other settings, such as TLS or the listen URLs. It is called once by
+   *     this method, for the settings of outgoing control requests, and once for each transport.
+   *     {@link TransportFactory#create} fails if it replaces the snapshot store or sets {@code
+   *     maxMessageBytes} below what the node needs.
+   */
+  public static TransportFactory factory(Consumer<RaftHttpConfig.Builder> customizer) {
+    return new HttpTransportFactory(Objects.requireNonNull(customizer, "customizer"));
+  }
+
+  /**
+   * Returns a function that directs an HTTP client at a peer URL as a transport does: over TCP or a
+   * Unix domain socket, with TLS if the scheme requires it. Use it to call the {@linkplain
+   * #addRoutes additional routes} of other members, with URIs that consist of a path. Keep the
+   * function, which is thread-safe: pooled TLS connections are reused only through the same one.
+   *
+   * @param client supplies all other settings, such as connection pool and timeouts
+   * @param tls for {@code https} and {@code unixs} URLs; null for the platform's trust store
+   */
+  public static Function<PeerUrl, HttpClient> peerClients(
+      HttpClient client, @Nullable PeerTls tls) {
+    PeerDialer dialer = new PeerDialer(tls, HANDSHAKE_TIMEOUT);
+    return url -> dialer.to(url, client);
+  }
+
+  /** Returns the configuration of this transport. */
+  public RaftHttpConfig config() {
+    return config;
+  }
+
+  /**
+   * Returns the URLs that peers should dial: the configured advertised URLs, or else the listen
+   * URLs once {@link #start} has bound them. Empty if neither is available.
+   */
+  public Optional<PeerUrls> advertisedUrls() {
+    return lifecycle.advertisedUrls();
+  }
+
+  /**
+   * Serves additional routes at the {@linkplain RaftHttpConfig#listenUrls listen URLs}, such as
+   * etcd's {@code /version} and {@code /members}. Call it before {@link #start}, which invokes the
+   * builders in the order they were added. {@code /raft} and the paths below it are reserved.
+   *
+   * <p>These routes have the same protection as the peer endpoints: validation of the request head,
+   * timeouts for head and body, the connection limit, and verification of the client's certificate
+   * and address. Responses carry {@code X-Etcd-Cluster-ID} and {@code X-Server-Version}; the
+   * request's cluster id is not checked. A request body has at most 1 MiB, and is charged to the
+   * transport's memory budget until the response is complete. Beyond either limit, the handler is
+   * cancelled and the client gets 413 or 503. If the body stalls or is malformed, it terminates
+   * with an error, which results in a 400 unless the handler recovers from it. Handlers run on the
+   * transport's event loops and must not block.
+   *
+   * @throws IllegalStateException if there are no listen URLs, or the transport has been started
+   */
+  public void addRoutes(Consumer<? super HttpServerRoutes> builder) {
+    Objects.requireNonNull(builder, "builder");
+    if (config.listenUrls() == null) {
+      throw new IllegalStateException("listen URLs: none (expected: at least one, to add routes)");
+    }
+    if (lifecycle.state() != State.NEW) {
+      throw new IllegalStateException(
+          "transport: " + lifecycle.state() + " (expected: NEW, to add routes)");
+    }
+    additionalRoutes.add(builder);
+  }
+
+  /**
+   * Returns the peer endpoints, {@code /raft} and the paths below it, for mounting on an
+   * application's own server. Prefer the transport's listener with {@link #addRoutes}.
+   *
+   * <p>The server must offer HTTP/1.1. It may also offer HTTP/2, compress responses and write an
+   * access log. {@linkplain #stop Stop} the transport before a graceful shutdown of the server,
+   * which would otherwise wait for the peers' streams until its timeout.
+   *
+   * <p>On such a server the transport still enforces timeouts on bodies and streams, and verifies
+   * the client's certificate and socket address as {@link RaftHttpConfig#tls} requires, so the
+   * server must request client certificates. Without TLS, any client that knows the cluster id can
+   * act as a peer.
+   *
+   * <p>The transport first sees a connection when a request is routed to it, so the following is
+   * left to the server:
+   *
+   * <ul>
+   *   <li>Validating the head of that request. Reactor Netty serves an unknown version such as
+   *       {@code HTTP/9.9} and a request without {@code Host}, and logs an error and responds 500
+   *       to a malformed target such as {@code /raft/%zz}.
+   *   <li>Timeouts for the TLS handshake, an incomplete head and an idle connection; see {@code
+   *       HttpServer.idleTimeout}.
+   *   <li>Limiting connections. {@link RaftHttpConfig#maxConnections} does not apply, and no
+   *       capacity is reserved for peers.
+   *   <li>Authenticating the clients of the application's other routes.
+   * </ul>
+   */
+  public Consumer<HttpServerRoutes> routes() {
+    return routes ->
+        routes.route(request -> Router.isPeerPath(Router.path(request).orElse("")), router::handle);
+  }
+
+  @Override
+  public MemberId id() {
+    return config.id();
+  }
+
+  @Override
+  public ClusterId clusterId() {
+    return config.clusterId();
+  }
+
+  // ---- lifecycle --------------------------------------------------------------------------------
+
+  @Override
+  public TransportRecorder recorder() {
+    return config.recorder();
+  }
+
+  @Override
+  public Mono<Void> start() {
+    return lifecycle.start();
+  }
+
+  @Override
+  public Mono<Void> stop() {
+    return Flux.concatDelayError(lifecycle.stop(), afterStop).then();
+  }
+
+  PeerRecorder unknownPeers() {
+    return members.unknownPeers();
+  }
+
+  /** Sets a last step of {@link #stop}, which must tolerate several subscriptions. */
+  void afterStop(Mono<Void> step) {
+    afterStop = step;
+  }
+
+  private final class PeerService implements TransportLifecycle.Service {
+    @Override
+    public BiFunction<HttpServerRequest, HttpServerResponse, Publisher<Void>> handler() {
+      return router.with(additionalRoutes);
+    }
+
+    @Override
+    public void start() {
+      members.start();
+    }
+
+    @Override
+    public Mono<Void> stop(Duration drain) {
+      return members.stop(drain);
+    }
+
+    @Override
+    public void onRequestsRefused() {
+      inbox.complete();
+    }
+
+    @Override
+    public void onClosed() {
+      events.complete();
+      afterStop.onErrorComplete().subscribe(); // Even if the subscriber of stop() has cancelled.
+    }
+  }
+
+  // ---- messages ---------------------------------------------------------------------------------
+
+  @Override
+  public Flux<Message> inbound() {
+    return inbox.messages().messages();
+  }
+
+  @Override
+  public Flux<Delivery> deliveries(Selection selection) {
+    return inbox.deliveries(selection);
+  }
+
+  @Override
+  public Flux<TransportEvent> events() {
+    return events.events();
+  }
+
+  @Override
+  public SendOutcome send(Message message) {
+    Objects.requireNonNull(message, "message");
+    if (lifecycle.state() != State.RUNNING) {
+      return SendOutcome.STOPPED;
+    }
+    Remote receiver = members.find(MemberId.of(message.getTo()));
+    return receiver == null ? SendOutcome.UNKNOWN_PEER : receiver.offer(message);
+  }
+
+  @Override
+  public Mono<Void> sendSnapshot(Message snapshot) {
+    Objects.requireNonNull(snapshot, "snapshot");
+    return toReceiver(snapshot, receiver -> receiver.sendSnapshot(snapshot));
+  }
+
+  @Override
+  public Mono<Void> sendSnapshot(Message snapshot, Publisher<ByteBuf> body) {
+    Objects.requireNonNull(snapshot, "snapshot");
+    Objects.requireNonNull(body, "body");
+    return toReceiver(snapshot, receiver -> receiver.sendSnapshot(snapshot, body));
+  }
+
+  @Override
+  public Mono<Void> sendSnapshot(Message snapshot, Path body) {
+    Objects.requireNonNull(snapshot, "snapshot");
+    Objects.requireNonNull(body, "body");
+    return toReceiver(snapshot, receiver -> receiver.sendSnapshot(snapshot, body));
+  }
+
+  private Mono<Void> toReceiver(Message snapshot, Function<Remote, Mono<Void>> transfer) {
+    return Mono.defer(
+        () -> {
+          if (snapshot.getType() != MessageType.MsgSnap) {
+            return Mono.error(
+                new IllegalArgumentException(
+                    "message type: " + snapshot.getType() + " (expected: MsgSnap)"));
+          }
+          if (lifecycle.state() != State.RUNNING) {
+            return Mono.error(new TransportStoppedException("send a snapshot"));
+          }
+          MemberId id = MemberId.of(snapshot.getTo());
+          Remote receiver = members.find(id);
+          return receiver == null
+              ? Mono.error(new UnknownPeerException(id))
+              : transfer.apply(receiver);
+        });
+  }
+
+  // ---- membership -------------------------------------------------------------------------------
+
+  @Override
+  public boolean addPeer(MemberId id, PeerUrls urls) {
+    Objects.requireNonNull(id, "id");
+    Objects.requireNonNull(urls, "urls");
+    return members.addPeer(id, urls);
+  }
+
+  @Override
+  public boolean addRemote(MemberId id, PeerUrls urls) {
+    Objects.requireNonNull(id, "id");
+    Objects.requireNonNull(urls, "urls");
+    return members.addRemote(id, urls);
+  }
+
+  @Override
+  public boolean updatePeer(MemberId id, PeerUrls urls) {
+    Objects.requireNonNull(id, "id");
+    Objects.requireNonNull(urls, "urls");
+    return members.update(id, urls);
+  }
+
+  @Override
+  public boolean removePeer(MemberId id) {
+    Objects.requireNonNull(id, "id");
+    return members.remove(id);
+  }
+
+  @Override
+  public Peer peer(MemberId id) {
+    Objects.requireNonNull(id, "id");
+    Peer peer = members.peer(id);
+    if (peer == null) {
+      throw new UnknownPeerException(id);
+    }
+    return peer;
+  }
+
+  @Override
+  public Collection<Peer> peers() {
+    return List.copyOf(members.peers());
+  }
+
+  /** {@inheritDoc} It is empty if the configuration has {@code loopResources}. */
+  @Override
+  public Optional<Executor> shareEventLoop() {
+    return loops.share();
+  }
+
+  @Override
+  public void removedMembers(Predicate<MemberId> removed) {
+    Objects.requireNonNull(removed, "removed");
+    members.removedMembers(removed);
+  }
+}

@@ -1,0 +1,242 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.http.pipeline;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.raftwire.DropReason;
+import io.raftwire.LinkException;
+import io.raftwire.LinkFailure;
+import io.raftwire.LinkFailure.Reason;
+import io.raftwire.MessageClass;
+import io.raftwire.Payloads;
+import io.raftwire.PeerChannel;
+import io.raftwire.PeerRecorder;
+import io.raftwire.PeerUrl;
+import io.raftwire.http.codec.MessageBody;
+import io.raftwire.http.dial.HttpClients;
+import io.raftwire.http.headers.Extensions;
+import io.raftwire.http.netty.Failures;
+import io.raftwire.http.netty.LateSignals;
+import io.raftwire.http.queue.Lane;
+import io.raftwire.http.remote.PeerResponses;
+import io.raftwire.http.remote.ProgressTimeout;
+import io.raftwire.http.remote.RemoteMember;
+import io.raftwire.internal.TransportThreads;
+import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.MessageType;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+
+/**
+ * Sends messages to one peer by POST: a lane, and a {@code flatMap} that bounds concurrency. Bulk
+ * payloads have a lane and a request of their own, because an urgent payload would otherwise wait
+ * for those that are queued or in flight.
+ */
+public final class Pipeline {
+
+  private static final PeerChannel CHANNEL = PeerChannel.PIPELINE;
+  static final String PATH = "/raft";
+
+  // Match pipelineBufSize and connPerPipeline in rafthttp's pipeline.go.
+  private static final int LANE_MESSAGES = 64;
+  private static final int CONCURRENCY = 4;
+
+  // A large message is copied off-heap one piece at a time, as it is written.
+  private static final int PIECE_BYTES = 64 * 1024;
+
+  private final RemoteMember member;
+  private final HttpClients clients;
+  private final Lane lane;
+  private final Lane bulkLane;
+  private final Sinks.Empty<Void> drained = Sinks.empty();
+  private final AtomicBoolean started = new AtomicBoolean();
+  private final Disposable.Swap running = Disposables.swap();
+
+  /**
+   * Creates a pipeline that does not send until {@link #start} is called.
+   *
+   * @param onCapacity called when a lane has free capacity again
+   */
+  public Pipeline(RemoteMember member, HttpClients clients, Runnable onCapacity) {
+    this.member = member;
+    this.clients = clients;
+    long laneBytes = member.config().laneBytes();
+    this.lane = new Lane(CHANNEL, LANE_MESSAGES, laneBytes, member.recorder(), onCapacity);
+    this.bulkLane = new Lane(CHANNEL, LANE_MESSAGES, laneBytes, member.recorder(), onCapacity);
+    member.recorder().lane(CHANNEL, new Gauges(lane, bulkLane));
+  }
+
+  private record Gauges(Lane first, Lane second) implements PeerRecorder.Lane {
+    @Override
+    public long messages() {
+      return first.messages() + second.messages();
+    }
+
+    @Override
+    public long bytes() {
+      return first.bytes() + second.bytes();
+    }
+  }
+
+  /** Returns the queue for a message. */
+  public Lane lane(Message message) {
+    return message.getType() == MessageType.MsgBulkPayload ? bulkLane : lane;
+  }
+
+  /** Starts sending. Idempotent. */
+  public void start() {
+    if (started.compareAndSet(false, true)) {
+      running.update(
+          lane.flux()
+              .flatMap(this::postOrDrop, CONCURRENCY)
+              .mergeWith(bulkLane.flux().flatMap(this::postOrDrop, 1))
+              .doOnDiscard(Message.class, message -> dropped(message, DropReason.REMOVED))
+              .doOnComplete(drained::tryEmitEmpty)
+              .subscribe());
+    }
+  }
+
+  /**
+   * Sends the queued messages until the timeout expires, and drops the rest.
+   *
+   * @return a mono that completes when no request is in flight
+   */
+  public Mono<Void> stop(Duration drain) {
+    return Mono.defer(
+            () -> {
+              lane.completeWhenDrained();
+              bulkLane.completeWhenDrained();
+              return started.get()
+                  ? drained.asMono().timeout(drain, Mono.empty(), TransportThreads.TIMER)
+                  : Mono.empty();
+            })
+        .then(
+            Mono.fromRunnable(
+                () -> {
+                  running.dispose();
+                  close(lane);
+                  close(bulkLane);
+                }));
+  }
+
+  private void close(Lane stopped) {
+    Lane.Dropped dropped = stopped.close(DropReason.REMOVED);
+    member.reportDrops(CHANNEL, DropReason.REMOVED, dropped.messages(), dropped.bytes());
+  }
+
+  private Mono<Void> postOrDrop(Message message) {
+    // A stop can race with the response; record the drop at most once.
+    AtomicBoolean open = new AtomicBoolean(true);
+    Consumer<DropReason> drop =
+        reason -> {
+          if (open.getAndSet(false)) {
+            dropped(message, reason);
+          }
+        };
+    return post(message)
+        .doOnSuccess(accepted -> open.set(false))
+        .doOnCancel(() -> drop.accept(DropReason.REMOVED))
+        .onErrorResume(
+            LinkException.class,
+            failed -> {
+              drop.accept(DropReason.POST_FAILED);
+              member.unreachable(failed.failure());
+              return Mono.empty();
+            });
+  }
+
+  private void dropped(Message message, DropReason reason) {
+    int size = message.getSerializedSize();
+    member.dropped(CHANNEL, MessageClass.of(message), reason, 1, size);
+  }
+
+  /**
+   * Posts one message.
+   *
+   * @return a mono that completes when the peer's Raft has accepted the message, or fails with a
+   *     {@link LinkException}
+   */
+  public Mono<Void> post(Message message) {
+    return Mono.defer(
+        () -> {
+          PeerUrl url = member.urls().pick();
+          int size = message.getSerializedSize();
+          AtomicReference<PeerRecorder.Request> request =
+              new AtomicReference<>(PeerRecorder.Request.UNOBSERVED);
+          Mono<Void> exchange =
+              clients
+                  .pooled(url, CHANNEL)
+                  .headers(
+                      headers -> {
+                        headers.set(HttpHeaderNames.CONTENT_TYPE, "application/protobuf");
+                        headers.set(HttpHeaderNames.CONTENT_LENGTH, size);
+                        request.set(member.recorder().request(CHANNEL, headers::set));
+                      })
+                  .post()
+                  .uri(Payloads.isPayload(message) ? Extensions.PATH : PATH)
+                  .send(body(message))
+                  .response(
+                      (response, body) ->
+                          PeerResponses.checkPostResponse(member, CHANNEL, response, body))
+                  .then();
+          return ProgressTimeout.limit(exchange, member, CHANNEL, () -> 0)
+              .doOnSuccess(
+                  accepted -> {
+                    member.seen();
+                    member.status().postSucceeded(CHANNEL);
+                    member.recorder().sent(CHANNEL, 1, size);
+                    ended(request, null);
+                  })
+              .onErrorMap(cause -> failed(url, Failures.of(CHANNEL, "post", cause), request))
+              .doOnCancel(
+                  () ->
+                      ended(
+                          request,
+                          LinkFailure.of(
+                              CHANNEL, "post", Reason.LOCAL, "the pipeline was stopped")))
+              .contextWrite(LateSignals.context());
+        });
+  }
+
+  private static void ended(
+      AtomicReference<PeerRecorder.Request> request, @Nullable LinkFailure cause) {
+    // Reports only once, even if a stop races with the response.
+    Objects.requireNonNull(request.getAndSet(PeerRecorder.Request.UNOBSERVED)).ended(cause);
+  }
+
+  private LinkException failed(
+      PeerUrl url, LinkFailure cause, AtomicReference<PeerRecorder.Request> request) {
+    member.urls().failed(url);
+    member.status().failed(cause);
+    member.recorder().sendFailed(CHANNEL);
+    ended(request, cause);
+    return new LinkException(member.id(), cause);
+  }
+
+  private static Publisher<ByteBuf> body(Message message) {
+    // Reactor Netty writes a Mono together with the request's head, which saves a system call.
+    if (message.getSerializedSize() <= PIECE_BYTES) {
+      return Mono.fromSupplier(() -> Unpooled.wrappedBuffer(message.toByteArray()));
+    }
+    return Flux.defer(
+        () -> {
+          List<ByteBuf> pieces = new ArrayList<>();
+          MessageBody.write(message, PIECE_BYTES, pieces::add);
+          return Flux.fromIterable(pieces);
+        });
+  }
+}
