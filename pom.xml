@@ -523,6 +523,10 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
+            <systemPropertyVariables>
+              <!-- For .mvn/TestCount.java. -->
+              <build.start>${maven.build.timestamp}</build.start>
+            </systemPropertyVariables>
             <!-- A hanging test fails the build. -->
             <forkedProcessTimeoutInSeconds>${test.timeoutSeconds}</forkedProcessTimeoutInSeconds>
             <includes>

@@ -59,4 +59,4 @@ jobs:
           java-version: '17'
           cache: maven
       - name: The README's test command
-        run: mvn -q test
+        run: mvn -q test && java .mvn/TestCount.java

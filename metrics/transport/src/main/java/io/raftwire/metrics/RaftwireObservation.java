@@ -14,13 +14,18 @@ public enum RaftwireObservation implements ObservationDocumentation {
    */
   REQUEST("raftwire.request"),
   /**
-   * One attempt of a client or a host to send a request to a group, until its first response. Its
-   * context is a {@code SenderContext}.
+   * One attempt of a client or a host to send a request to a group, until its first response. The
+   * outcome of a failure may be a {@code GroupResponse.Status} in lower case, such as {@code
+   * no_leader}. Its context is a {@code SenderContext}.
    */
   CALL("raftwire.call"),
   /** The other end of a {@link #CALL}. Its context is a {@code ReceiverContext}. */
   SERVE("raftwire.serve"),
-  /** One subscription to a node's {@code propose}, with the events commit and apply. */
+  /**
+   * One subscription to a node's {@code propose}, with the events commit and apply. A retry is a
+   * new observation, and each event goes to the one that is subscribed at that time. A repeated
+   * request id has no event apply.
+   */
   PROPOSE("raftwire.propose"),
   /** One subscription to a node's {@code read}, with the event apply before the query runs. */
   READ("raftwire.read");

@@ -124,7 +124,11 @@ public final class RaftHttpTransport implements RaftTransport {
     this.router = new Router(resources, lifecycle::refusesRequests, guard, handlers);
   }
 
-  /** Creates a transport, which opens no socket until it is started. */
+  /**
+   * Creates a transport, which opens no socket until it is started. It resolves a peer's name for
+   * each connection, also from a changed hosts file. A connection that carries single requests is
+   * renewed after 30 s, so those requests need DNS. A stream keeps its connection.
+   */
   public static RaftHttpTransport create(RaftHttpConfig config) {
     return new RaftHttpTransport(config, null);
   }
@@ -138,6 +142,9 @@ public final class RaftHttpTransport implements RaftTransport {
    * Returns a factory of transports for a Raft node, which supplies the ids, URLs, snapshot store
    * and recorder. Control requests are served at {@code POST /raftwire/control}, with the
    * protection of {@linkplain #addRoutes additional routes}.
+   *
+   * <p>The node sets {@code maxMessageBytes} to about the default, or to its {@code
+   * maxCommandBytes} + 2 MiB if that is more.
    *
    * @param customizer changes other settings, such as TLS or the listen URLs. It is called once by
    *     this method, for the settings of outgoing control requests, and once for each transport.
@@ -209,8 +216,9 @@ public final class RaftHttpTransport implements RaftTransport {
    * application's own server. Prefer the transport's listener with {@link #addRoutes}.
    *
    * <p>The server must offer HTTP/1.1. It may also offer HTTP/2, compress responses and write an
-   * access log. {@linkplain #stop Stop} the transport before a graceful shutdown of the server,
-   * which would otherwise wait for the peers' streams until its timeout.
+   * access log. A stream bypasses the server's compression; see {@link
+   * RaftHttpConfig.Builder#compression}. {@linkplain #stop Stop} the transport before a graceful
+   * shutdown of the server, which would otherwise wait for the peers' streams until its timeout.
    *
    * <p>On such a server the transport still enforces timeouts on bodies and streams, and verifies
    * the client's certificate and socket address as {@link RaftHttpConfig#tls} requires, so the

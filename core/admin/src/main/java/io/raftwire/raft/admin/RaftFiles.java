@@ -190,6 +190,10 @@ public final class RaftFiles {
    * waits while another one belongs to a cluster, and any member while a cluster calls its URL.
    * Unlike a {@linkplain #forceNewCluster force}, a restore stops no former member.
    *
+   * <p>An initial member waits for such a call for two election timeouts, or for a third of the
+   * request timeout if that is shorter. Any other member waits while a cluster has called it in the
+   * last 30 election timeouts.
+   *
    * @throws IOException also if the directory belongs to a cluster already. After a failure, no
    *     part of the backup remains.
    */

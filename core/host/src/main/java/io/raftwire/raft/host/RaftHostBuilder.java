@@ -150,6 +150,11 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
    * until it has run for as long as it was down and for 600 election timeouts, or else for twice
    * this time. A stall of its disk counts too. Rare short outages do not add up.
    *
+   * <p>A host that has failed twice in that time is <i>suspect</i> until it has run for as long as
+   * it was down, and for 30 election timeouts. From then on, each second takes 50 ms from the sum.
+   * After a single long outage, a host is suspect only for the 30 election timeouts. A suspect host
+   * gets a new group or a vote in the catalog only if there are too few others.
+   *
    * @param timeout positive; it starts once all hosts have missed the reports for an election
    *     timeout
    */
@@ -164,6 +169,12 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
    * Sets how many snapshots this host takes at a time, and also how many it sends and receives, 1
    * to 256. Default 4. A snapshot counts until its writer has returned, so a state machine or
    * writer that hangs can keep other groups from their snapshots. That is logged as a warning.
+   *
+   * <p>The snapshot of a durable store is taken when a transfer or a backup needs it, and a
+   * checkpoint replaces it afterwards. If the volume has no space for twice this number of such
+   * copies, the host sends one at a time. A slow receiver or a hung writer then delays the other
+   * transfers; {@link RaftHost#stopGroup} or a leadership transfer releases those that wait for a
+   * writer. If the volume has no space for two copies, a broken transfer gets a new snapshot.
    */
   public RaftHostBuilder<C, R, S> maxConcurrentSnapshots(int count) {
     check(count >= 1 && count <= 256, "maxConcurrentSnapshots", count, "1 to 256");

@@ -160,6 +160,9 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
    * up to twice as long. A multiple of the heartbeat interval, at least twice. Default 1 s. A
    * leader whose fsync takes two election timeouts, or whose state machine makes no progress for
    * three, transfers the leadership.
+   *
+   * <p>At its first start with a shorter timeout, a member does not vote until the earlier timeout
+   * has passed.
    */
   public B electionTimeout(Duration timeout) {
     this.electionTimeout = checkDuration("electionTimeout", timeout);

@@ -27,7 +27,12 @@ import reactor.core.publisher.Mono;
  * its command. They signal on the node's {@code raftwire-results} thread, or on the subscriber's
  * thread if they fail at once. That thread is non-blocking: use {@code publishOn} before blocking.
  * A subscriber that blocks it nevertheless is logged with its stack after a second, and another
- * thread then signals the other subscribers. While 256 block it at once, the others wait.
+ * thread then signals the other subscribers. While 256 block it at once, the others wait. On a
+ * host, that limit applies to each of its {@code threads}. A subscriber that has waited for a
+ * blocked one gets only about 20 ms before the next thread takes over.
+ *
+ * <p>The requests that subscribers make on that thread start together, after up to 64 results. If a
+ * subscriber blocks, they start within 100 ms.
  *
  * <p>The state machine and queries see no caller's thread-local values. With Reactor's automatic
  * context propagation, a subscriber sees its own.
@@ -142,7 +147,9 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    * <p>A value is as fresh as this member's state, which usually trails the leader's by less than a
    * heartbeat interval. The queries run again after commands, in at most a tenth of the apply
    * thread's time. So 10,000 queries of 100 ns each delay a value by up to 20 ms, rather than delay
-   * the commands.
+   * the commands. A query that takes more than a tenth of the heartbeat interval can exceed that
+   * share. A handle's query of more than 256 bytes is decoded for each run, so that it takes no
+   * further heap.
    *
    * @param query runs on the apply thread. It must not change the state, and must return neither
    *     null nor a mutable part of the state. An exception fails this watch only.

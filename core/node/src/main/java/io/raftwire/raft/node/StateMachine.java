@@ -131,7 +131,8 @@ public interface StateMachine<C, R extends @Nullable Object> {
      * themselves always differ, and only those that stem from an earlier transfer are saved.
      *
      * <p>This method must return: it has no timeout, and the log grows until then. Each member's
-     * volume needs enough free inodes for the files.
+     * volume needs enough free inodes for the files. While a writer hangs, the member warns every
+     * 60 election timeouts, and logs the writer's stack the first time.
      *
      * <p>A node that terminates interrupts this method, waits for it for one second at most, and
      * never uses what it writes afterwards.

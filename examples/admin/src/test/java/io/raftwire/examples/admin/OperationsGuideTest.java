@@ -39,7 +39,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
-/** Runs the commands of the operations guide. */
+/** Runs the commands of the operations guides for nodes and for hosts. */
 @Tag("long")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the guide is written for Bash")
 class OperationsGuideTest {
@@ -59,10 +59,10 @@ class OperationsGuideTest {
   @TempDir private Path dir;
 
   private static String blocks(boolean hosts) throws IOException {
-    String guide = Files.readString(Path.of("../../core/node/OPERATIONS.md"));
-    String[] parts = guide.split("(?m)^## (Hosts|A single group)$", -1);
+    String guide =
+        Files.readString(Path.of("../../core", hosts ? "host" : "node", "OPERATIONS.md"));
     return Pattern.compile("(?ms)^```sh\n(.*?)^```")
-        .matcher(hosts ? parts[1] : parts[0] + parts[2])
+        .matcher(guide)
         .results()
         .map((MatchResult block) -> block.group(1))
         .collect(Collectors.joining());

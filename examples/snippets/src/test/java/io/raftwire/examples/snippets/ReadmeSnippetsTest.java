@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compiles every {@code java} block of every README.md, and of the node's reference and runbooks.
+ * Compiles every {@code java} block of every README.md, and of the references and runbooks.
  *
  * <p>A block that starts with an annotation, a modifier or a type declaration holds the members of
  * a class; any other block holds statements. It can use the fields of {@link Fixture}, the {@link
@@ -89,7 +89,9 @@ class ReadmeSnippetsTest {
   void everySnippetCompiles() throws IOException {
     List<Snippet> snippets = snippets(Documents.ROOT);
 
-    assertThat(snippets).extracting(Snippet::getName).contains("README.md", "metrics/README.md");
+    assertThat(snippets)
+        .extracting(Snippet::getName)
+        .contains("README.md", "metrics/transport/README.md");
     assertThat(errors(snippets)).isEmpty();
   }
 

@@ -38,24 +38,27 @@ class SettingsTablesTest {
     // The host's table lists only what differs from the node's.
     Map<String, String> table = table("core/node/REFERENCE.md", "RaftNodeBuilder");
     table.keySet().retainAll(defaults.keySet());
-    table.putAll(table("core/node/REFERENCE.md", "RaftHostBuilder"));
+    table.putAll(table("core/host/REFERENCE.md", "RaftHostBuilder"));
     assertSame(table, defaults);
   }
 
   @Test
   void transport() throws Exception {
     assertSame(
-        table("reactor-http/README.md", "RaftHttpConfig.Builder"), BuilderDefaults.transport());
+        table("reactor-http/base/README.md", "RaftHttpConfig.Builder"),
+        BuilderDefaults.transport());
   }
 
   @Test
   void tls() throws Exception {
-    assertSame(table("reactor-http/README.md", "PeerTls.Builder"), BuilderDefaults.tls());
+    assertSame(table("reactor-http/base/README.md", "PeerTls.Builder"), BuilderDefaults.tls());
   }
 
   @Test
   void metrics() throws Exception {
-    assertSame(table("metrics/README.md", "MicrometerRecorder.Builder"), BuilderDefaults.metrics());
+    assertSame(
+        table("metrics/transport/README.md", "MicrometerRecorder.Builder"),
+        BuilderDefaults.metrics());
   }
 
   @Test

@@ -45,6 +45,11 @@ import java.util.stream.Stream;
  * of all groups. The number of time series does not depend on the number of groups, unless groups
  * are selected for meters of their own. A registry can hold the meters of only one host or node.
  * {@link RaftwireMetrics#ofHost(MeterRegistry)} also sets up the transport's meters.
+ *
+ * <p>Without a running group, {@code etcd_server_has_leader} and {@code raftwire_node_ready} are
+ * absent. With thousands of groups, the meters of moves, stopped groups and groups at risk are up
+ * to 5 s old. A scrape renews a ranking of the busiest groups that is at least 4 s old. Its rates
+ * cover the time since the previous ranking.
  */
 public final class RaftHostMetrics implements HostRecorder {
 

@@ -248,9 +248,11 @@ public final class RaftHttpConfig {
     /**
      * Sets how long a connection may be silent before it is considered dead, from 30 ms to one day.
      * Default: 5 s, as in etcd ({@code --raft-read-timeout}). Other durations derive from it: the
-     * link heartbeat interval is 1/3 of it, the probe interval 4/5, the dial timeout 2/5, and a
-     * request without progress times out after twice this value. From 500 ms up, Raftwire members
-     * may use different values. Beside etcd members, keep the default.
+     * link heartbeat interval is 1/3 of it, the probe interval 4/5, the dial timeout 2/5, and the
+     * timeout for a request head twice this value. By default, a POST to a silent peer fails after
+     * 10 s without progress. A POST to any other peer fails after two minutes without progress.
+     * Both times scale with this value. From 500 ms up, Raftwire members may use different values.
+     * Beside etcd members, keep the default.
      */
     public Builder linkTimeout(Duration timeout) {
       this.linkTimeout = within("linkTimeout", timeout, Duration.ofMillis(30), Duration.ofDays(1));

@@ -57,7 +57,13 @@ import reactor.core.publisher.Mono;
  *
  * <p>One principal gets at most three quarters of each limit, and several leave a part to the next
  * one. An anonymous connection counts as a principal of its own. At a limit, a request gets {@code
- * HOST_OVERLOADED}, and a {@code RaftClient} tries another host. Immutable.
+ * HOST_OVERLOADED}, and a {@code RaftClient} tries another host.
+ *
+ * <p>A load balancer may reuse a connection. So the connection counts as a new one after a request
+ * of another principal, a health check or an invalid request.
+ *
+ * <p>A host lets 4,096 single requests wait for a replica, for example during an election. Further
+ * ones fail at once with 503 if no replica is ready. Immutable.
  */
 public final class RaftHttpClientPort implements ClientPort {
 
@@ -331,8 +337,8 @@ public final class RaftHttpClientPort implements ClientPort {
 
     /**
      * Sets the bytes for pending requests, and for results and values that are not written yet. A
-     * larger command or result is refused. The default is an eighth of the heap, and at least twice
-     * the largest command.
+     * larger command is refused. A command with a larger result gets {@code RESULT_UNAVAILABLE}.
+     * The default is an eighth of the heap, and at least twice the largest command.
      */
     public Builder memoryBytes(long bytes) {
       this.memoryBytes = positive("memoryBytes", bytes);

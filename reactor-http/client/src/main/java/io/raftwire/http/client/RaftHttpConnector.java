@@ -129,7 +129,9 @@ public final class RaftHttpConnector implements GroupConnector {
      * Sets whether all requests to a URL share one exchange; by default they do. Turn it off behind
      * a proxy that buffers the body of a request. Each request is then a POST of its own, which is
      * several times slower, and each watch occupies a connection. The commands and queries of all
-     * groups then share 512 connections per URL, so a stalled group can delay the others.
+     * groups then share 512 connections per URL, so a stalled group can delay the others. Up to
+     * 8,192 requests wait for those connections. A cancelled request keeps its place and costs a
+     * connection, so an overloaded client recovers only once its callers back off.
      */
     public Builder duplex(boolean enabled) {
       this.duplex = enabled;

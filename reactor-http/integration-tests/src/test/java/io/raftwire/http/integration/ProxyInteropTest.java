@@ -57,7 +57,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Clients reach three hosts through nginx and HAProxy, with the configurations of the README. */
+/**
+ * Clients reach three hosts through nginx and HAProxy, with the configurations of the client
+ * module's README.
+ */
 @Tag("interop")
 @Timeout(180)
 class ProxyInteropTest {
@@ -356,7 +359,7 @@ class ProxyInteropTest {
       throws IOException {
     Matcher block =
         Pattern.compile("(?s)```" + language + "\n(.*?)```")
-            .matcher(Files.readString(Path.of("README.md")));
+            .matcher(Files.readString(Path.of("../client/README.md")));
     assertThat(block.find()).as("the README's block for %s", language).isTrue();
     return block
         .group(1)

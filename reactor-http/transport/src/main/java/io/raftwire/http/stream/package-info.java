@@ -27,6 +27,9 @@
  * <p>While A reads a stream that it has dialled at B's URL, only a request with B's token can
  * replace B's streams. So B replaces a half-open stream at once.
  *
+ * <p>The reader of a compressed stream decompresses in pieces of 64 KiB, and checks each message's
+ * length before it allocates. After 2 MiB, it yields to the other connections of its event loop.
+ *
  * <p>A dial without a response is kept, because the peer or its TLS handshake may be slow. A second
  * dial runs beside it, and starts over after each stall timeout. The first response wins. The
  * backoff is at most 100 ms plus half of the stall timeout.

@@ -28,7 +28,7 @@ enum Library {
   /** Another build of Raftwire, whose benchmark jar the system property {@code baseline} names. */
   BASELINE("Raftwire");
 
-  /** As in core/node/OPERATIONS.md. */
+  /** As in core/host/OPERATIONS.md. */
   static final List<String> TUNED_OPTIONS =
       List.of(
           "-XX:+UseParallelGC",

@@ -74,7 +74,8 @@ final class ClusterCommand {
 
             %s
 
-        examples/prometheus.yml scrapes the default ports; metrics/README.md has the dashboard.
+        examples/prometheus.yml scrapes the default ports.
+        metrics/transport/README.md has the dashboard.
 
         Ctrl-C stops it. Its data stays in %s.
         """

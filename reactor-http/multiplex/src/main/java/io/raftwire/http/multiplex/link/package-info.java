@@ -31,9 +31,10 @@
  * <p>A host that is dialled dials back: first at the URLs with which the caller was added, and then
  * at the advertised ones.
  *
- * <p>A group has its own queue per stream while it has messages. Queues take turns by bytes, and a
- * new one goes first. The control stream has socket buffers of 128 KiB. They bound what a flooded
- * group can put ahead of a heartbeat, and also the bytes per round trip.
+ * <p>A group has its own queue per stream while it has messages. The queue holds at most 4,096
+ * messages. Queues take turns by bytes, and a new one goes first. The control stream has socket
+ * buffers of 128 KiB. They bound what a flooded group can put ahead of a heartbeat, and also the
+ * bytes per round trip.
  *
  * <p>A queue grows only while it is smaller than what is left of the budget. The same holds for all
  * queues of one stream together. Beyond the budget, a queue accepts up to 16 messages of at most 1
