@@ -100,6 +100,7 @@ public final class RecorderGuard implements InvocationHandler {
       return report.doOnError(this::logFailure).onErrorComplete();
     }
     Class<?> type = method.getReturnType();
+    // A span's headers and context are plain values.
     boolean isRecorder =
         type.isInterface() && !(result instanceof Map || result instanceof ContextView);
     return isRecorder ? wrap(type, result, fallback, owner, failures) : result;

@@ -9,15 +9,14 @@ public final class CorruptStreamException extends RaftwireException {
 
   private static final long serialVersionUID = 1L;
 
-  /**
-   * @param message the invalid value and the expected one
-   */
   /** Creates an exception whose message names the offending value. */
   public CorruptStreamException(String message) {
     super(message);
   }
 
   /**
+   * Returns the exception for a value that exceeds its limit.
+   *
    * @param name the name of the value
    * @param value unsigned
    */

@@ -14,6 +14,7 @@ import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /**
  * Observes whether this member is in contact with a leader that has a quorum, and keeps up with its
@@ -37,6 +38,7 @@ public final class LeaderContact {
   private final Peers peers;
   private final HostMonitor monitor;
   private final Divergence divergence;
+  private final LongSupplier applied;
   private final boolean extended;
 
   // The last message from a leader, and what its last heartbeat stated.
@@ -66,12 +68,14 @@ public final class LeaderContact {
       Peers peers,
       HostMonitor monitor,
       Divergence divergence,
+      LongSupplier applied,
       boolean extended) {
     this.node = node;
     this.state = state;
     this.peers = peers;
     this.monitor = monitor;
     this.divergence = divergence;
+    this.applied = applied;
     this.extended = extended;
   }
 
@@ -154,7 +158,8 @@ public final class LeaderContact {
   }
 
   /** Times the lag, given the result of {@link #hasLeader}. */
-  public void update(boolean hasLeader, long appliedIndex) {
+  public void update(boolean hasLeader) {
+    long appliedIndex = applied.getAsLong();
     long index = !hasLeader ? 0 : state.isLeader() ? ownReadIndex() : leadersReadIndex();
     long now = node.now();
     if (index == 0 || appliedIndex >= index) {

@@ -25,7 +25,6 @@ import io.raftwire.raft.node.spi.NodeRecorder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,7 +54,6 @@ public final class Leadership implements Succession {
   private final Peers peers;
   private final Health health;
   private final LeaderContact contact;
-  private final LongSupplier appliedIndex;
   private final List<Transfer> transfers = new ArrayList<>(0);
 
   private Decision decision =
@@ -87,8 +85,7 @@ public final class Leadership implements Succession {
       RaftState state,
       Peers peers,
       Health health,
-      LeaderContact contact,
-      LongSupplier appliedIndex) {
+      LeaderContact contact) {
     this.node = node;
     this.knowsPriorities = knowsPriorities;
     this.monitor = monitor;
@@ -98,7 +95,6 @@ public final class Leadership implements Succession {
     this.peers = peers;
     this.health = health;
     this.contact = contact;
-    this.appliedIndex = appliedIndex;
   }
 
   // ---- the last decision
@@ -235,7 +231,7 @@ public final class Leadership implements Succession {
 
   private Condition progress() {
     boolean hasLeader = contact.hasLeader();
-    contact.update(hasLeader, appliedIndex.getAsLong());
+    contact.update(hasLeader);
     boolean hungLeader = state.isLeader() && monitor.own().getHung();
     return Decision.progress(hasLeader, contact.isCaughtUp(), health.isApplyDelayed(), hungLeader);
   }

@@ -108,7 +108,9 @@ final class Replica {
     LogAppender appender = storage.appender();
     var deferred = new DeferredMessages(node, state, raftThread, isThrifty(mode));
     var divergence = new Divergence(node, state, applier, stored::lastIndex, mode.isNative());
-    var contact = new LeaderContact(node, state, peers, monitor, divergence, mode.isNative());
+    var contact =
+        new LeaderContact(
+            node, state, peers, monitor, divergence, applier::appliedIndex, mode.isNative());
 
     // Commands and reads.
     long earlierPromise = parts.restarted() ? writer.directory().promiseNanos() : 0;
@@ -169,16 +171,7 @@ final class Replica {
             node, state, new ReplicaResources(parts, state, peers, appender, raftLog, sender));
     leadership =
         new Leadership(
-            node,
-            mode.isNative(),
-            monitor,
-            groups,
-            writer,
-            state,
-            peers,
-            health,
-            contact,
-            applier::appliedIndex);
+            node, mode.isNative(), monitor, groups, writer, state, peers, health, contact);
     ticks =
         new Ticks(
             ticker,

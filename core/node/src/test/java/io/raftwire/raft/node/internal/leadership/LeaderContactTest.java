@@ -140,7 +140,8 @@ class LeaderContactTest {
   private String play(boolean extended, String script) {
     Divergence divergence = new Divergence(replica.node, state, idleApplier(), () -> 1, true);
     contact =
-        new LeaderContact(replica.node, state, others.peers, others.monitor, divergence, extended);
+        new LeaderContact(
+            replica.node, state, others.peers, others.monitor, divergence, () -> applied, extended);
     for (String step : script.split(", ", -1)) {
       String[] words = step.split(" ", 2);
       run(words[0], words.length > 1 ? Long.parseLong(words[1]) : 0);
@@ -186,7 +187,7 @@ class LeaderContactTest {
       }
       case "?" -> {
         boolean hasLeader = contact.hasLeader();
-        contact.update(hasLeader, applied);
+        contact.update(hasLeader);
         assertThat(hasLeader || !contact.isCaughtUp()).as("ready only with a leader").isTrue();
         events.add(!hasLeader ? "none" : contact.isCaughtUp() ? "ready" : "lags");
       }

@@ -397,7 +397,9 @@ class LeadershipTest {
     peers.update(new Members(members, Set.of()), 1);
     health = new Health(node, state, new OnlyDisk());
     Divergence divergence = new Divergence(node, state, host.idleApplier(), () -> 1, true);
-    contact = new LeaderContact(node, state, peers, host.monitor, divergence, false);
+    contact =
+        new LeaderContact(
+            node, state, peers, host.monitor, divergence, () -> state.commitIndex, false);
     leadership =
         new Leadership(
             node,
@@ -408,8 +410,7 @@ class LeadershipTest {
             state,
             peers,
             health,
-            contact,
-            () -> state.commitIndex);
+            contact);
     host.groups.markStarted();
     host.monitor.start(host.transport);
     host.report(2, "");
