@@ -152,9 +152,9 @@ class CoreArchitectureTest {
             "",
             Set.of("scenario", "model"),
             "scenario",
-            Set.of("", "model", "check", "network", "disk", "kernel"),
+            Set.of("model", "check", "network", "disk", "kernel"),
             "model",
-            Set.of("", "check", "network", "disk", "kernel"),
+            Set.of("check", "network", "disk", "kernel"),
             "check",
             Set.of("kernel"),
             "network",
@@ -174,6 +174,8 @@ class CoreArchitectureTest {
       from.getDirectDependenciesFromSelf().stream()
           .map(dependency -> dependency.getTargetClass().getBaseComponentType())
           .filter(to -> inside.test(to) && !to.getPackageName().equals(from.getPackageName()))
+          // The root has the API, whose types all may use.
+          .filter(to -> !to.getName().startsWith(Simulation.class.getName()))
           .forEach(to -> used.add(below(root, to)));
     }
     assertThat(found.keySet()).isEqualTo(allowed.keySet());

@@ -16,6 +16,10 @@ public final class LoggedLines implements AutoCloseable {
   private final Logger logger;
 
   public LoggedLines(Class<?> source) {
+    this(source.getName());
+  }
+
+  public LoggedLines(String source) {
     logger = (Logger) LoggerFactory.getLogger(source);
     lines.start();
     logger.addAppender(lines);

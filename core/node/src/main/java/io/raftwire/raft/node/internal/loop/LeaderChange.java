@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LeaderChange {
 
-  private static final Logger log = LoggerFactory.getLogger(Replica.class);
+  private static final Logger log = LoggerFactory.getLogger(LeaderChange.class);
 
   private final NodeContext node;
   private final RaftState state;

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MemberUpdates {
 
-  private static final Logger log = LoggerFactory.getLogger(Replica.class);
+  private static final Logger log = LoggerFactory.getLogger(MemberUpdates.class);
 
   private final NodeContext node;
   private final RaftState state;

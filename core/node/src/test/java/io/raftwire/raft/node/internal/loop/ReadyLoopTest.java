@@ -1089,7 +1089,7 @@ class ReadyLoopTest {
 
   @Test
   void leadersChangesAndInvalidMessagesAreLogged() {
-    try (LoggedLines lines = new LoggedLines(Replica.class)) {
+    try (LoggedLines lines = new LoggedLines(Replica.class.getPackageName())) {
       replica.follow();
       replica.append(entry(remove(0)));
       replica.append(
