@@ -917,6 +917,30 @@
         </pluginManagement>
       </build>
     </profile>
+    <!-- .mvn/jvm.config lets Surefire log in a quiet build. Without this profile, it would report
+         for each module that the tests are skipped. -->
+    <profile>
+      <id>no-tests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <id>long</id>
       <properties>
