@@ -5,7 +5,7 @@
  *
  * <p>{@link io.raftwire.examples.bench.Compare} parses the command line, {@link
  * io.raftwire.examples.bench.Testbed} starts two processes for each measurement, and {@link
- * io.raftwire.examples.bench.End} is such a process; main.go is its equivalent with rafthttp.
+ * io.raftwire.examples.bench.Endpoint} is such a process; main.go is its equivalent with rafthttp.
  */
 @NullMarked
 package io.raftwire.examples.bench;

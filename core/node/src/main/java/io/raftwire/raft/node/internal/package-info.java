@@ -1,7 +1,7 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The implementation of the node's API. Not exported.
+ * The implementation of the node. Not API.
  *
  * <h2>The path of one write</h2>
  *
