@@ -184,6 +184,7 @@ class ReleasesTest {
       return false;
     }
 
+    @SuppressWarnings("DoNotCallSuggester") // The test shows that the codec never calls it.
     public void setAmount(String text) {
       throw new AssertionError();
     }

@@ -61,11 +61,9 @@ class SimulationTest {
   void eachProbeOfTheNodeIsExpectedOfSomeRun() throws IOException {
     Pattern call = Pattern.compile("probe(?:\\.accept)?\\(\\s*\"(\\w+)\"");
     List<Probe> marked = new ArrayList<>();
-    try (Stream<Path> files =
-        Stream.concat(
-            Files.walk(Path.of("../node/src/main/java")),
-            Files.walk(Path.of("../host/src/main/java")))) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
+    try (Stream<Path> node = Files.walk(Path.of("../node/src/main/java"));
+        Stream<Path> host = Files.walk(Path.of("../host/src/main/java"))) {
+      for (Path file : Stream.concat(node, host).filter(Files::isRegularFile).toList()) {
         call.matcher(Files.readString(file))
             .results()
             .forEach(found -> marked.add(Probe.valueOf(found.group(1))));

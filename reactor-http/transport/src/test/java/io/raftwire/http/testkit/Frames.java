@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The frames of WIRE.md by hand. */
+@SuppressWarnings("MutablePublicArray") // The tests only write these bytes to sockets.
 public final class Frames {
 
   public static final byte[] MSGAPP_LINK_HEARTBEAT = {0};
