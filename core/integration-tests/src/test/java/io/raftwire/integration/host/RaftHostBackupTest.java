@@ -123,7 +123,7 @@ class RaftHostBackupTest extends HostFixture {
     data.log().group(0).writeIdentity(new Identity(host(3).id(), ClusterId.of(7), 1, restored));
     data.close(true);
     host(1).admin().addReplica(0, host(3).id()).onErrorComplete().subscribe();
-    await(() -> !host(1).catalog().placements().get(0L).isSettled());
+    awaitPlacement(1, 0, placement -> !placement.isSettled());
 
     start(3);
 

@@ -230,7 +230,7 @@ class RaftHostForceTest extends HostFixture {
     start(1);
     awaitReady(1);
     host(1).admin().forceGroup(0, ended).onErrorComplete().subscribe();
-    await(() -> !host(2).catalog().placements().get(0L).cluster().equals(ended));
+    awaitPlacement(2, 0, placement -> !placement.cluster().equals(ended));
 
     assertThat(get(admin(2).forceGroups()).get(0L)).contains("hosts [1]", "try again");
   }
@@ -540,7 +540,7 @@ class RaftHostForceTest extends HostFixture {
     wipe(3);
     start(2, 3);
     get(host(1).startGroup(0));
-    await(() -> host(1).catalog().placements().get(0L).joining().equals(on(2, 3)));
+    awaitPlacement(1, 0, placement -> placement.joining().equals(on(2, 3)));
 
     assertThat(host(1).catalog().placements().get(0L).health()).isEqualTo(GroupHealth.STOPPED);
     awaitReady(2, 3);
@@ -621,7 +621,7 @@ class RaftHostForceTest extends HostFixture {
 
     start(4);
     if (forcedMeanwhile) {
-      await(() -> !host(4).catalog().placements().get(0L).voters().contains(id(4)));
+      awaitPlacement(4, 0, placement -> !placement.voters().contains(id(4)));
       get(host(3).admin().forceGroup(0, cluster(0)));
     }
 

@@ -141,11 +141,11 @@ class RaftHostPlacementTest extends HostFixture {
     // Without a quorum, the group keeps the lost member as a voter.
     get(host(2).stopGroup(0));
     start(3);
-    await(() -> host(1).catalog().placements().get(0L).joining().equals(on(3)));
+    awaitPlacement(1, 0, placement -> placement.joining().equals(on(3)));
 
     CompletableFuture<Void> move = host(3).admin().moveReplica(0, id(3), id(4)).toFuture();
 
-    await(() -> host(3).catalog().placements().get(0L).joining().equals(on(4)));
+    awaitPlacement(3, 0, placement -> placement.joining().equals(on(4)));
     await(() -> host(3).replica(0).isPresent());
     // The replica that was moved away has never voted, so it gives the group no quorum.
     awaitHealth(3, 0, GroupHealth.STOPPED);
@@ -167,7 +167,7 @@ class RaftHostPlacementTest extends HostFixture {
     add(1, 0, 5);
     get(host(2).stop());
     CompletableFuture<Void> move = host(3).admin().moveReplica(0, id(1), id(2)).toFuture();
-    await(() -> host(1).catalog().placements().get(0L).joining().equals(on(2)));
+    awaitPlacement(1, 0, placement -> placement.joining().equals(on(2)));
     get(host(3).kill());
     assertFails(Mono.fromFuture(move), RequestException.Reason.NOT_RUNNING);
 
@@ -193,7 +193,7 @@ class RaftHostPlacementTest extends HostFixture {
     CompletableFuture<Void> first = (moveFirst ? move : replacement).toFuture();
     await(() -> !host(1).catalog().moves().isEmpty());
     CompletableFuture<Void> second = (moveFirst ? replacement : move).toFuture();
-    await(() -> host(1).catalog().placements().get(0L).joining().contains(id(5)));
+    awaitPlacement(1, 0, placement -> placement.joining().contains(id(5)));
 
     get(host(2).startGroup(0));
 
@@ -297,7 +297,7 @@ class RaftHostPlacementTest extends HostFixture {
     get(host(3).stop());
     get(host(1).admin().removeReplica(0, id(3)));
     CompletableFuture<Void> added = host(1).admin().addReplica(0, id(3)).toFuture();
-    await(() -> host(1).catalog().placements().get(0L).joining().equals(on(3)));
+    awaitPlacement(1, 0, placement -> placement.joining().equals(on(3)));
 
     start(3);
 
@@ -400,6 +400,7 @@ class RaftHostPlacementTest extends HostFixture {
     start(1, 2, 3);
     settings = builder -> builder.applicationVersion(1);
     start(4);
+    awaitReady(4);
     get(host(1).createGroup(0, on(1, 2, 3)));
     awaitPlaced(0, 1, 2, 3);
 
@@ -484,7 +485,7 @@ class RaftHostPlacementTest extends HostFixture {
     create(1, 1, 2, 3);
     get(host(4).stop());
     CompletableFuture<Void> move = host(1).admin().moveReplica(0, id(3), id(4)).toFuture();
-    await(() -> host(1).catalog().placements().get(0L).leaving().contains(id(3)));
+    awaitPlacement(1, 0, placement -> placement.leaving().contains(id(3)));
 
     wipe(3);
     start(3);
@@ -522,7 +523,7 @@ class RaftHostPlacementTest extends HostFixture {
     await(() -> host(2).replica(0).isPresent());
     assertFails(host(2).admin().forceGroup(0, cluster));
     CompletableFuture<Void> second = host(2).admin().moveReplica(0, id(2), id(3)).toFuture();
-    await(() -> host(2).catalog().placements().get(0L).leaving().contains(id(2)));
+    awaitPlacement(2, 0, placement -> placement.leaving().contains(id(2)));
     assertFails(host(2).admin().forceGroup(0, cluster)).hasMessageContaining("itself among them");
 
     assertThat(host(2).catalog().placements().get(0L).cluster()).isEqualTo(cluster);

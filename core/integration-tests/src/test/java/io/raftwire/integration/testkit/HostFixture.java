@@ -48,6 +48,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -191,7 +192,11 @@ public abstract class HostFixture {
     return sum;
   }
 
-  /** Starts hosts. Those of the first call found the cluster, and later ones join or rejoin it. */
+  /**
+   * Starts hosts. Those of the first call found the cluster, and later ones join or rejoin it. Only
+   * founders are ready afterwards, so {@link #awaitReady} must precede a request that names a later
+   * host.
+   */
   public final void start(int... ids) {
     boolean founding = founders.length == 0;
     if (founding) {
@@ -259,10 +264,15 @@ public abstract class HostFixture {
   }
 
   public final void awaitHealth(int host, long group, GroupHealth health) {
+    awaitPlacement(host, group, placement -> placement.health() == health);
+  }
+
+  /** Waits for a group's placement on one host, whose catalog may not have the group yet. */
+  public final void awaitPlacement(int host, long group, Predicate<Placement> condition) {
     await(
         () -> {
           Placement placement = host(host).catalog().placements().get(group);
-          return placement != null && placement.health() == health;
+          return placement != null && condition.test(placement);
         });
   }
 
