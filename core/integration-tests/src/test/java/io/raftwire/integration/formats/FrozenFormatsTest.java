@@ -28,6 +28,7 @@ import io.raftwire.integration.testkit.Alarms;
 import io.raftwire.integration.testkit.HostFixture;
 import io.raftwire.integration.testkit.Sum;
 import io.raftwire.raft.admin.RaftFiles;
+import io.raftwire.raft.catalog.Placement;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.RaftGroup;
@@ -187,7 +188,7 @@ class FrozenFormatsTest extends HostFixture {
     startCluster();
 
     awaitPlaced(0, 1, 2, 4);
-    assertThat(host(3).catalog().placements().get(0L).pinned()).isTrue();
+    awaitPlacement(3, 0, Placement::pinned);
     awaitPlaced(2, 1, 2, 4);
     assertCluster();
   }

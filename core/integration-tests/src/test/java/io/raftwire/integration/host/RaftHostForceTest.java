@@ -728,6 +728,7 @@ class RaftHostForceTest extends HostFixture {
   }
 
   private ClusterId cluster(long group) {
+    await(() -> host(1).catalog().placements().containsKey(group));
     return host(1).catalog().placements().get(group).cluster();
   }
 

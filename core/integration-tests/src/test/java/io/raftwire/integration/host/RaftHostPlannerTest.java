@@ -65,7 +65,7 @@ class RaftHostPlannerTest extends HostFixture {
     assertThat(host(6).catalog().placements().values())
         .allSatisfy(
             group ->
-                assertThat(group.voters().stream().map(host(1).catalog().zones()::get))
+                assertThat(group.voters().stream().map(host(6).catalog().zones()::get))
                     .containsExactlyInAnyOrder("a", "b", "c"));
     assertThat(host(1).catalog().placements().get(10L).voters()).isEqualTo(on(1, 2, 3));
     assertSums(6, 10);
