@@ -122,6 +122,7 @@
         <module>consumers/spring-boot-4.2</module>
         <module>consumers/no-bom</module>
         <module>consumers/modules</module>
+        <module>consumers/host-modules</module>
         <module>etcd-test/src/it/jetcd-first</module>
         <module>etcd-test/src/it/spring-boot-3.5</module>
         <module>etcd-test/src/it/protobuf-3</module>
