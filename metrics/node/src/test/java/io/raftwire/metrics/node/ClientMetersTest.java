@@ -4,6 +4,9 @@ package io.raftwire.metrics.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.common.docs.KeyName;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.Tag;
 import io.micrometer.observation.ObservationRegistry;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
@@ -14,6 +17,7 @@ import io.raftwire.group.GroupRequest.Kind;
 import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.multiplex.HttpMultiplexTransport;
+import io.raftwire.metrics.RaftwireMeter;
 import io.raftwire.metrics.Readings;
 import io.raftwire.metrics.internal.SharedMeters;
 import io.raftwire.raft.client.Codec;
@@ -24,8 +28,10 @@ import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.testkit.Ports;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import reactor.core.publisher.Mono;
@@ -61,6 +67,24 @@ class ClientMetersTest {
         recorder.request(kind, status);
         recorder.request(kind, status);
         meters.of(REQUESTS, "kind", label(kind), "status", label(status)).isEqualTo(2);
+      }
+    }
+  }
+
+  @Test
+  void theMetersAreAsDocumented() {
+    new ClientPortRecorder(new SharedMeters(meters.registry), ObservationRegistry.NOOP)
+        .limit(Resource.BYTES, () -> 1, 2);
+
+    for (RaftwireMeter documented : RaftwireMeter.values()) {
+      if (documented.getName().startsWith("raftwire.client.")) {
+        Meter.Id id = meters.registry.get(documented.getName()).meter().getId();
+        assertThat(id.getType()).isEqualTo(documented.getType());
+        assertThat(id.getDescription()).isEqualTo(documented.description());
+        assertThat(Objects.toString(id.getBaseUnit(), "")).isEqualTo(documented.getBaseUnit());
+        assertThat(id.getTags())
+            .extracting(Tag::getKey)
+            .hasSameElementsAs(Stream.of(documented.getKeyNames()).map(KeyName::asString).toList());
       }
     }
   }
