@@ -228,6 +228,9 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
     /**
      * Sets the registry that observes every message and snapshot POST, for tracing. See {@link
      * RaftwireObservation}. Default: no observations.
+     *
+     * <p>The requests of a client are traced by {@code ClientTracer} in {@code
+     * raftwire-metrics-node} instead.
      */
     public Builder observations(ObservationRegistry observations) {
       this.observations = Objects.requireNonNull(observations, "observations");

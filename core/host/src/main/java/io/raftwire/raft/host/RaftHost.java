@@ -142,7 +142,8 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
    *
    * <p>A host with an empty directory joins the other hosts, or waits until they are {@linkplain
    * #found founded}. If it has the URL or the id of a host that has lost its directory, it gets
-   * that host's replicas.
+   * that host's replicas. The catalog lists a new host only after that has caught up, so wait for
+   * {@link #isReady} before you create a group on it or move a replica to it.
    *
    * @return fails with a {@link RaftwireException} if the directory is in use, is damaged or
    *     belongs to another host. Nothing is left open then.
