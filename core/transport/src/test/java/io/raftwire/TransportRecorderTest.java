@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.raftwire.LinkFailure.Reason;
+import io.raftwire.internal.TransportThreads;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +16,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 @Timeout(value = 10, unit = TimeUnit.SECONDS)
 class TransportRecorderTest {
@@ -42,14 +46,33 @@ class TransportRecorderTest {
 
   @Test
   void safeRecorderClearsOnlyTheInterruptThatTheRecorderHasLeft() {
-    TransportRecorder recorder = safeRecorder(() -> Thread.currentThread().interrupt());
+    Scheduler eventLoop = Schedulers.newSingle("application-loop");
+    try {
+      for (Scheduler scheduler : List.of(TransportThreads.WORKERS, eventLoop)) {
+        Mono<List<Boolean>> interrupted =
+            Mono.fromCallable(
+                () -> {
+                  boolean byRecorder = isInterruptedAfterRecording();
+                  Thread.currentThread().interrupt();
+                  return List.of(byRecorder, isInterruptedAfterRecording());
+                });
 
-    recorder.certificatesReloaded();
-    assertThat(Thread.interrupted()).isFalse();
+        assertThat(interrupted.subscribeOn(scheduler).block()).containsExactly(false, true);
+      }
+    } finally {
+      eventLoop.dispose();
+    }
+  }
 
-    Thread.currentThread().interrupt();
-    recorder.certificatesReloaded();
-    assertThat(Thread.interrupted()).isTrue();
+  // The guard cannot distinguish this interrupt from that of shutdownNow() on another thread.
+  @Test
+  void safeRecorderKeepsAnInterruptOfAnApplicationThread() {
+    assertThat(isInterruptedAfterRecording()).isTrue();
+  }
+
+  private static boolean isInterruptedAfterRecording() {
+    safeRecorder(() -> Thread.currentThread().interrupt()).certificatesReloaded();
+    return Thread.interrupted();
   }
 
   @Test

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.context.ContextView;
 
 /**
@@ -81,7 +82,6 @@ public final class RecorderGuard implements InvocationHandler {
   // It is requested once, since a second recorder could replace the meters of the first.
   private synchronized Object sharedResult(Method method, Object[] arguments)
       throws ReflectiveOperationException {
-
     Object result = shared.get(method.getName());
     if (result == null) {
       result = guardedResult(method, arguments);
@@ -119,10 +119,16 @@ public final class RecorderGuard implements InvocationHandler {
       return null;
     } finally {
       // An interrupt that the recorder has left would close the next file channel of this thread.
-      if (!wasInterrupted) {
+      if (!wasInterrupted && Thread.currentThread().isInterrupted() && !isApplicationThread()) {
         Thread.interrupted();
       }
     }
+  }
+
+  // Such a thread keeps its interrupt, or a loop around send() could miss a shutdownNow().
+  private static boolean isApplicationThread() {
+    return !Thread.currentThread().getName().startsWith("raftwire")
+        && !Schedulers.isInNonBlockingThread();
   }
 
   private void logFailure(Throwable cause) {
