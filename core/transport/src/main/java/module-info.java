@@ -27,6 +27,7 @@ module io.raftwire.transport {
       io.raftwire.http.multiplex,
       io.raftwire.metrics,
       io.raftwire.node,
+      io.raftwire.raft,
       io.raftwire.storage,
       io.raftwire.testing;
   exports io.raftwire.internal.file to

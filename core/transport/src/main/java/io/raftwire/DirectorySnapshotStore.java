@@ -11,6 +11,7 @@ import io.raftwire.internal.TransportThreads;
 import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.internal.file.FreeSpace;
 import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.SnapshotMetadata;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -20,6 +21,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -32,11 +36,15 @@ import reactor.core.scheduler.Scheduler;
  * so a file with that name is always complete and a failed transfer leaves no file. All I/O runs on
  * Raftwire's own worker threads. A body fails if it would use the reserve of free space on the
  * volume.
+ *
+ * <p>The store also holds the member's own snapshots; see {@link #create}. Those have a checksum,
+ * which is a part of the file's name on every member. A received body that does not match it fails.
  */
 public final class DirectorySnapshotStore implements SnapshotStore {
 
   private static final String SUFFIX = ".snap.db";
   private static final String TEMPORARY_PREFIX = "tmp";
+  private static final Pattern BODY = Pattern.compile("([0-9a-f]{16})(-[0-9a-f]{8})?\\.snap\\.db");
 
   private final Path directory;
   private final Scheduler scheduler;
@@ -79,11 +87,20 @@ public final class DirectorySnapshotStore implements SnapshotStore {
 
   /** Returns the path of a snapshot's body. The file may not exist. */
   public Path file(Message snapshot) {
-    return file(snapshot.getSnapshot().getMetadata().getIndex());
+    return file(snapshot.getSnapshot().getMetadata());
+  }
+
+  /** Returns the path of a snapshot's body. The file may not exist. */
+  public Path file(SnapshotMetadata snapshot) {
+    // Two members can write different bytes for one index, and neither file may replace the other.
+    return snapshot.hasFileChecksum()
+        ? directory.resolve(
+            "%016x-%08x%s".formatted(snapshot.getIndex(), snapshot.getFileChecksum(), SUFFIX))
+        : file(snapshot.getIndex());
   }
 
   /**
-   * Returns the path of the body of the snapshot at an index. The file may not exist.
+   * Returns the path of the body of a snapshot that has no checksum. The file may not exist.
    *
    * @param index unsigned
    */
@@ -91,25 +108,103 @@ public final class DirectorySnapshotStore implements SnapshotStore {
     return directory.resolve(String.format("%016x%s", index, SUFFIX));
   }
 
+  /** Writes the application's state to a file. */
+  @FunctionalInterface
+  public interface Writer {
+    /**
+     * Creates the file, and closes it. The store does the fsync. This method may block.
+     *
+     * @param file does not exist yet, and must not change afterwards
+     */
+    void write(Path file) throws Exception;
+  }
+
+  /**
+   * Stores the body of one of this member's own snapshots durably. Blocks on file I/O.
+   *
+   * @return the metadata with the file's checksum, for {@link #file(SnapshotMetadata)}
+   * @throws IOException if the disk or the writer fails; no file remains then
+   */
+  public SnapshotMetadata create(SnapshotMetadata snapshot, Writer writer) throws IOException {
+    Path temporary = newTemporary();
+    try {
+      writer.write(temporary);
+      try (FileChannel complete = FileChannel.open(temporary, WRITE)) {
+        complete.force(true);
+      }
+      SnapshotMetadata created = snapshot.toBuilder().setFileChecksum(checksum(temporary)).build();
+      DurableFiles.rename(temporary, file(created));
+      return created;
+    } catch (Exception e) {
+      throw new IOException("cannot write a snapshot to " + temporary + ": " + e, e);
+    } finally {
+      DurableFiles.deleteRecursively(temporary);
+    }
+  }
+
+  /**
+   * Reads the whole body of a snapshot that has a checksum. Blocks on file I/O.
+   *
+   * @throws IOException if the file is missing, or does not match the checksum
+   */
+  public void verify(SnapshotMetadata snapshot) throws IOException {
+    Path file = file(snapshot);
+    if (!Files.exists(file) || checksum(file) != snapshot.getFileChecksum()) {
+      throw new IOException("the snapshot " + file + " is damaged or missing");
+    }
+  }
+
+  /**
+   * Deletes the bodies of the snapshots before an index. A transfer that has opened one of them
+   * continues. Blocks on file I/O.
+   *
+   * @param index unsigned
+   */
+  public void deleteBefore(long index) throws IOException {
+    for (Path file : DurableFiles.list(directory)) {
+      Matcher body = BODY.matcher(DurableFiles.name(file));
+      if (body.matches()
+          && Long.compareUnsigned(Long.parseUnsignedLong(body.group(1), 16), index) < 0) {
+        Files.deleteIfExists(file);
+      }
+    }
+  }
+
+  private static int checksum(Path file) throws IOException {
+    CRC32C checksum = new CRC32C();
+    try (FileChannel channel = FileChannel.open(file)) {
+      ByteBuffer part = ByteBuffer.allocate(64 << 10);
+      while (channel.read(part.clear()) >= 0) {
+        checksum.update(part.flip());
+      }
+    }
+    return (int) checksum.getValue();
+  }
+
+  private Path newTemporary() {
+    return directory.resolve(
+        TEMPORARY_PREFIX + ThreadLocalRandom.current().nextInt(1 << 30) + SUFFIX);
+  }
+
   @Override
   public Mono<Long> save(Message snapshot, Flux<ByteBuf> body) {
-    Path target = file(snapshot);
-    return Mono.create(saved -> new Download(target, saved).start(body));
+    SnapshotMetadata metadata = snapshot.getSnapshot().getMetadata();
+    return Mono.create(saved -> new Download(metadata, saved).start(body));
   }
 
   /** Writes one body to a temporary file, and renames that. */
   private final class Download extends BodyWriter {
-    private final Path temporary =
-        directory.resolve(TEMPORARY_PREFIX + ThreadLocalRandom.current().nextInt(1 << 30) + SUFFIX);
-    private final Path target;
+    private final Path temporary = newTemporary();
+    private final SnapshotMetadata snapshot;
+    private final CRC32C checksum = new CRC32C();
     private final FreeSpace space = new FreeSpace(directory);
 
     // Null again after the body is saved or discarded.
     private @Nullable FileChannel file;
 
-    Download(Path target, MonoSink<Long> saved) {
+    Download(SnapshotMetadata snapshot, MonoSink<Long> saved) {
       super(scheduler, saved);
-      this.target = target;
+      this.snapshot = snapshot;
     }
 
     @Override
@@ -121,6 +216,9 @@ public final class DirectorySnapshotStore implements SnapshotStore {
     @Override
     protected void write(ByteBuffer part) throws IOException {
       space.take(part.remaining());
+      if (snapshot.hasFileChecksum()) {
+        checksum.update(part.duplicate());
+      }
       while (file != null && part.hasRemaining()) {
         file.write(part);
       }
@@ -128,10 +226,13 @@ public final class DirectorySnapshotStore implements SnapshotStore {
 
     @Override
     protected void finish() throws IOException {
+      if (snapshot.hasFileChecksum() && snapshot.getFileChecksum() != (int) checksum.getValue()) {
+        throw new IOException("the sender's file is damaged, so it must take a new snapshot");
+      }
       try (FileChannel complete = Objects.requireNonNull(file)) {
         complete.force(true);
       }
-      DurableFiles.rename(temporary, target);
+      DurableFiles.rename(temporary, file(snapshot));
       file = null;
     }
 
@@ -148,7 +249,7 @@ public final class DirectorySnapshotStore implements SnapshotStore {
 
     @Override
     protected Throwable explain(Throwable cause) {
-      return new IOException("cannot save snapshot " + target + ": " + cause, cause);
+      return new IOException("cannot save snapshot " + file(snapshot) + ": " + cause, cause);
     }
   }
 }

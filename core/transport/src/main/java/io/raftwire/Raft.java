@@ -3,6 +3,9 @@
 package io.raftwire;
 
 import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.Snapshot;
+import java.nio.file.Path;
+import java.util.Optional;
 import reactor.core.publisher.Mono;
 
 /**
@@ -41,6 +44,14 @@ public interface Raft {
   /** Returns whether the member has been permanently removed from the cluster. */
   default boolean isIdRemoved(MemberId id) {
     return false;
+  }
+
+  /**
+   * Returns the file to send as the body of an outgoing MsgSnap. By default there is none, and the
+   * state is in the message.
+   */
+  default Optional<Path> snapshotFile(Snapshot snapshot) {
+    return Optional.empty();
   }
 
   /** Reports that messages to the peer may have been lost, so the leader should probe it. */

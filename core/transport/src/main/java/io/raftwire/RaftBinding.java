@@ -9,11 +9,14 @@ import io.raftwire.internal.LogLimiter;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
 import org.reactivestreams.Publisher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
@@ -37,6 +40,7 @@ public final class RaftBinding implements Disposable {
 
   // A remote client can cause any number of rejections.
   private final LogLimiter rejections = new LogLimiter();
+  private final Map<MemberId, Object> snapshotFailures = new ConcurrentHashMap<>();
   private final Raft raft;
   private final RaftTransport transport;
   private final Disposable.Composite subscriptions = Disposables.composite();
@@ -90,8 +94,8 @@ public final class RaftBinding implements Disposable {
    * Routes each of the engine's outgoing messages to the peer in its {@code to}, on the emitting
    * thread. Demand is unbounded, so a slow or dead peer delays neither the engine nor another peer:
    * a message that does not fit into its peer's lane is dropped and reported through {@link
-   * Raft#reportDropped}. A MsgSnap is sent without a body, and reported through {@link
-   * Raft#reportSnapshot}.
+   * Raft#reportDropped}. A MsgSnap is sent with its {@link Raft#snapshotFile}, if it has one, and
+   * reported through {@link Raft#reportSnapshot}.
    *
    * @return a cold {@code Mono} that terminates with the publisher, or completes and cancels the
    *     publisher when this binding is disposed
@@ -105,7 +109,10 @@ public final class RaftBinding implements Disposable {
   public void send(Message message) {
     Objects.requireNonNull(message, "message");
     if (message.getType() == MessageType.MsgSnap) {
-      track(message, transport.sendSnapshot(message));
+      raft.snapshotFile(message.getSnapshot())
+          .ifPresentOrElse(
+              file -> sendSnapshot(message, file),
+              () -> track(message, transport.sendSnapshot(message)));
       return;
     }
     SendOutcome outcome = transport.send(message);
@@ -208,10 +215,20 @@ public final class RaftBinding implements Disposable {
     transfer.subscribe(
         ignored -> {},
         cause -> {
-          log.warn("{}: snapshot for {} failed: {}", transport.id(), peer, cause.getMessage());
+          logFailure(peer, cause);
           report(() -> raft.reportSnapshot(peer, SnapshotStatus.FAILURE));
         },
-        () -> report(() -> raft.reportSnapshot(peer, SnapshotStatus.FINISH)));
+        () -> {
+          snapshotFailures.remove(peer);
+          report(() -> raft.reportSnapshot(peer, SnapshotStatus.FINISH));
+        });
+  }
+
+  // An engine repeats a snapshot until it arrives, so only a new kind of failure gets a warning.
+  private void logFailure(MemberId peer, Throwable cause) {
+    Object kind = cause instanceof LinkException link ? link.failure().reason() : cause.getClass();
+    log.atLevel(kind.equals(snapshotFailures.put(peer, kind)) ? Level.DEBUG : Level.WARN)
+        .log("{}: snapshot for {} failed: {}", transport.id(), peer, cause.getMessage());
   }
 
   private void onEvent(TransportEvent event) {

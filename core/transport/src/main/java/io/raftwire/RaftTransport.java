@@ -37,6 +37,9 @@ public interface RaftTransport {
   /** Returns the cluster id. Requests with another one are rejected. */
   ClusterId clusterId();
 
+  /** Returns the max serialized size of a message that this transport sends, in bytes. */
+  long maxMessageBytes();
+
   /**
    * Returns the recorder of this transport, so that a decorator can record what it changes. By
    * default it does nothing.
@@ -171,9 +174,9 @@ public interface RaftTransport {
   Collection<Peer> peers();
 
   /**
-   * Sets the predicate for members that were permanently removed from the cluster. Their streams
-   * are rejected with status 410, which makes them stop. By default it matches no member. It is
-   * called on event loops and must not block.
+   * Adds a predicate for members that were permanently removed from the cluster. If any of the
+   * predicates matches a member, its streams are rejected with status 410, which makes it stop. The
+   * predicates are called on event loops and must not block.
    */
   void removedMembers(Predicate<MemberId> removed);
 

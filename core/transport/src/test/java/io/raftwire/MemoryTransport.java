@@ -206,7 +206,12 @@ public final class MemoryTransport implements RaftTransport {
 
   @Override
   public void removedMembers(Predicate<MemberId> removed) {
-    this.removed = removed;
+    this.removed = this.removed.or(removed);
+  }
+
+  @Override
+  public long maxMessageBytes() {
+    return 16 << 20;
   }
 
   @Override

@@ -157,7 +157,7 @@ final class Follower implements Role {
     if (!Unsigned.less(log.committed(), snapshot.index())) {
       return SnapshotRefusal.OBSOLETE;
     }
-    if (!members.contains(core.id())) {
+    if (!members.contains(core.id()) && !core.config().earlierSnapshots()) {
       return SnapshotRefusal.NOT_A_MEMBER;
     }
     return log.contains(snapshot) ? SnapshotRefusal.IN_LOG : null;

@@ -14,8 +14,9 @@ import java.util.Optional;
  * application persists the contents of each {@link Ready}, after which these methods must reflect
  * them.
  *
- * <p>Methods are called on the thread that drives the node. Any undocumented exception propagates
- * to the caller of the node, which must not be used afterwards.
+ * <p>Methods are called on the thread that drives the node, possibly while another thread saves.
+ * They must not wait for that write, which would delay the heartbeats. Any undocumented exception
+ * propagates to the caller of the node, which must not be used afterwards.
  */
 public interface LogStorage {
 
@@ -83,8 +84,7 @@ public interface LogStorage {
 
   /**
    * Returns the latest snapshot, to be sent to a lagging member. Its data may be empty if it is
-   * transferred out of band. A member rejects a snapshot whose configuration does not include it,
-   * so a member added since then needs a newer snapshot.
+   * transferred out of band. The metadata must be complete, with the fields that etcd lacks.
    *
    * @return empty if the snapshot is temporarily unavailable; the node retries later
    */

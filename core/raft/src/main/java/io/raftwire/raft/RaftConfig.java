@@ -15,7 +15,8 @@ import java.util.function.IntUnaryOperator;
  *     used to randomize each election timeout, so that members do not campaign simultaneously
  * @param applied unsigned; the last index that the application has applied. 0 means the last
  *     compacted index; if the storage retains entries from before its snapshot, pass the snapshot's
- *     index
+ *     index. {@link LogStorage#confState} must be the configuration as of this index; see {@link
+ *     RawNode}
  * @param electionTicks the election timeout in calls of {@link RawNode#tick}; the randomized
  *     timeout is between this value and twice this value
  * @param heartbeatTicks the heartbeat interval in ticks
@@ -56,6 +57,8 @@ import java.util.function.IntUnaryOperator;
  *     Its probes are then empty, and after {@link RawNode#reportUnreachable} it probes after the
  *     entries in flight. So a slow link never carries a second copy of an entry, at the cost of one
  *     round trip after an election or a loss
+ * @param earlierSnapshots whether a new member accepts a snapshot from before its addition, and
+ *     then gets the entry that adds it. etcd rejects a snapshot that does not list the member
  * @param mayLead whether this member campaigns, on its own or for a leadership transfer; it votes
  *     either way
  * @param listener receives the node's events synchronously, on the thread that drives the node; it
@@ -83,6 +86,7 @@ public record RaftConfig(
     boolean piggyback,
     boolean thrifty,
     boolean emptyProbes,
+    boolean earlierSnapshots,
     boolean mayLead,
     Consumer<RaftEvent> listener) {
 
@@ -135,7 +139,7 @@ public record RaftConfig(
 
     private final long id;
     private final LogStorage storage;
-    private final IntUnaryOperator electionJitter;
+    private IntUnaryOperator electionJitter;
     private long applied;
     private int electionTicks = 10;
     private int heartbeatTicks = 1;
@@ -154,6 +158,7 @@ public record RaftConfig(
     private boolean piggyback;
     private boolean thrifty;
     private boolean emptyProbes;
+    private boolean earlierSnapshots;
     private boolean mayLead = true;
     private Consumer<RaftEvent> listener = event -> {};
 
@@ -161,6 +166,12 @@ public record RaftConfig(
       this.id = id;
       this.storage = storage;
       this.electionJitter = electionJitter;
+    }
+
+    /** See {@link RaftConfig#electionJitter()}. */
+    public Builder electionJitter(IntUnaryOperator value) {
+      electionJitter = value;
+      return this;
     }
 
     /** See {@link RaftConfig#applied()}. */
@@ -271,6 +282,12 @@ public record RaftConfig(
       return this;
     }
 
+    /** See {@link RaftConfig#earlierSnapshots()}. */
+    public Builder earlierSnapshots(boolean value) {
+      earlierSnapshots = value;
+      return this;
+    }
+
     /** See {@link RaftConfig#mayLead()}. */
     public Builder mayLead(boolean value) {
       mayLead = value;
@@ -311,6 +328,7 @@ public record RaftConfig(
           piggyback,
           thrifty,
           emptyProbes,
+          earlierSnapshots,
           mayLead,
           listener);
     }

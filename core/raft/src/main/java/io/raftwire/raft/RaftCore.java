@@ -65,6 +65,10 @@ final class RaftCore {
       vote = saved.getVote();
     }
     if (config.applied() != 0) {
+      if (config.asyncStorageWrites()) {
+        // An entry can be applied before its commit index is saved.
+        log.commitTo(config.applied());
+      }
       log.loadApplied(config.applied());
     }
     role = new Follower(this);

@@ -157,8 +157,9 @@ final class RaftLog {
 
   /** Restores the persisted commit index. */
   void loadCommitted(long index) {
-    checkRange("saved commit index", index, committed, lastIndex());
-    committed = index;
+    // With asynchronous writes, a snapshot of the applied state can be ahead of it.
+    checkRange("saved commit index", index, 0, lastIndex());
+    commitTo(index);
   }
 
   /** Restores the application's applied index at startup. */
@@ -229,8 +230,13 @@ final class RaftLog {
     long from = applied + 1;
     long to = committed + 1;
     long unsaved = Unsigned.max(from, Unsigned.min(to, unstable.offset()));
-    return (from != unsaved && storage.hasConfChange(from, unsaved, pageBytes))
-        || (unsaved != to && Entries.hasConfChange(unstable.slice(unsaved, to)));
+    try {
+      return (from != unsaved && storage.hasConfChange(from, unsaved, pageBytes))
+          || (unsaved != to && Entries.hasConfChange(unstable.slice(unsaved, to)));
+    } catch (CompactedException e) {
+      // The application has compacted entries that it has yet to report as applied.
+      return true;
+    }
   }
 
   /** Returns the next committed entries, marked as applying. See {@link #hasNextCommitted}. */

@@ -38,6 +38,12 @@ import java.util.function.UnaryOperator;
  * the others' votes alone can elect a candidate. If it then forgot its term in a crash, it could
  * win that term again, and write different entries with the same index and term.
  *
+ * <p><b>{@link RaftConfig#applied()} also skips the configuration changes</b> up to its index. So
+ * {@link LogStorage#confState} must return the configuration as of that index. With an older one, a
+ * member could take itself for the only voter, and commit alone. If the storage only has the
+ * configuration of its snapshot, pass the snapshot's index, and let the application skip the
+ * entries that it has applied.
+ *
  * <p>An {@link IllegalStateException} indicates data loss in the storage or misuse of the API; the
  * node must not be used afterwards. Messages from other members cannot cause one.
  */

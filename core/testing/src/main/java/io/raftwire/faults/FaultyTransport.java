@@ -408,6 +408,11 @@ public final class FaultyTransport implements RaftTransport {
   }
 
   @Override
+  public long maxMessageBytes() {
+    return transport.maxMessageBytes();
+  }
+
+  @Override
   public void removedMembers(Predicate<MemberId> removed) {
     Objects.requireNonNull(removed, "removed");
     transport.removedMembers(removed);

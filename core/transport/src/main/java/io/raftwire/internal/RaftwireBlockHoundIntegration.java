@@ -29,6 +29,8 @@ public final class RaftwireBlockHoundIntegration implements BlockHoundIntegratio
     builder.allowBlockingCallsInside(TIMERS, "remove");
     // The library starts its threads on demand, from the caller's thread.
     builder.allowBlockingCallsInside(POOL, "addWorker");
+    // An idle thread waits there until it terminates.
+    builder.allowBlockingCallsInside(POOL, "getTask");
     // An executor that is shutting down calls these when it rejects a task.
     builder.allowBlockingCallsInside(TIMERS, "size");
     builder.allowBlockingCallsInside(POOL, "tryTerminate");

@@ -4,8 +4,10 @@ package io.raftwire.internal;
 
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import reactor.core.scheduler.NonBlocking;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -61,13 +63,38 @@ public final class TransportThreads {
 
   /** Returns a scheduler with one thread of its own. It need not be disposed of. */
   public static Scheduler timer(String name) {
-    ScheduledThreadPoolExecutor timer =
-        new ScheduledThreadPoolExecutor(1, task -> newThread(task, name));
+    return Schedulers.fromExecutorService(singleThread(task -> newThread(task, name)), name);
+  }
+
+  /**
+   * Like {@link #timer}, for the application's code. The thread has the context class loader of the
+   * caller, and gets no context from those that schedule its tasks.
+   */
+  public static Scheduler contextFree(String name) {
+    return new ContextFreeScheduler(singleThread(ContextFreeScheduler.threads(name)));
+  }
+
+  /** Like {@link #contextFree}, but {@code block()} fails on the thread instead of deadlocking. */
+  public static Scheduler nonBlocking(String name) {
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    return new ContextFreeScheduler(singleThread(task -> new MarkedThread(task, name, loader)));
+  }
+
+  private static final class MarkedThread extends Thread implements NonBlocking {
+    MarkedThread(Runnable task, String name, ClassLoader loader) {
+      super(null, task, name, 0, /* inheritThreadLocals= */ false);
+      setContextClassLoader(loader);
+      setDaemon(true);
+    }
+  }
+
+  private static ScheduledThreadPoolExecutor singleThread(ThreadFactory threads) {
+    ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, threads);
     timer.setKeepAliveTime(KEEP_ALIVE_MILLIS, TimeUnit.MILLISECONDS);
     timer.allowCoreThreadTimeOut(true);
     // A cancelled timer would otherwise keep the thread alive until it is due.
     timer.setRemoveOnCancelPolicy(true);
-    return Schedulers.fromExecutorService(timer, name);
+    return timer;
   }
 
   /**

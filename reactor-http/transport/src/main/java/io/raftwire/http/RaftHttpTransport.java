@@ -254,6 +254,11 @@ public final class RaftHttpTransport implements RaftTransport {
     return config.clusterId();
   }
 
+  @Override
+  public long maxMessageBytes() {
+    return config.maxMessageBytes();
+  }
+
   // ---- lifecycle --------------------------------------------------------------------------------
 
   @Override

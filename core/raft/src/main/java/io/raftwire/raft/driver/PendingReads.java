@@ -3,58 +3,94 @@
 package io.raftwire.raft.driver;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.raft.RaftStatus;
+import io.raftwire.raft.RawNode;
 import io.raftwire.raft.ReadState;
 import io.raftwire.raft.driver.RequestDroppedException.Reason;
 import java.util.LinkedHashMap;
-import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.MonoSink;
 
-/** The reads that wait for their index, and then for it to be applied. Not thread-safe. */
+/** The reads that wait for their index, and then for it to be applied. */
 final class PendingReads {
 
-  /** The index is null until the leader of the term has confirmed it. */
-  private record Read(MonoSink<Long> caller, long term, @Nullable Long index) {}
+  /** The reads of one burst, which share a round of heartbeats. */
+  private static final class Batch {
+    final ByteString context = newContext();
+    final Set<Requester<Long>> requesters = new LinkedHashSet<>();
+    @Nullable Long index;
+  }
 
-  private final Map<ByteString, Read> reads = new LinkedHashMap<>();
+  private final Map<ByteString, Batch> batches = new LinkedHashMap<>();
+  private @Nullable Batch unsent;
 
   // With a counter, a late response from before a restart could confirm a new read.
-  static ByteString newContext() {
+  private static ByteString newContext() {
     byte[] context = new byte[16];
     ThreadLocalRandom.current().nextBytes(context);
     return ByteString.copyFrom(context);
   }
 
-  void add(ByteString context, MonoSink<Long> caller, long term) {
-    reads.put(context, new Read(caller, term, null));
+  /** Adds a read, and returns the action that removes it after a cancellation. */
+  Runnable add(Requester<Long> requester) {
+    if (unsent == null) {
+      unsent = new Batch();
+      batches.put(unsent.context, unsent);
+    }
+    Set<Requester<Long>> requesters = unsent.requesters;
+    requesters.add(requester);
+    return () -> requesters.remove(requester);
   }
 
-  void remove(ByteString context) {
-    reads.remove(context);
+  /** Requests the index for the reads that were added since the last call. */
+  void send(RawNode node, boolean hasLeader) {
+    if (unsent != null) {
+      ByteString context = unsent.context;
+      unsent = null;
+      if (hasLeader) {
+        node.readIndex(context);
+      } else {
+        dropUnconfirmed();
+      }
+    }
   }
 
-  /** Signals the reads that a processed {@code Ready} has decided. */
-  void update(List<ReadState> confirmed, RaftStatus status) {
-    for (ReadState state : confirmed) {
-      reads.computeIfPresent(
-          state.context(), (context, read) -> new Read(read.caller(), read.term(), state.index()));
+  void confirm(ReadState state) {
+    Batch batch = batches.get(state.context());
+    if (batch != null) {
+      batch.index = state.index();
     }
-    reads.values().removeIf(read -> signal(read, status));
   }
 
-  private static boolean signal(Read read, RaftStatus status) {
-    Long index = read.index();
-    if (index != null && Long.compareUnsigned(index, status.applied()) <= 0) {
-      read.caller().success(index);
-      return true;
+  /** Fails the reads that wait for a former leader. */
+  void dropUnconfirmed() {
+    for (Batch batch : batches.values()) {
+      if (batch.index == null && !batch.equals(unsent)) {
+        fail(batch, new RequestDroppedException(Reason.NO_LEADER));
+      }
     }
-    if (index == null && (status.term() != read.term() || status.softState().leader() == 0)) {
-      read.caller().error(new RequestDroppedException(Reason.NO_LEADER));
-      return true;
+  }
+
+  /** Completes the reads whose index is applied. Call it after {@link #send}. */
+  void complete(long applied) {
+    for (Batch batch : batches.values()) {
+      Long index = batch.index;
+      if (index != null && Long.compareUnsigned(index, applied) <= 0) {
+        batch.requesters.forEach(requester -> requester.success(index));
+        batch.requesters.clear();
+      }
     }
-    return false;
+    batches.values().removeIf(batch -> batch.requesters.isEmpty());
+  }
+
+  void fail(Throwable cause) {
+    batches.values().forEach(batch -> fail(batch, cause));
+  }
+
+  private static void fail(Batch batch, Throwable cause) {
+    batch.requesters.forEach(requester -> requester.error(cause));
+    batch.requesters.clear();
   }
 }

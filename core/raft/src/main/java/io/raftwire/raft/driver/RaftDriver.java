@@ -7,258 +7,281 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
+import io.raftwire.MemberRemovedException;
+import io.raftwire.PeerUrls;
 import io.raftwire.Raft;
 import io.raftwire.RaftBinding;
 import io.raftwire.RaftTransport;
-import io.raftwire.raft.ConfChanges;
+import io.raftwire.SendOutcome;
+import io.raftwire.internal.LogLimiter;
+import io.raftwire.internal.TransportThreads;
+import io.raftwire.raft.LogStorage;
 import io.raftwire.raft.RaftConfig;
 import io.raftwire.raft.RaftStatus;
 import io.raftwire.raft.RawNode;
 import io.raftwire.raft.Ready;
-import io.raftwire.raft.StepResult;
-import io.raftwire.raft.driver.InputQueue.Input;
-import io.raftwire.raft.driver.RequestDroppedException.Reason;
-import io.raftwire.raft.quorum.Changer;
-import io.raftwire.raft.quorum.ConfChangeException;
-import io.raftwire.raft.quorum.Configuration;
 import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.ConfChangeType;
 import io.raftwire.raftpb.ConfChangeV2;
-import io.raftwire.raftpb.ConfState;
+import io.raftwire.raftpb.Entry;
+import io.raftwire.raftpb.EntryType;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
+import io.raftwire.raftpb.Snapshot;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Queue;
-import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
-import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.MonoSink;
+import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
-import reactor.core.scheduler.Schedulers;
 
 /**
- * Runs a {@link RawNode} and its ticks on a {@link Scheduler}, and emits its work as a {@code
- * Flux<Ready>} (etcd: {@code raft.Node} in {@code node.go}). The application supplies the loop:
+ * Runs a {@link RawNode} and its ticks, and orders the three stages that send, save and apply its
+ * work (etcd: {@code raft.Node} with {@code AsyncStorageWrites}). The application supplies each
+ * stage:
  *
  * <pre>{@code
- * RaftDriver raft = RaftDriver.builder(config).bootstrap(members).build();
+ * RaftDriver raft = RaftDriver.builder(id, storage).bootstrap(founders).build();
  * RaftBinding binding = raft.bind(transport);
- * raft.readies()
- *     .concatMap(ready -> storage.save(ready)
- *         .then(binding.send(Flux.fromIterable(ready.messages())))
- *         .then(apply(ready.snapshot(), ready.committedEntries()))
- *         .then(raft.advance()))
+ * transport.start()
+ *     .then(Mono.when(
+ *         binding.send(raft.messages()),
+ *         raft.saveWith(storage::save),
+ *         raft.applyWith(this::apply)))
  *     .subscribe();
  * }</pre>
  *
  * <p><b>Threads.</b> All methods may be called from any thread, and none blocks. Each {@code Mono}
- * is cold, so each subscription is one request. Signals arrive on the scheduler, where a subscriber
- * must not block.
+ * is cold, so each subscription is one request. The algorithm, the save stage and the apply stage
+ * each have a daemon thread, and the stages may block theirs. The results of requests arrive on a
+ * fourth thread, where a subscriber that blocks delays the other results.
  *
- * <p><b>Back-pressure.</b> Between two {@code Ready}s, the driver accepts about 1 MiB of proposals
- * and reads, and as much of other inbound messages. The results of further ones stay pending until
- * the loop has advanced. The loop itself must therefore not wait for a proposal or a read.
+ * <p><b>Slow stages.</b> A slow stage delays no heartbeat. If one call takes five election
+ * timeouts, the driver logs the stage, and this member does not lead until the call completes.
+ * While 16 MiB of entries are appended but not applied, proposals wait, and a follower accepts no
+ * further entries.
  *
- * <p><b>Termination.</b> {@link #stop}, a cancellation of {@link #readies} or a fatal error
- * terminates the driver for good. Each pending or later request then fails with a {@link
- * DriverStoppedException}.
+ * <p><b>Termination.</b> {@link #stop}, a stage's error or cancellation, or the removal of this
+ * member terminates the driver for good. Each pending or later request then fails with a {@link
+ * DriverStoppedException}. The stages terminate once their calls in progress have completed, or
+ * have taken five election timeouts. After a removal, they fail with a {@link
+ * MemberRemovedException}.
  *
- * <p>The driver has no client sessions, retries or timeouts. {@code RaftNode} adds those.
+ * <p>The driver has no client sessions, retries or timeouts. {@code RaftNode} has those.
  */
 public final class RaftDriver implements Raft {
 
-  private static final int MAX_INPUT_BYTES = 1 << 20;
+  private static final Logger log = LoggerFactory.getLogger(RaftDriver.class);
+
   private static final int INBOUND_CONCURRENCY = 16;
 
+  // More than the fields of an append and of its entry take.
+  private static final int APPEND_OVERHEAD_BYTES = 256;
+
+  private final MemberId id;
   private final RaftConfig config;
   private final Scheduler scheduler;
   private final long tickNanos;
-  private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger taskCount = new AtomicInteger();
-  private final AtomicBoolean subscribed = new AtomicBoolean();
-  private final Disposable.Composite resources = Disposables.composite();
+  private final Executor tasks;
+  private final Executor results;
+  private final Stage<Ready> save;
+  private final Stage<Committed> apply;
+  private final DriverLoop loop;
+  private final Sinks.Many<Message> messages = Sinks.many().multicast().directBestEffort();
+  private final Sinks.Many<ClusterMembers> memberUpdates = Sinks.many().replay().latest();
+  private final Disposable.Composite bindings = Disposables.composite();
+  private final AtomicBoolean started = new AtomicBoolean();
+  private final LogLimiter unknownPeers = new LogLimiter();
 
-  // Only the tasks, which run one at a time, access the following fields.
-  private final RawNode node;
-  // In one queue, a backlog of proposals would delay the responses that keep a leader in office.
-  private final InputQueue messages;
-  private final InputQueue requests;
-  private final PendingReads reads = new PendingReads();
-  private final Set<MonoSink<?>> callers = new LinkedHashSet<>();
-  private @Nullable FluxSink<Ready> subscriber;
-  private @Nullable Ready outstanding;
-  private long ticksSinceReady;
-  private boolean terminated;
-  private @Nullable Throwable failure;
+  private volatile @Nullable RaftTransport transport;
+  private volatile ClusterMembers members = ClusterMembers.EMPTY;
+
+  // Only the tasks access this field.
+  private @Nullable DriverStoppedException stopped;
 
   private RaftDriver(Builder builder) {
-    config = builder.config;
-    scheduler = builder.scheduler == null ? Schedulers.parallel() : builder.scheduler;
+    id = builder.id;
+    Optional<Snapshot> stored =
+        builder.storage.snapshot().filter(snapshot -> snapshot.getMetadata().getIndex() != 0);
+    config = builder.config(stored.map(snapshot -> snapshot.getMetadata().getIndex()).orElse(0L));
     tickNanos = builder.tickInterval.toNanos();
-    // If a Ready appended more than it applies, the unapplied entries would grow without a bound.
-    long inputBytes = Math.min(MAX_INPUT_BYTES, config.maxApplyingBytes());
-    messages = new InputQueue(inputBytes);
-    requests = new InputQueue(inputBytes);
-    node = new RawNode(config);
-    if (!builder.initialMembers.isEmpty()) {
-      node.bootstrap(builder.initialMembers);
+    scheduler = builder.scheduler("raft", TransportThreads::contextFree);
+    tasks = new TaskQueue(scheduler, this::flush, this::terminate);
+    results =
+        new TaskQueue(
+            builder.scheduler("results", TransportThreads::nonBlocking),
+            () -> {},
+            cause -> log.error("{}: a result could not be signalled", id, cause));
+    save = stage("save", builder);
+    apply = stage("apply", builder);
+    loop = new DriverLoop(config, save, apply, tasks, new LoopOutput());
+    stored.ifPresent(loop::replay);
+    if (!builder.founders.isEmpty() && builder.storage.lastIndex() == 0) {
+      loop.node.bootstrap(builder.founders);
     }
+  }
+
+  private <W> Stage<W> stage(String name, Builder builder) {
+    Scheduler thread = builder.scheduler(name, TransportThreads::contextFree);
+    return new Stage<>(name, config, thread, tasks, this::terminate);
   }
 
   /**
    * Returns a builder.
    *
-   * @param config its storage is read on the driver's scheduler, and must return entries at once
-   * @throws IllegalArgumentException if {@link RaftConfig#asyncStorageWrites()} is on
+   * @param storage is read on the algorithm's thread, while the save stage writes it. If it has
+   *     snapshots in files, it must be a {@link FileBackedStorage}.
    */
-  public static Builder builder(RaftConfig config) {
-    if (requireNonNull(config, "config").asyncStorageWrites()) {
-      throw new IllegalArgumentException(
-          "asyncStorageWrites: true (expected: false; only a RawNode supports it)");
-    }
-    return new Builder(config);
+  public static Builder builder(MemberId id, LogStorage storage) {
+    return new Builder(requireNonNull(id, "id"), requireNonNull(storage, "storage"));
   }
 
   /**
-   * Subscribes this driver to a transport's messages and events, until the driver terminates. The
-   * application starts the transport afterwards, maintains its peers, and stops it.
+   * Subscribes this driver to a transport's messages and events, and makes the transport's peers
+   * follow the {@link #members}, until the driver terminates. The application starts the transport
+   * afterwards, and stops it.
    *
-   * @return the binding through which the loop sends {@link Ready#messages}
-   * @throws IllegalArgumentException if the transport belongs to another member
+   * @return the binding that sends the {@link #messages}
+   * @throws IllegalArgumentException if the transport belongs to another member, or if it cannot
+   *     carry a batch of entries
    */
   public RaftBinding bind(RaftTransport transport) {
-    if (requireNonNull(transport, "transport").id().value() != config.id()) {
+    if (!requireNonNull(transport, "transport").id().equals(id)) {
       throw new IllegalArgumentException(
-          "id of the transport: %s (expected: %s)"
-              .formatted(transport.id(), MemberId.of(config.id())));
+          "id of the transport: %s (expected: %s)".formatted(transport.id(), id));
+    }
+    // The batch's size omits the tags and lengths of its entries.
+    if ((transport.maxMessageBytes() - APPEND_OVERHEAD_BYTES) / 2 < config.maxMessageBytes()) {
+      throw new IllegalArgumentException(
+          "maxMessageBytes of the transport: %s (expected: more than twice that of RaftConfig, %s)"
+              .formatted(transport.maxMessageBytes(), config.maxMessageBytes()));
     }
     RaftBinding binding = RaftBinding.bind(this, transport, INBOUND_CONCURRENCY);
-    resources.add(binding);
+    bindings.add(binding);
+    this.transport = transport;
+    tasks.execute(() -> members.updatePeers(transport));
     return binding;
   }
 
+  // ---- the three stages -------------------------------------------------------------------------
+
   /**
-   * Returns the work for the application. The subscription starts the ticks. The next {@link Ready}
-   * is emitted on demand, and only after {@link #advance}.
+   * Returns the outgoing messages, each as soon as it is safe to send. They are emitted on the
+   * algorithm's thread, so a subscriber must not block. One without demand misses a message, as on
+   * a lossy network. A subscriber other than a {@link RaftBinding} must send each MsgSnap with its
+   * {@link #snapshotFile}, and call {@link #reportSnapshot}.
    *
-   * @return a flux that completes after {@link #stop}. It fails with an error of the storage or the
-   *     listener, or with one from {@link #reportError}. Any subscriber after the first receives an
-   *     {@link IllegalStateException}.
+   * @return a hot flux that completes when the driver terminates
    */
-  public Flux<Ready> readies() {
-    return Flux.create(
-        sink -> {
-          if (subscribed.getAndSet(true)) {
-            sink.error(new IllegalStateException("readies() allows only one subscriber"));
-            return;
-          }
-          sink.onCancel(() -> execute(() -> terminate(null)));
-          sink.onRequest(count -> wakeUp());
-          execute(() -> start(sink));
-        });
+  public Flux<Message> messages() {
+    return messages.asFlux();
   }
 
   /**
-   * Reports that the last {@link Ready} is saved, sent and applied.
+   * Runs the save stage, with one call at a time. Writes that arrive during a call are merged. The
+   * first subscription to either stage starts the ticks.
    *
-   * @return fails with an {@link IllegalStateException} if no {@code Ready} is outstanding
+   * @param save writes the snapshot, the entries and the hard state of a {@link Ready} atomically.
+   *     With {@link Ready#mustSync}, it completes only when those and all earlier writes are
+   *     durable. The other components are empty.
+   * @return terminates with the driver. A second subscriber gets an {@link IllegalStateException}.
    */
-  public Mono<Void> advance() {
-    return withinReady(
-        "advance",
-        caller -> {
-          Ready done = requireNonNull(outstanding);
-          outstanding = null;
-          if (!terminated) {
-            node.advance();
-            reads.update(done.readStates(), node.status());
-          }
-          caller.success();
-        });
+  public Mono<Void> saveWith(Function<Ready, Mono<Void>> save) {
+    return this.save.run(requireNonNull(save, "save")).doFirst(this::start).then();
   }
 
   /**
-   * Applies a committed configuration change of the outstanding {@link Ready}; see {@link
-   * ConfChanges#decode}.
+   * Runs the apply stage, with one call at a time and in the order of the log.
    *
-   * @return the new configuration, for snapshots. Fails with an {@link IllegalArgumentException} if
-   *     the configuration does not allow the change. That happens on all members, and the loop
-   *     should then skip the entry. Fails with an {@link IllegalStateException} if no {@code Ready}
-   *     is outstanding.
+   * @param apply restores a snapshot or applies commands. The work counts as applied when its
+   *     {@code Mono} completes. It must not wait for a read or a proposal, which may wait for it.
+   *     Its error terminates the driver, so reject a bad command by a result instead.
+   * @return the values of those {@code Mono}s, such as a snapshot that is due. Without demand, the
+   *     stage pauses. Otherwise as {@link #saveWith}.
    */
-  public Mono<ConfState> applyConfChange(ConfChangeV2 change) {
-    requireNonNull(change, "change");
-    return withinReady(
-        "applyConfChange",
-        caller -> {
-          try {
-            caller.success(node.applyConfChange(change));
-          } catch (ConfChangeException e) {
-            caller.error(e);
-          }
-        });
+  public <T> Flux<T> applyWith(Function<Committed, Mono<T>> apply) {
+    return this.apply.run(requireNonNull(apply, "apply")).doFirst(this::start);
   }
 
+  // ---- requests ---------------------------------------------------------------------------------
+
   /**
-   * Proposes an entry. A follower forwards it to the leader.
+   * Proposes a command. A follower forwards it to the leader. During a leadership transfer, it
+   * waits. A cancellation withdraws a proposal that still waits.
    *
-   * @param data must fit into one message of the transport
+   * @param data not empty, and at least 256 bytes below the transport's {@code maxMessageBytes}
    * @return completes when this member has accepted the proposal, which <b>may still be lost</b>.
-   *     It has succeeded only when it appears in {@link Ready#committedEntries}. Fails with a
-   *     {@link RequestDroppedException} if this member has dropped it.
+   *     It has succeeded only when it appears in {@link Committed#commands}. Fails with a {@link
+   *     RequestDroppedException} if this member has dropped it, and with an {@link
+   *     IllegalArgumentException} if its size is invalid.
    */
   public Mono<Void> propose(ByteString data) {
     requireNonNull(data, "data");
-    return submit(requests, data.size(), false, caller -> signal(caller, node.propose(data)));
-  }
-
-  /** Like {@link #proposeConfChange(ConfChangeV2)}, in the encoding that etcd's programs apply. */
-  public Mono<Void> proposeConfChange(ConfChange change) {
-    requireNonNull(change, "change");
-    return proposeChange(ConfChanges.toV2(change), () -> node.proposeConfChange(change));
+    return enqueue(results, data.size(), requester -> loop.proposals.add(requester, data));
   }
 
   /**
-   * Proposes a configuration change (thesis, chapter 4). The leader accepts one at a time.
+   * Proposes a configuration change (thesis, chapter 4); see {@link ClusterChanges}. It waits until
+   * the leader has applied the previous one.
    *
-   * @return as {@link #propose}. Fails with an {@link IllegalArgumentException} if this member's
-   *     configuration does not allow the change, as with the removal of the last voter.
+   * @return as {@link #propose}. The change has succeeded when {@link #members} shows it. Fails
+   *     with an {@link IllegalArgumentException} if the members that this one knows do not allow
+   *     it, as with the removal of the last voter or the return of a removed id.
    */
-  public Mono<Void> proposeConfChange(ConfChangeV2 change) {
-    requireNonNull(change, "change");
-    return proposeChange(change, () -> node.proposeConfChange(change));
+  public Mono<Void> proposeConfChange(ConfChange change) {
+    return proposeChange(EntryType.EntryConfChange, change.toByteString());
   }
 
-  private Mono<Void> proposeChange(ConfChangeV2 change, Supplier<StepResult> proposal) {
-    return submit(
-        requests,
-        change.getSerializedSize(),
-        false,
-        caller -> {
-          // The leader would report success, and append an empty entry instead.
-          if (node.isConfChangePending()) {
-            caller.error(new RequestDroppedException(Reason.CONF_CHANGE_PENDING));
+  /** Like {@link #proposeConfChange(ConfChange)}, for a change that may be joint. */
+  public Mono<Void> proposeConfChange(ConfChangeV2 change) {
+    return proposeChange(EntryType.EntryConfChangeV2, change.toByteString());
+  }
+
+  private Mono<Void> proposeChange(EntryType type, ByteString data) {
+    Message proposal =
+        Message.newBuilder()
+            .setType(MessageType.MsgProp)
+            .addEntries(Entry.newBuilder().setType(type).setData(data))
+            .build();
+    return enqueue(
+        results,
+        proposal.getSerializedSize(),
+        requester -> loop.proposals.add(requester, proposal));
+  }
+
+  private Mono<Void> enqueue(Executor signals, long bytes, Consumer<Requester<Void>> add) {
+    return request(
+        signals,
+        requester -> {
+          RaftTransport bound = transport;
+          long max =
+              (bound == null ? Integer.MAX_VALUE : bound.maxMessageBytes()) - APPEND_OVERHEAD_BYTES;
+          // An entry that no append can carry would hold up all later ones. An empty one would pass
+          // for that of a new leader.
+          if (bytes == 0 || bytes > max) {
+            requester.error(
+                new IllegalArgumentException(
+                    "size of the proposal: %s (expected: 1 to %s bytes, by maxMessageBytes of the transport)"
+                        .formatted(bytes, max)));
             return;
           }
-          try {
-            Changer.apply(Configuration.of(node.status().members()), change);
-            signal(caller, proposal.get());
-          } catch (ConfChangeException e) {
-            caller.error(e);
-          }
+          add.accept(requester);
+          requester.sink().onCancel(() -> tasks.execute(() -> loop.proposals.remove(requester)));
         });
   }
 
@@ -266,303 +289,357 @@ public final class RaftDriver implements Raft {
    * Waits until a read of the local state is linearizable (thesis, section 6.4). The network may
    * lose the request, so add a timeout.
    *
-   * @return the unsigned read index, once the loop has applied it and advanced. Fails with a {@link
+   * @return the unsigned read index, once the apply stage has applied it. Fails with a {@link
    *     RequestDroppedException} if there is no leader, or if the leader changes first.
    */
   public Mono<Long> readIndex() {
-    return Mono.using(
-        PendingReads::newContext,
-        context -> this.<Long>submit(requests, 0, false, caller -> read(context, caller)),
-        context -> execute(() -> reads.remove(context)),
-        /* eager= */ false);
-  }
-
-  private void read(ByteString context, MonoSink<Long> caller) {
-    RaftStatus status = node.status();
-    if (status.softState().leader() == 0) {
-      caller.error(new RequestDroppedException(Reason.NO_LEADER));
-    } else {
-      reads.add(context, caller, status.term());
-      node.readIndex(context);
-    }
+    return request(
+        results,
+        requester -> {
+          Runnable remove = loop.reads.add(requester);
+          requester.sink().onCancel(() -> tasks.execute(remove));
+        });
   }
 
   /**
-   * Returns the current status, without waiting for the loop. It also succeeds after the
-   * termination.
+   * Returns the current members, and then each committed change. They may be ahead of the apply
+   * stage. A slow subscriber skips to the latest.
+   *
+   * @return a flux that emits nothing while this member knows no members, and that fails with a
+   *     {@link DriverStoppedException} when the driver terminates
    */
+  public Flux<ClusterMembers> members() {
+    return memberUpdates.asFlux().onBackpressureLatest();
+  }
+
+  /** Returns the current status, without waiting for a stage. It succeeds after termination too. */
   public Mono<RaftStatus> status() {
-    return request(caller -> caller.success(node.status()));
+    return Mono.create(
+        sink -> tasks.execute(() -> new Requester<>(sink, results).success(loop.status())));
   }
 
-  /** Starts an election at once. {@link Ready#softState} shows the result later. */
+  /** Starts an election at once. {@link #status} shows the result later. */
   public Mono<Void> campaign() {
-    return run(node::campaign);
+    return run(loop.node::campaign);
   }
 
-  /** Requests a leadership transfer to a voter. {@link Ready#softState} shows the result later. */
+  /** Requests a leadership transfer to a voter. {@link #status} shows the result later. */
   public Mono<Void> transferLeadership(MemberId to) {
     requireNonNull(to, "to");
-    return run(() -> node.transferLeadership(to.value()));
+    return run(() -> loop.node.transferLeadership(to.value()));
   }
 
   /**
-   * Terminates the driver, and completes {@link #readies}. The loop can still finish an outstanding
-   * {@link Ready}, so close the storage only after the loop has completed. Idempotent.
+   * Transfers the leadership to the responding voter with the longest log (thesis, section 3.10).
+   * Subscribe to it before {@link #stop}, so that the others need not wait for an election timeout.
+   *
+   * @return completes when another member leads, or else after two election timeouts. It completes
+   *     at once if this member does not lead, has no such voter, or has terminated.
+   */
+  public Mono<Void> transferLeadership() {
+    return request(results, loop::transferLeadership).onErrorComplete(DriverStoppedException.class);
+  }
+
+  /**
+   * Terminates the driver, without waiting for a stage. Close the storage and the state only after
+   * the stages have terminated. Idempotent.
    */
   public Mono<Void> stop() {
     return Mono.create(
-        caller ->
-            execute(
+        sink ->
+            tasks.execute(
                 () -> {
                   terminate(null);
-                  caller.success();
+                  new Requester<>(sink, results).success(null);
                 }));
   }
+
+  private Mono<Void> run(Runnable action) {
+    return request(
+        results,
+        requester -> {
+          action.run();
+          requester.success(null);
+        });
+  }
+
+  private <T> Mono<T> request(Executor signals, Consumer<Requester<T>> action) {
+    return Mono.create(sink -> tasks.execute(() -> serve(new Requester<>(sink, signals), action)));
+  }
+
+  private <T> void serve(Requester<T> requester, Consumer<Requester<T>> action) {
+    if (stopped == null) {
+      try {
+        action.accept(requester);
+        return;
+      } catch (Throwable e) {
+        terminate(e);
+      }
+    }
+    requester.error(requireNonNull(stopped));
+  }
+
+  // ---- what a transport calls -------------------------------------------------------------------
 
   /**
    * Steps a message from another member. Only an application without a {@linkplain #bind binding}
    * calls this.
    *
-   * @return completes when the algorithm has processed the message. Fails with an {@link
-   *     IllegalArgumentException} if the message is invalid, which does not affect the driver.
+   * @return completes on the algorithm's thread when that has processed the message. Fails with an
+   *     {@link IllegalArgumentException} if the message is invalid, which does not affect the
+   *     driver.
    */
   @Override
   public Mono<Void> process(Message message) {
-    MessageType type = requireNonNull(message, "message").getType();
-    // A snapshot replaces the configuration at once. An older change in the outstanding Ready would
-    // then be applied to the newer configuration.
-    boolean exclusive = type == MessageType.MsgSnap;
-    return submit(
-        type == MessageType.MsgProp ? requests : messages,
-        message.getSerializedSize(),
-        exclusive,
-        caller -> {
-          if (node.step(message) == StepResult.INVALID_MESSAGE) {
-            caller.error(
-                new IllegalArgumentException(
-                    "the " + type + " is malformed, or this member has lost a part of its log"));
+    if (requireNonNull(message, "message").getType() == MessageType.MsgProp) {
+      long bytes = message.getEntriesList().stream().mapToLong(e -> e.getData().size()).sum();
+      return enqueue(
+          Runnable::run, Math.max(1, bytes), requester -> loop.proposals.add(requester, message));
+    }
+    return request(
+        Runnable::run,
+        requester -> {
+          if (loop.step(message)) {
+            requester.success(null);
           } else {
-            caller.success();
+            requester.error(
+                new IllegalArgumentException(
+                    "the %s is malformed, or this member has lost a part of its log"
+                        .formatted(message.getType())));
           }
         });
   }
 
   @Override
-  public void reportUnreachable(MemberId id) {
-    run(() -> node.reportUnreachable(id.value())).onErrorComplete().subscribe();
+  public boolean isIdRemoved(MemberId member) {
+    return members.isRemoved(member);
   }
 
   @Override
-  public void reportSnapshot(MemberId id, SnapshotStatus status) {
-    boolean received = status == SnapshotStatus.FINISH;
-    run(() -> node.reportSnapshot(id.value(), received)).onErrorComplete().subscribe();
+  public Optional<Path> snapshotFile(Snapshot snapshot) {
+    if (!snapshot.getMetadata().hasFileChecksum()) {
+      return Optional.empty();
+    }
+    if (config.storage() instanceof FileBackedStorage storage) {
+      return Optional.of(storage.snapshotStore().file(snapshot.getMetadata()));
+    }
+    throw new IllegalStateException(
+        "storage: %s (expected: a FileBackedStorage, since a snapshot is in a file)"
+            .formatted(config.storage().getClass().getName()));
   }
 
-  /** Terminates the driver, and fails {@link #readies} with the cause. */
+  @Override
+  public void reportDropped(Message message, SendOutcome reason) {
+    if (reason == SendOutcome.UNKNOWN_PEER && message.getType() == MessageType.MsgHeartbeatResp) {
+      unknownPeers.warn(
+          log,
+          "{}: cannot respond to the leader {}, whose URL is unknown. Set advertisedUrls on the"
+              + " leader's transport, or call addPeer on this one",
+          id,
+          MemberId.of(message.getTo()));
+    }
+    report(() -> loop.node.reportUnreachable(message.getTo()));
+  }
+
+  @Override
+  public void reportUnreachable(MemberId member) {
+    report(
+        () -> {
+          loop.followers.unreachable(member.value());
+          loop.node.reportUnreachable(member.value());
+        });
+  }
+
+  @Override
+  public void reportSnapshot(MemberId member, SnapshotStatus status) {
+    report(
+        () -> {
+          loop.followers.snapshotEnded(member.value());
+          loop.node.reportSnapshot(member.value(), status == SnapshotStatus.FINISH);
+        });
+  }
+
+  /** Terminates the driver, and fails the stages with the cause. */
   @Override
   public void reportError(Throwable cause) {
     requireNonNull(cause, "cause");
-    execute(() -> terminate(cause));
+    tasks.execute(() -> terminate(cause));
   }
 
-  // ---- requests ---------------------------------------------------------------------------------
-
-  private static void signal(MonoSink<Void> caller, StepResult result) {
-    if (result.isDropped()) {
-      caller.error(new RequestDroppedException(Reason.valueOf(result.name())));
-    } else {
-      caller.success();
-    }
-  }
-
-  private Mono<Void> run(Runnable action) {
-    return call(
-        caller -> {
-          action.run();
-          caller.success();
-        });
-  }
-
-  /** Runs an action once its queue has the capacity, unless the caller cancels first. */
-  private <T> Mono<T> submit(
-      InputQueue queue, long bytes, boolean exclusive, Consumer<MonoSink<T>> action) {
-    return call(
-        caller -> queue.add(caller, new Input(bytes, exclusive, () -> action.accept(caller))));
-  }
-
-  private <T> Mono<T> call(Consumer<MonoSink<T>> action) {
-    return request(
-        caller -> {
-          if (terminated) {
-            caller.error(new DriverStoppedException(failure));
-          } else {
-            action.accept(caller);
+  private void report(Runnable action) {
+    tasks.execute(
+        () -> {
+          if (stopped == null) {
+            action.run();
           }
         });
   }
 
-  // These calls also succeed after stop(), which would otherwise fail a loop that is in progress.
-  private <T> Mono<T> withinReady(String method, Consumer<MonoSink<T>> action) {
-    return request(
-        caller -> {
-          if (outstanding != null) {
-            action.accept(caller);
-          } else if (terminated) {
-            caller.error(new DriverStoppedException(failure));
-          } else {
-            caller.error(
-                new IllegalStateException(
-                    method + "() without a Ready (expected: an outstanding one from readies())"));
-          }
-        });
-  }
+  // ---- the lifecycle ----------------------------------------------------------------------------
 
-  /** Runs an action as a task, and remembers its caller until that is signalled or cancels. */
-  private <T> Mono<T> request(Consumer<MonoSink<T>> action) {
-    return Mono.create(
-        caller -> {
-          execute(
-              () -> {
-                callers.add(caller);
-                action.accept(caller);
-              });
-          caller.onDispose(() -> execute(() -> forget(caller)));
-        });
-  }
-
-  private void forget(MonoSink<?> caller) {
-    callers.remove(caller);
-    messages.remove(caller);
-    requests.remove(caller);
-  }
-
-  // ---- the drain loop ---------------------------------------------------------------------------
-
-  private void wakeUp() {
-    execute(() -> {});
-  }
-
-  private void execute(Runnable task) {
-    tasks.add(task);
-    if (taskCount.getAndIncrement() == 0) {
-      schedule();
+  private void start() {
+    if (!started.getAndSet(true)) {
+      tasks.execute(this::scheduleTick);
     }
   }
 
-  private void schedule() {
-    try {
-      scheduler.schedule(
-          () -> {
-            // A new task for each burst keeps a busy driver from starving its ticks.
-            if (runBurst()) {
-              schedule();
-            }
-          });
-    } catch (RejectedExecutionException e) {
-      terminate(e);
-      while (runBurst()) {}
-    }
+  // At a fixed rate, the ticks that a pause of the process has missed would all come at once, and
+  // cause an election.
+  private void scheduleTick() {
+    scheduler.schedule(() -> tasks.execute(this::tick), tickNanos, NANOSECONDS);
   }
 
-  /** Runs the queued tasks, emits their work as one Ready, and returns whether more tasks wait. */
-  private boolean runBurst() {
-    int count = taskCount.get();
-    for (int i = 0; i < count; i++) {
-      runOrTerminate(tasks.remove());
-    }
-    if (!terminated) {
-      runOrTerminate(this::emit);
-    }
-    return taskCount.addAndGet(-count) > 0;
-  }
-
-  private void runOrTerminate(Runnable task) {
-    try {
-      task.run();
-    } catch (Throwable e) {
-      terminate(e);
-    }
-  }
-
-  private void emit() {
-    messages.admit(outstanding != null);
-    requests.admit(outstanding != null);
-    if (outstanding != null) {
+  private void tick() {
+    if (stopped != null && !isWaitingForStage()) {
       return;
     }
-    if (node.hasReady()) {
-      if (subscriber == null || subscriber.requestedFromDownstream() == 0) {
-        return;
+    scheduleTick();
+    save.tick();
+    apply.tick();
+    if (stopped == null) {
+      loop.tick();
+    }
+  }
+
+  private void flush() {
+    if (stopped == null) {
+      try {
+        loop.flush();
+      } catch (Throwable e) {
+        terminate(e);
       }
-      Ready ready = node.ready();
-      outstanding = ready;
-      subscriber.next(ready);
     }
-    ticksSinceReady = 0;
-    messages.reset();
-    requests.reset();
-    if (!messages.isEmpty() || !requests.isEmpty()) {
-      wakeUp();
+    if (stopped != null && !isWaitingForStage()) {
+      save.close(stopped.getCause());
+      apply.close(stopped.getCause());
     }
   }
 
-  private void start(FluxSink<Ready> sink) {
-    subscriber = sink;
-    if (terminated) {
-      signalTermination();
-    } else {
-      resources.add(
-          scheduler.schedulePeriodically(
-              () -> execute(this::tick), tickNanos, tickNanos, NANOSECONDS));
-    }
-  }
-
-  // The messages of unlimited ticks would pile up while the loop stands still. Within this limit, a
-  // leader has noticed that it has lost its quorum.
-  private void tick() {
-    if (!terminated && ticksSinceReady++ < 3L * config.electionTicks()) {
-      node.tick();
-    }
+  // Without a scheduler, there is neither a tick nor a task that would complete the call.
+  private boolean isWaitingForStage() {
+    return ((save.isBusy() && !save.hangs()) || (apply.isBusy() && !apply.hangs()))
+        && !(stopped != null && stopped.getCause() instanceof RejectedExecutionException);
   }
 
   private void terminate(@Nullable Throwable cause) {
-    if (cause != null) {
-      outstanding = null;
+    if (stopped != null) {
+      return;
     }
-    if (!terminated) {
-      terminated = true;
-      failure = cause;
-      resources.dispose();
-      signalTermination();
+    DriverStoppedException error = new DriverStoppedException(cause);
+    stopped = error;
+    if (cause == null || cause instanceof MemberRemovedException) {
+      log.info("{}: {}", id, error.getMessage());
+    } else {
+      log.error("{}: the Raft driver has failed", id, cause);
     }
-    callers.forEach(caller -> caller.error(new DriverStoppedException(failure)));
-    callers.clear();
+    bindings.dispose();
+    messages.tryEmitComplete();
+    loop.fail(error);
+    results.execute(() -> memberUpdates.tryEmitError(error));
   }
 
-  private void signalTermination() {
-    if (subscriber != null && failure != null) {
-      subscriber.error(failure);
-    } else if (subscriber != null) {
-      subscriber.complete();
+  private final class LoopOutput implements DriverLoop.Output {
+    @Override
+    public boolean send(Message message) {
+      return messages.tryEmitNext(message).isSuccess();
     }
-    subscriber = null;
+
+    @Override
+    public void publish(ClusterMembers next) {
+      if (stopped != null || next.equals(members)) {
+        return;
+      }
+      members = next;
+      log.info("{}: the cluster has {}", id, next);
+      RaftTransport bound = transport;
+      if (bound != null) {
+        next.updatePeers(bound);
+      }
+      results.execute(() -> memberUpdates.tryEmitNext(next));
+    }
+
+    @Override
+    public Optional<Path> snapshotFile(Snapshot snapshot) {
+      return RaftDriver.this.snapshotFile(snapshot);
+    }
+
+    @Override
+    public Mono<Long> compactable(long index) {
+      return RaftDriver.this
+          .<Long>request(results, requester -> requester.success(loop.followers.compactable(index)))
+          .onErrorComplete(DriverStoppedException.class);
+    }
   }
 
   /** A builder of {@link RaftDriver}. */
   public static final class Builder {
 
-    private final RaftConfig config;
+    private final MemberId id;
+    private final LogStorage storage;
+    private Consumer<RaftConfig.Builder> customizer = settings -> {};
     private Duration tickInterval = Duration.ofMillis(100);
     private @Nullable Scheduler scheduler;
-    private List<ConfChange> initialMembers = List.of();
+    private List<ConfChange> founders = List.of();
 
-    private Builder(RaftConfig config) {
-      this.config = config;
+    private Builder(MemberId id, LogStorage storage) {
+      this.id = id;
+      this.storage = storage;
     }
 
     /**
-     * Sets the duration of a tick, the unit of the timeouts in {@link RaftConfig}. Default: 100 ms.
+     * Founds a cluster with these voters if the storage is empty (etcd: {@code StartNode}). Each of
+     * them must pass the same voters. <b>A member that is added later must not call this.</b> It
+     * learns the members and their URLs from the leader.
+     *
+     * @throws IllegalArgumentException if this member is not among them, or if an id is 0
+     */
+    public Builder bootstrap(Map<MemberId, PeerUrls> voters) {
+      return bootstrap(voters.keySet(), voter -> requireNonNull(voters.get(voter)).toString());
+    }
+
+    /**
+     * Like {@link #bootstrap(Map)}, for an application that adds these voters to each member's
+     * transport itself. Their URLs may then change between restarts.
+     */
+    public Builder bootstrap(Collection<MemberId> voters) {
+      return bootstrap(voters, voter -> "");
+    }
+
+    private Builder bootstrap(Collection<MemberId> voters, Function<MemberId, String> urls) {
+      if (!voters.contains(id) || voters.contains(MemberId.of(0))) {
+        throw new IllegalArgumentException(
+            "voters: %s (expected: ids other than 0, including %s)".formatted(voters, id));
+      }
+      // The order of a set differs between JVMs, but the first entries must be the same everywhere.
+      founders =
+          voters.stream()
+              .sorted()
+              .distinct()
+              .map(
+                  voter ->
+                      ClusterChanges.change(
+                          ConfChangeType.ConfChangeAddNode, voter, urls.apply(voter)))
+              .toList();
+      return this;
+    }
+
+    /**
+     * Changes the algorithm's settings, such as its timeouts in ticks. The driver's defaults differ
+     * from those of {@link RaftConfig}: it sends at most 256 KiB in one append and 16 MiB in
+     * flight, and it turns on {@code catchUpByPreVote}, {@code emptyProbes} and {@code
+     * earlierSnapshots}.
+     *
+     * @param customizer must not set {@code applied}, nor turn off {@code asyncStorageWrites} or
+     *     {@code stepDownOnRemoval}
+     */
+    public Builder config(Consumer<RaftConfig.Builder> customizer) {
+      this.customizer = this.customizer.andThen(customizer);
+      return this;
+    }
+
+    /**
+     * Sets the duration of a tick, the unit of the timeouts in {@link RaftConfig}. Default: 100 ms,
+     * which makes the election timeout one second.
      *
      * @throws IllegalArgumentException if it is not positive
      */
@@ -575,9 +652,9 @@ public final class RaftDriver implements Raft {
     }
 
     /**
-     * Sets the scheduler of the algorithm and its ticks. It must support periodic tasks, and may
-     * have any number of threads. Dispose of it only after the driver has terminated. Default:
-     * {@link Schedulers#parallel()}.
+     * Replaces all of the driver's threads by one scheduler, such as a test's {@code
+     * VirtualTimeScheduler}. It must support delayed tasks. A stage that blocks it may delay the
+     * heartbeats. Dispose of it only after the stages have terminated.
      */
     public Builder scheduler(Scheduler scheduler) {
       this.scheduler = requireNonNull(scheduler, "scheduler");
@@ -585,32 +662,39 @@ public final class RaftDriver implements Raft {
     }
 
     /**
-     * Founds a cluster with these voters (etcd: {@code StartNode}). Each of them must pass the same
-     * ids at its first start. A member that restarts or joins later must not call this.
-     *
-     * @throws IllegalArgumentException if this member is not among them, or if an id is 0
-     */
-    public Builder bootstrap(Collection<MemberId> voters) {
-      MemberId own = MemberId.of(config.id());
-      if (!requireNonNull(voters, "voters").contains(own) || voters.contains(MemberId.of(0))) {
-        throw new IllegalArgumentException(
-            "voters: %s (expected: ids other than 0, including %s)".formatted(voters, own));
-      }
-      ConfChange.Builder add = ConfChange.newBuilder().setType(ConfChangeType.ConfChangeAddNode);
-      // The order of a set differs between JVMs, but the first entries must be the same everywhere.
-      initialMembers =
-          voters.stream().sorted().distinct().map(id -> add.setNodeId(id.value()).build()).toList();
-      return this;
-    }
-
-    /**
      * Creates the driver from the state in its storage.
      *
-     * @throws IllegalStateException if the storage is inconsistent, or if it is not empty although
-     *     {@link #bootstrap} was called
+     * @throws IllegalArgumentException if a setting is invalid
+     * @throws IllegalStateException if the storage is inconsistent
      */
     public RaftDriver build() {
       return new RaftDriver(this);
+    }
+
+    private Scheduler scheduler(String job, Function<String, Scheduler> thread) {
+      return scheduler != null ? scheduler : thread.apply("raftwire-" + job + "-" + id);
+    }
+
+    private RaftConfig config(long snapshotIndex) {
+      RaftConfig.Builder settings =
+          RaftConfig.builder(id.value(), storage, n -> ThreadLocalRandom.current().nextInt(n))
+              .asyncStorageWrites(true)
+              .stepDownOnRemoval(true)
+              .maxMessageBytes(256 << 10)
+              .maxInflightBytes(DriverLoop.MAX_BACKLOG_BYTES)
+              .catchUpByPreVote(true)
+              .emptyProbes(true)
+              .earlierSnapshots(true);
+      customizer.accept(settings);
+      RaftConfig chosen = settings.build();
+      // With its own applied index, a member would skip the changes of the members before it.
+      if (chosen.applied() != 0 || !chosen.asyncStorageWrites() || !chosen.stepDownOnRemoval()) {
+        throw new IllegalArgumentException(
+            "applied: %s, asyncStorageWrites: %s, stepDownOnRemoval: %s (expected: 0, true, true; a durable state skips the commands that it has applied)"
+                .formatted(
+                    chosen.applied(), chosen.asyncStorageWrites(), chosen.stepDownOnRemoval()));
+      }
+      return settings.applied(snapshotIndex).build();
     }
   }
 }

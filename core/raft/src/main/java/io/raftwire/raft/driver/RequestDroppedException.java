@@ -14,14 +14,10 @@ public final class RequestDroppedException extends RaftwireException {
   public enum Reason {
     /** This member knows no leader, or has lost the one that was to confirm a read. */
     NO_LEADER,
-    /** This member is transferring its leadership. */
-    LEADER_TRANSFER,
     /** This leader is no longer a member. */
     REMOVED,
     /** This leader has reached {@link io.raftwire.raft.RaftConfig#maxUncommittedBytes()}. */
-    UNCOMMITTED_LIMIT,
-    /** This leader may have an earlier configuration change that it has not applied yet. */
-    CONF_CHANGE_PENDING
+    UNCOMMITTED_LIMIT
   }
 
   private static final long serialVersionUID = 1L;

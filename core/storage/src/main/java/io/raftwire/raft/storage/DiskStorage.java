@@ -3,19 +3,21 @@
 package io.raftwire.raft.storage;
 
 import static java.lang.Long.compareUnsigned;
-import static java.lang.Long.toUnsignedString;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
+import io.raftwire.DirectorySnapshotStore;
+import io.raftwire.DirectorySnapshotStore.Writer;
 import io.raftwire.MemberId;
 import io.raftwire.internal.SerialTasks.Step;
 import io.raftwire.internal.TransportThreads;
 import io.raftwire.internal.file.DurableFiles;
+import io.raftwire.raft.Checkpoint;
 import io.raftwire.raft.LogStorage;
 import io.raftwire.raft.MemoryStorage;
 import io.raftwire.raft.Ready;
-import io.raftwire.raft.SnapshotOutOfDateException;
+import io.raftwire.raft.driver.FileBackedStorage;
 import io.raftwire.raft.storage.directory.DataDirectory;
 import io.raftwire.raft.storage.directory.DirectoryReader;
 import io.raftwire.raft.storage.identity.IdentityFile;
@@ -25,33 +27,34 @@ import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.HardState;
 import io.raftwire.raftpb.Snapshot;
+import io.raftwire.raftpb.SnapshotMetadata;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 /**
- * A {@link LogStorage} that survives crashes and power losses: the node's write-ahead log, for an
- * application with its own Raft loop (etcd: {@code wal}, {@code snap} and {@code MemoryStorage}, as
- * {@code contrib/raftexample} combines them).
+ * A {@link LogStorage} that survives crashes and power losses: the node's write-ahead log and a
+ * directory of snapshots, for a composed service (etcd: {@code wal}, {@code snap} and {@code
+ * MemoryStorage}, as {@code contrib/raftexample} combines them).
  *
- * <p>As in etcd, the latest snapshot and the entries that are not compacted are also in the heap,
- * so the algorithm never waits for the disk. Call {@link #createSnapshot} and {@link #compact}
- * regularly to bound them.
+ * <p>As in etcd, the entries that are not compacted are also in the heap, so the algorithm never
+ * waits for the disk. Call {@link #createSnapshot(Checkpoint, Writer)} regularly to bound them.
  *
  * <p>All methods may be called from any thread, and none blocks. Each {@code Mono} is cold. A write
- * runs on a worker thread of Raftwire, and a cancellation never interrupts it. Writes run one at a
- * time, and concurrent ones in any order. So a snapshot may be created beside the loop that saves.
- * A write fails with an {@link IOException} if the disk fails. All later writes then fail too, and
- * the member must stop.
+ * runs on a worker thread of Raftwire, and a cancellation never interrupts it. A write fails with
+ * an {@link IOException} if the disk fails. If that was a write of the log, all later ones fail
+ * too, and the member must stop.
  */
-public final class DiskStorage implements LogStorage {
+public final class DiskStorage implements FileBackedStorage {
 
   private static final Logger log = LoggerFactory.getLogger(DiskStorage.class);
 
@@ -63,12 +66,14 @@ public final class DiskStorage implements LogStorage {
 
   private final DataDirectory directory;
   private final GroupLog disk;
+  private final DirectorySnapshotStore files;
   private final MemoryStorage memory = new MemoryStorage();
 
-  private DiskStorage(DataDirectory directory) {
+  private DiskStorage(DataDirectory directory, DirectorySnapshotStore files) throws IOException {
     this.directory = directory;
+    this.files = files;
     disk = directory.log().group(DataDirectory.DEFAULT_GROUP);
-    memory.applySnapshot(disk.snapshot().orElseThrow());
+    memory.applySnapshot(load(disk.snapshot().orElseThrow()));
     memory.setHardState(disk.hardState());
     while (memory.lastIndex() != disk.lastIndex()) {
       memory.append(disk.entries(memory.lastIndex() + 1, disk.lastIndex() + 1, SEGMENT_BYTES));
@@ -76,8 +81,8 @@ public final class DiskStorage implements LogStorage {
   }
 
   /**
-   * Locks a member's directory, and reads the latest snapshot and the entries after it. A missing
-   * directory is created. A last write that a crash has left incomplete is erased.
+   * Locks a member's directory, verifies the latest snapshot, and reads the entries after it. A
+   * missing directory is created. A last write that a crash has left incomplete is erased.
    *
    * @return fails with an {@link IOException} that names the directory if it is damaged, in use, or
    *     belongs to another member, cluster or program. The directory is then unchanged.
@@ -108,7 +113,7 @@ public final class DiskStorage implements LogStorage {
       if (directory.log().hadTornTail()) {
         log.info("{}: erased an incomplete write at the end of the log in {}", member, path);
       }
-      return new DiskStorage(directory);
+      return new DiskStorage(directory, DirectorySnapshotStore.open(path.resolve("snap")));
     } catch (Throwable e) {
       DurableFiles.closeAfter(e, () -> directory.close(false));
       throw e;
@@ -145,80 +150,162 @@ public final class DiskStorage implements LogStorage {
 
   /**
    * Saves the snapshot, the entries and the hard state of a {@link Ready}, with an fsync if Raft
-   * requires one.
+   * requires one. Subscribe to one at a time.
    *
    * @return completes when the messages of the {@code Ready} may be sent
    */
   public Mono<Void> save(Ready ready) {
     requireNonNull(ready, "ready");
-    return write(
+    return onWorker(
         () -> {
-          if (ready.snapshot() != null) {
-            disk.install(ready.snapshot(), ready.hardState());
+          Snapshot received = ready.snapshot();
+          write(ready, received == null ? null : store(received));
+          if (received != null) {
+            files.deleteBefore(received.getMetadata().getIndex());
           }
-          disk.append(ready.entries(), ready.hardState());
-          if (ready.mustSync() || ready.snapshot() != null) {
-            directory.log().sync();
-          } else {
-            directory.log().flush();
-          }
-          if (ready.snapshot() != null) {
-            memory.applySnapshot(ready.snapshot());
-          }
-          memory.append(ready.entries());
-          memory.setHardState(disk.hardState());
+        });
+  }
+
+  private void write(Ready ready, @Nullable Snapshot record) throws IOException {
+    synchronized (directory) {
+      if (record != null) {
+        disk.install(record, ready.hardState());
+      }
+      disk.append(ready.entries(), ready.hardState());
+      if (ready.mustSync() || record != null) {
+        directory.log().sync();
+      } else {
+        directory.log().flush();
+      }
+      if (ready.snapshot() != null) {
+        memory.applySnapshot(ready.snapshot());
+      }
+      memory.append(ready.entries());
+      memory.setHardState(disk.hardState());
+    }
+  }
+
+  /**
+   * Takes a snapshot in a file, which may be larger than the heap. Then it compacts the log as far
+   * as the checkpoint allows, and deletes the obsolete files. It delays no {@link #save}.
+   *
+   * @param writer writes the state as of the checkpoint, on a worker thread. It may write a later
+   *     state if that includes its applied index, by which the application skips commands.
+   * @return completes when the snapshot is durable. It keeps the present snapshot unless the
+   *     checkpoint is later. Fails with an {@link IOException} if the writer fails, which leaves
+   *     the storage as it was.
+   */
+  public Mono<Void> createSnapshot(Checkpoint at, Writer writer) {
+    requireNonNull(writer, "writer");
+    return createSnapshot(
+        at,
+        () -> {
+          Snapshot created =
+              Snapshot.newBuilder().setMetadata(files.create(at.metadata(), writer)).build();
+          record(created, created);
         });
   }
 
   /**
-   * Stores the application's state durably, and deletes the log files that it makes obsolete. The
-   * entries that it covers stay in the heap for lagging members, until {@link #compact}.
+   * Like {@link #createSnapshot(Checkpoint, Writer)}, for a snapshot that stays in the heap and
+   * travels in its message, as with etcd's {@code contrib/raftexample}.
    *
-   * @param index unsigned; the last entry that was applied to the state
-   * @param members the configuration as of that entry
-   * @param data the state, of less than 1 GiB. A leader sends it in one message, so the transport
-   *     must allow messages of that size.
-   * @return fails with a {@link SnapshotOutOfDateException} unless the index is after the latest
-   *     snapshot's. Fails with an {@link IllegalArgumentException} if the index is not committed,
-   *     or if the configuration has no voter.
+   * @param data the state as of the checkpoint. It must fit into one message of every member's
+   *     transport.
    */
-  public Mono<Void> createSnapshot(long index, ConfState members, ByteString data) {
-    requireNonNull(members, "members");
-    requireNonNull(data, "data");
-    return write(
-        () -> {
-          requireAtMost(index, hardState().getCommit(), "the commit index");
-          // The snapshot replaces the entries that added the voters, so no restart would find any.
-          if (members.getVotersCount() == 0) {
-            throw new IllegalArgumentException(
-                "members: no voters (expected: the result of the last applyConfChange)");
-          }
-          disk.compact(memory.createSnapshot(index, members, data), index + 1);
-          directory.log().sync();
-        });
+  public Mono<Void> createSnapshot(Checkpoint at, ByteString data) {
+    Snapshot created = Snapshot.newBuilder().setMetadata(at.metadata()).setData(data).build();
+    return createSnapshot(at, () -> record(created, store(created)));
+  }
+
+  private Mono<Void> createSnapshot(Checkpoint at, Step create) {
+    requireNonNull(at, "at");
+    return onWorker(
+            () -> {
+              if (isLater(at.index())) {
+                create.run();
+                files.deleteBefore(snapshotIndex());
+              }
+            })
+        .then(at.compactable())
+        .flatMap(index -> onWorker(() -> memory.compactUpTo(index)));
+  }
+
+  private void record(Snapshot created, Snapshot record) throws IOException {
+    long index = created.getMetadata().getIndex();
+    synchronized (directory) {
+      // The leader's snapshot may have overtaken this one while its file was written.
+      if (isLater(index)) {
+        disk.compact(record, index + 1);
+        directory.log().sync();
+        memory.recordSnapshot(created);
+      }
+    }
   }
 
   /**
-   * Discards the entries up to and including an index, unless they are discarded already. A member
-   * that lacks one of them then gets the snapshot.
-   *
-   * @param index unsigned
-   * @return fails with an {@link IllegalArgumentException} if no snapshot covers the index
+   * Returns what the log records of a snapshot, once its state is in a file. If the snapshot
+   * travels in its message, the record's data is present but empty.
    */
-  public Mono<Void> compact(long index) {
-    return write(
-        () -> {
-          long covered = memory.snapshot().orElseThrow().getMetadata().getIndex();
-          requireAtMost(index, covered, "the index of the latest snapshot");
-          if (compareUnsigned(index, firstIndex()) >= 0) {
-            memory.compact(index);
-          }
-        });
+  private Snapshot store(Snapshot snapshot) throws IOException {
+    SnapshotMetadata metadata = snapshot.getMetadata();
+    if (!metadata.hasFileChecksum()) {
+      Writer writer =
+          file -> DurableFiles.writeNew(file, snapshot.getData().asReadOnlyByteBuffer());
+      return Snapshot.newBuilder()
+          .setMetadata(files.create(metadata, writer))
+          .setData(ByteString.EMPTY)
+          .build();
+    }
+    // Without its file, the snapshot would replace the log by nothing.
+    if (!Files.exists(files.file(metadata))) {
+      throw new IOException(
+          "the snapshot %s is missing (expected: a transport with this storage's snapshotStore())"
+              .formatted(files.file(metadata)));
+    }
+    return Snapshot.newBuilder().setMetadata(metadata).build();
+  }
+
+  /** Reverses {@link #store}. */
+  private Snapshot load(Snapshot record) throws IOException {
+    SnapshotMetadata metadata = record.getMetadata();
+    if (!metadata.hasFileChecksum()) {
+      return record;
+    }
+    files.verify(metadata);
+    files.deleteBefore(metadata.getIndex());
+    if (!record.hasData()) {
+      return record;
+    }
+    try (InputStream in = Files.newInputStream(files.file(metadata))) {
+      return Snapshot.newBuilder()
+          .setMetadata(metadata.toBuilder().clearFileChecksum())
+          .setData(ByteString.readFrom(in))
+          .build();
+    }
+  }
+
+  private boolean isLater(long index) {
+    return compareUnsigned(index, snapshotIndex()) > 0;
+  }
+
+  private long snapshotIndex() {
+    return memory.snapshot().orElseThrow().getMetadata().getIndex();
   }
 
   /** Makes the log durable, and unlocks the directory. Later writes fail. Idempotent. */
   public Mono<Void> close() {
-    return write(() -> directory.close(true));
+    return onWorker(
+        () -> {
+          synchronized (directory) {
+            directory.close(true);
+          }
+        });
+  }
+
+  @Override
+  public DirectorySnapshotStore snapshotStore() {
+    return files;
   }
 
   @Override
@@ -251,30 +338,26 @@ public final class DiskStorage implements LogStorage {
     return memory.entries(from, to, maxBytes);
   }
 
-  /** Returns the latest snapshot with its data, or empty if there is none yet. */
+  /** Returns the latest snapshot, or empty if there is none yet. One in a file has no data. */
   @Override
   public Optional<Snapshot> snapshot() {
     return memory.snapshot().filter(snapshot -> snapshot.getMetadata().getIndex() != 0);
   }
 
-  private static void requireAtMost(long index, long max, String name) {
-    if (compareUnsigned(index, max) > 0) {
-      throw new IllegalArgumentException(
-          "index: %s (expected: at most %s, %s)"
-              .formatted(toUnsignedString(index), toUnsignedString(max), name));
-    }
-  }
-
   // Reactor's own schedulers interrupt a cancelled task, which would close the log's file.
-  private Mono<Void> write(Step step) {
-    return Mono.fromCallable(
-            () -> {
-              synchronized (directory) {
-                step.run();
-              }
-              return this;
-            })
-        .subscribeOn(TransportThreads.WORKERS)
-        .then();
+  private static Mono<Void> onWorker(Step step) {
+    return Mono.create(
+        sink ->
+            TransportThreads.WORKERS.schedule(
+                () -> {
+                  try {
+                    step.run();
+                  } catch (Throwable e) {
+                    // Mono.fromCallable would not signal an OutOfMemoryError or a LinkageError.
+                    sink.error(e);
+                    return;
+                  }
+                  sink.success();
+                }));
   }
 }

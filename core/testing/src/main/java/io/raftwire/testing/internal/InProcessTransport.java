@@ -157,9 +157,14 @@ public abstract class InProcessTransport implements RaftTransport {
   }
 
   @Override
-  public void removedMembers(Predicate<MemberId> members) {
+  public synchronized void removedMembers(Predicate<MemberId> members) {
     Objects.requireNonNull(members, "members");
-    removed = members;
+    removed = removed.or(members);
+  }
+
+  @Override
+  public long maxMessageBytes() {
+    return context.maxMessageBytes();
   }
 
   private record InProcessPeer(InProcessTransport transport, MemberId id, PeerUrls urls)

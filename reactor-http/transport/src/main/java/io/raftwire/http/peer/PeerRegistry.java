@@ -167,8 +167,8 @@ public final class PeerRegistry implements Callers {
     return true;
   }
 
-  public void removedMembers(Predicate<MemberId> removed) {
-    this.removed = removed;
+  public synchronized void removedMembers(Predicate<MemberId> added) {
+    removed = removed.or(added);
   }
 
   // ---- lookups ----------------------------------------------------------------------------------

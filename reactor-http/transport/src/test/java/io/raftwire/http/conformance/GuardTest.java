@@ -190,11 +190,11 @@ class GuardTest {
 
   @Test
   void aRemovedMemberIsNotified() {
+    member.transport().removedMembers(UNKNOWN_PEER::equals);
+    assertAccepted(stream());
     member.transport().removedMembers(PEER::equals);
     assertRefused(stream().header("X-Raft-To", "99"), 410, "removed member\n");
-    member.transport().removedMembers(UNKNOWN_PEER::equals);
     assertRefused(RawRequest.stream("message", UNKNOWN_PEER, ME), 410, "removed member\n");
-    assertAccepted(stream());
   }
 
   @Test

@@ -1,0 +1,54 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft;
+
+import static java.util.Objects.requireNonNull;
+
+import io.raftwire.raftpb.SnapshotMetadata;
+import reactor.core.publisher.Mono;
+
+/**
+ * An applied position of the log, at which a storage can take a snapshot. A {@code RaftDriver}
+ * supplies one with each {@code Committed}.
+ */
+public final class Checkpoint {
+
+  private final SnapshotMetadata metadata;
+  private final Mono<Long> compactable;
+
+  /**
+   * Creates a checkpoint, for an application that drives a {@link RawNode} itself.
+   *
+   * @param metadata the index and the term of an applied entry, and the members as of that entry
+   * @param compactable see {@link #compactable}
+   * @throws IllegalArgumentException if the metadata has no voter
+   */
+  public Checkpoint(SnapshotMetadata metadata, Mono<Long> compactable) {
+    // The snapshot replaces the entries that added the voters, so no restart would find any.
+    if (metadata.getConfState().getVotersCount() == 0) {
+      throw new IllegalArgumentException(
+          "members: no voters (expected: the result of the last applyConfChange)");
+    }
+    this.metadata = metadata;
+    this.compactable = requireNonNull(compactable, "compactable");
+  }
+
+  /** Returns the unsigned index of the last entry that the snapshot covers. */
+  public long index() {
+    return metadata.getIndex();
+  }
+
+  /** Returns the snapshot's metadata, which a storage must keep with all its fields. */
+  public SnapshotMetadata metadata() {
+    return metadata;
+  }
+
+  /**
+   * Returns the unsigned index up to which the log may be compacted. It is before {@link #index} if
+   * a member still needs earlier entries, such as one whose snapshot is in transit. A storage
+   * subscribes after it has recorded the new snapshot, and discards nothing if this is empty.
+   */
+  public Mono<Long> compactable() {
+    return compactable;
+  }
+}

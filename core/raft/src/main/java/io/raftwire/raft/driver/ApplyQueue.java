@@ -1,0 +1,94 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.driver;
+
+import io.raftwire.raft.EntryId;
+import io.raftwire.raft.RawNode;
+import io.raftwire.raft.driver.Stage.Job;
+import io.raftwire.raftpb.Entry;
+import io.raftwire.raftpb.EntryType;
+import io.raftwire.raftpb.Snapshot;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Batches the committed entries and snapshots that wait for the apply stage. */
+final class ApplyQueue {
+
+  // A call that works through a long backlog would look like one that hangs.
+  private static final int MAX_BATCH_ENTRIES = 256;
+
+  /** Either an entry or a snapshot, with the members as of it. */
+  private record Item(@Nullable Entry entry, @Nullable Snapshot snapshot, ClusterMembers members) {}
+
+  private final RawNode node;
+  private final Committed.Source source;
+  private final Deque<Item> items = new ArrayDeque<>();
+  private long applied;
+
+  ApplyQueue(RawNode node, Committed.Source source) {
+    this.node = node;
+    this.source = source;
+  }
+
+  void add(Entry entry, ClusterMembers members) {
+    items.add(new Item(entry, null, members));
+  }
+
+  void add(Snapshot snapshot, ClusterMembers members) {
+    items.add(new Item(null, snapshot, members));
+  }
+
+  boolean isEmpty() {
+    return items.isEmpty();
+  }
+
+  /**
+   * Returns the application's applied index. {@link RawNode} counts a snapshot once it is saved.
+   */
+  long applied() {
+    return applied;
+  }
+
+  /** Removes the next snapshot, or the next batch of entries. */
+  Job<Committed> take() {
+    ClusterMembers members = items.getFirst().members();
+    Snapshot snapshot = items.getFirst().snapshot();
+    if (snapshot != null) {
+      items.removeFirst();
+      EntryId last =
+          new EntryId(snapshot.getMetadata().getTerm(), snapshot.getMetadata().getIndex());
+      return job(new Committed(last, List.of(), snapshot, members, source), List.of());
+    }
+    List<Entry> entries = new ArrayList<>();
+    List<Entry> commands = new ArrayList<>();
+    while (entries.size() < MAX_BATCH_ENTRIES && !items.isEmpty()) {
+      Entry entry = items.getFirst().entry();
+      if (entry == null) {
+        break;
+      }
+      members = items.removeFirst().members();
+      entries.add(entry);
+      if (entry.getType() == EntryType.EntryNormal && !entry.getData().isEmpty()) {
+        commands.add(entry);
+      }
+    }
+    Entry entry = entries.get(entries.size() - 1);
+    EntryId last = new EntryId(entry.getTerm(), entry.getIndex());
+    return job(
+        new Committed(last, Collections.unmodifiableList(commands), null, members, source),
+        entries);
+  }
+
+  private Job<Committed> job(Committed work, List<Entry> entries) {
+    return new Job<>(
+        work,
+        () -> {
+          applied = work.index();
+          node.applied(entries);
+        });
+  }
+}

@@ -1,0 +1,89 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.driver;
+
+import io.raftwire.raft.Checkpoint;
+import io.raftwire.raft.EntryId;
+import io.raftwire.raftpb.Entry;
+import io.raftwire.raftpb.Snapshot;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * The work for one call of the apply stage: either a snapshot that replaces the state, or the next
+ * commands. Immutable.
+ *
+ * <p>After each start, the driver replays the stored snapshot and the entries after it. A state
+ * that is durable itself stores its applied index, and skips a snapshot or a command whose index is
+ * not higher.
+ */
+public final class Committed {
+
+  private final EntryId last;
+  private final List<Entry> commands;
+  private final @Nullable Snapshot snapshot;
+  private final ClusterMembers members;
+  private final Source source;
+
+  /** The driver, for what a {@code Committed} computes on demand. */
+  interface Source {
+    Optional<Path> snapshotFile(Snapshot snapshot);
+
+    Mono<Long> compactable(long index);
+  }
+
+  Committed(
+      EntryId last,
+      List<Entry> commands,
+      @Nullable Snapshot snapshot,
+      ClusterMembers members,
+      Source source) {
+    this.last = last;
+    this.commands = commands;
+    this.snapshot = snapshot;
+    this.members = members;
+    this.source = source;
+  }
+
+  /** Returns the unsigned index that is applied after this work. It rises with each call. */
+  public long index() {
+    return last.index();
+  }
+
+  /**
+   * Returns up to 256 entries with the data of {@link RaftDriver#propose}, in the order of the log.
+   * The list omits Raft's own entries, so it may be empty, and its indexes may have gaps.
+   */
+  public List<Entry> commands() {
+    return commands;
+  }
+
+  /**
+   * Returns the snapshot, if this work is one. The state is in its {@link #snapshotFile}, or else
+   * in its data.
+   */
+  public Optional<Snapshot> snapshot() {
+    return Optional.ofNullable(snapshot);
+  }
+
+  /**
+   * Returns the file with the state, if this work is a snapshot in a file. The file belongs to the
+   * storage. Read or copy it before the stage completes, and do not change or move it.
+   */
+  public Optional<Path> snapshotFile() {
+    return snapshot().flatMap(source::snapshotFile);
+  }
+
+  /** Returns the members as of {@link #index}. */
+  public ClusterMembers members() {
+    return members;
+  }
+
+  /** Returns the argument for a storage's {@code createSnapshot}, once this work is applied. */
+  public Checkpoint checkpoint() {
+    return new Checkpoint(members.toSnapshot(index(), last.term()), source.compactable(index()));
+  }
+}

@@ -1,0 +1,127 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.driver;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.raft.ConfChanges;
+import io.raftwire.raft.RawNode;
+import io.raftwire.raft.StepResult;
+import io.raftwire.raft.driver.RequestDroppedException.Reason;
+import io.raftwire.raftpb.Entry;
+import io.raftwire.raftpb.EntryType;
+import io.raftwire.raftpb.Message;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The proposals that the algorithm has not taken yet. They stay here during a leadership transfer,
+ * and then go to the new leader.
+ */
+final class ProposalQueue {
+
+  private final RawNode node;
+  private final long maxBatchBytes;
+  private final Map<Requester<Void>, ByteString> commands = new LinkedHashMap<>();
+  // The configuration changes of this member, which have no sender, and forwarded proposals.
+  private final Map<Requester<Void>, Message> messages = new LinkedHashMap<>();
+
+  ProposalQueue(RawNode node, long maxBatchBytes) {
+    this.node = node;
+    this.maxBatchBytes = maxBatchBytes;
+  }
+
+  void add(Requester<Void> requester, ByteString command) {
+    commands.put(requester, command);
+  }
+
+  void add(Requester<Void> requester, Message proposal) {
+    messages.put(requester, proposal);
+  }
+
+  void remove(Requester<Void> requester) {
+    commands.remove(requester);
+    messages.remove(requester);
+  }
+
+  void fail(Throwable cause) {
+    commands.keySet().forEach(requester -> requester.error(cause));
+    messages.keySet().forEach(requester -> requester.error(cause));
+    commands.clear();
+    messages.clear();
+  }
+
+  /** Proposes one batch of commands and the next message, and returns whether it removed any. */
+  boolean admit(ClusterMembers members, boolean hasLeader) {
+    boolean batched = admitBatch();
+    for (var waiting : messages.entrySet()) {
+      if (admit(waiting.getKey(), waiting.getValue(), members, hasLeader)) {
+        messages.remove(waiting.getKey());
+        return true;
+      }
+    }
+    return batched;
+  }
+
+  // The commands of a batch share one append and its response.
+  private boolean admitBatch() {
+    if (commands.isEmpty()) {
+      return false;
+    }
+    List<Requester<Void>> requesters = new ArrayList<>();
+    List<ByteString> batch = new ArrayList<>();
+    long bytes = 0;
+    for (var waiting : commands.entrySet()) {
+      bytes += waiting.getValue().size() + LogSize.ENTRY_OVERHEAD;
+      if (bytes > maxBatchBytes && !batch.isEmpty()) {
+        break;
+      }
+      requesters.add(waiting.getKey());
+      batch.add(waiting.getValue());
+    }
+    StepResult result = node.propose(batch);
+    if (result == StepResult.LEADER_TRANSFER) {
+      return false;
+    }
+    for (Requester<Void> requester : requesters) {
+      commands.remove(requester);
+      signal(requester, result);
+    }
+    return true;
+  }
+
+  private boolean admit(
+      Requester<Void> requester, Message proposal, ClusterMembers members, boolean hasLeader) {
+    for (Entry entry : proposal.getEntriesList()) {
+      if (hasLeader && entry.getType() != EntryType.EntryNormal) {
+        // The leader would silently append an empty entry instead.
+        if (node.isConfChangePending() || members.isLeavingJoint()) {
+          return false;
+        }
+        try {
+          members.check(ConfChanges.decode(entry));
+        } catch (IllegalArgumentException e) {
+          requester.error(e);
+          return true;
+        }
+      }
+    }
+    StepResult result = node.step(proposal);
+    // The sender of a forwarded proposal would not learn of a drop, and would wait for its timeout.
+    boolean forwarded = proposal.getFrom() != 0;
+    if (result == StepResult.LEADER_TRANSFER || (forwarded && result == StepResult.NO_LEADER)) {
+      return false;
+    }
+    signal(requester, result);
+    return true;
+  }
+
+  private static void signal(Requester<Void> requester, StepResult result) {
+    if (result.isDropped()) {
+      requester.error(new RequestDroppedException(Reason.valueOf(result.name())));
+    } else {
+      requester.success(null);
+    }
+  }
+}

@@ -1,0 +1,73 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.driver;
+
+import io.raftwire.raft.Ready;
+import io.raftwire.raft.driver.Stage.Job;
+import io.raftwire.raftpb.Entry;
+import io.raftwire.raftpb.HardState;
+import io.raftwire.raftpb.Snapshot;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Merges the writes that arrive while the save stage is busy, so that they share one fsync. */
+final class SaveQueue {
+
+  private final List<Runnable> afterSave = new ArrayList<>();
+  private final List<Entry> entries = new ArrayList<>();
+  private @Nullable HardState hardState;
+  private @Nullable Snapshot snapshot;
+  private boolean mustSync;
+
+  /** Adds a write, and an action for when it and all earlier writes are saved. */
+  void add(Ready ready, Runnable action) {
+    if (ready.hardState() != null) {
+      hardState = ready.hardState();
+    }
+    if (ready.snapshot() != null) {
+      snapshot = ready.snapshot();
+      entries.clear();
+    }
+    if (!entries.isEmpty() && !ready.entries().isEmpty()) {
+      // A new leader's entries replace those from their first index on.
+      long kept = ready.entries().get(0).getIndex() - entries.get(0).getIndex();
+      entries.subList((int) Math.max(0, kept), entries.size()).clear();
+    }
+    entries.addAll(ready.entries());
+    mustSync |= ready.mustSync() || ready.snapshot() != null;
+    afterSave.add(action);
+  }
+
+  /** Adds an action for when all writes so far are durable, including their commit index. */
+  void sync(Runnable action) {
+    mustSync = true;
+    afterSave.add(action);
+  }
+
+  boolean isEmpty() {
+    return afterSave.isEmpty();
+  }
+
+  /** Removes all writes, and returns them as one. */
+  Job<Ready> take() {
+    Ready merged =
+        new Ready(
+            null,
+            hardState,
+            List.of(),
+            List.copyOf(entries),
+            snapshot,
+            List.of(),
+            List.of(),
+            mustSync,
+            null);
+    List<Runnable> actions = List.copyOf(afterSave);
+    afterSave.clear();
+    entries.clear();
+    hardState = null;
+    snapshot = null;
+    mustSync = false;
+    return new Job<>(merged, () -> actions.forEach(Runnable::run));
+  }
+}
