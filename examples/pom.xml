@@ -14,6 +14,7 @@
 
   <modules>
     <module>transport</module>
+    <module>journal</module>
     <module>raftexample</module>
     <module>counter</module>
     <module>admin</module>

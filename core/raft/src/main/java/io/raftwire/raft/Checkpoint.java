@@ -5,6 +5,7 @@ package io.raftwire.raft;
 import static java.util.Objects.requireNonNull;
 
 import io.raftwire.raftpb.SnapshotMetadata;
+import java.util.function.LongFunction;
 import reactor.core.publisher.Mono;
 
 /**
@@ -14,7 +15,7 @@ import reactor.core.publisher.Mono;
 public final class Checkpoint {
 
   private final SnapshotMetadata metadata;
-  private final Mono<Long> compactable;
+  private final LongFunction<Mono<Long>> compactable;
 
   /**
    * Creates a checkpoint, for an application that drives a {@link RawNode} itself.
@@ -23,7 +24,7 @@ public final class Checkpoint {
    * @param compactable see {@link #compactable}
    * @throws IllegalArgumentException if the metadata has no voter
    */
-  public Checkpoint(SnapshotMetadata metadata, Mono<Long> compactable) {
+  public Checkpoint(SnapshotMetadata metadata, LongFunction<Mono<Long>> compactable) {
     // The snapshot replaces the entries that added the voters, so no restart would find any.
     if (metadata.getConfState().getVotersCount() == 0) {
       throw new IllegalArgumentException(
@@ -47,8 +48,11 @@ public final class Checkpoint {
    * Returns the unsigned index up to which the log may be compacted. It is before {@link #index} if
    * a member still needs earlier entries, such as one whose snapshot is in transit. A storage
    * subscribes after it has recorded the new snapshot, and discards nothing if this is empty.
+   *
+   * @param maxSparedBytes the max size of those earlier entries. Without a limit, a member that
+   *     never catches up would fill the leader's storage.
    */
-  public Mono<Long> compactable() {
-    return compactable;
+  public Mono<Long> compactable(long maxSparedBytes) {
+    return compactable.apply(maxSparedBytes);
   }
 }

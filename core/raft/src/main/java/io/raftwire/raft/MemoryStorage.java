@@ -145,15 +145,21 @@ public final class MemoryStorage implements LogStorage {
     if (!Unsigned.less(present, index)) {
       throw new SnapshotOutOfDateException(index, present);
     }
-    SnapshotMetadata.Builder metadata =
-        SnapshotMetadata.newBuilder().setIndex(index).setTerm(term(index)).setConfState(members);
-    snapshot = Snapshot.newBuilder().setData(data).setMetadata(metadata).build();
+    snapshot =
+        Snapshot.newBuilder()
+            .setData(data)
+            .setMetadata(
+                SnapshotMetadata.newBuilder()
+                    .setIndex(index)
+                    .setTerm(term(index))
+                    .setConfState(members))
+            .build();
     return snapshot;
   }
 
   /**
    * Records a snapshot that travels in its message, and compacts the log as far as the checkpoint
-   * allows.
+   * allows. Entries that a lagging member needs may take a quarter of the heap.
    *
    * @param data the state as of the checkpoint
    * @return a cold {@code Mono}. It keeps the present snapshot unless the checkpoint is later.
@@ -161,20 +167,18 @@ public final class MemoryStorage implements LogStorage {
   public Mono<Void> createSnapshot(Checkpoint at, ByteString data) {
     Snapshot created = Snapshot.newBuilder().setMetadata(at.metadata()).setData(data).build();
     return Mono.fromRunnable(() -> recordSnapshot(created))
-        .then(at.compactable())
+        .then(at.compactable(Runtime.getRuntime().maxMemory() / 4))
         .doOnNext(this::compactUpTo)
         .then();
   }
 
-  /** Records a snapshot of the application's state, unless the present one is not earlier. */
-  public synchronized void recordSnapshot(Snapshot created) {
+  private synchronized void recordSnapshot(Snapshot created) {
     if (Unsigned.less(snapshot.getMetadata().getIndex(), created.getMetadata().getIndex())) {
       snapshot = created;
     }
   }
 
-  /** Like {@link #compact}, but only discards what is present, and what the snapshot covers. */
-  public synchronized void compactUpTo(long index) {
+  private synchronized void compactUpTo(long index) {
     long covered = Unsigned.min(index, snapshot.getMetadata().getIndex());
     if (Unsigned.less(compacted.index(), covered)) {
       compact(covered);

@@ -32,7 +32,7 @@ public final class Committed {
   interface Source {
     Optional<Path> snapshotFile(Snapshot snapshot);
 
-    Mono<Long> compactable(long index);
+    Mono<Long> compactable(long index, long maxSparedBytes);
   }
 
   Committed(
@@ -84,6 +84,7 @@ public final class Committed {
 
   /** Returns the argument for a storage's {@code createSnapshot}, once this work is applied. */
   public Checkpoint checkpoint() {
-    return new Checkpoint(members.toSnapshot(index(), last.term()), source.compactable(index()));
+    return new Checkpoint(
+        members.toSnapshot(index(), last.term()), bytes -> source.compactable(index(), bytes));
   }
 }

@@ -143,7 +143,7 @@ final class DriverLoop {
   void tick() {
     ticks++;
     followers.tick();
-    logSize.forgetBefore(Math.min(commits.applied(), config.storage().firstIndex() - 1));
+    logSize.trim(config.storage().firstIndex() - 1, commits.applied());
     // Its heartbeats would keep a leader in office that serves no request.
     if (save.hangs() || apply.hangs()) {
       node.stepDown();

@@ -23,9 +23,6 @@ final class Followers {
   private static final int MAX_DOUBLINGS = 5;
   private static final int ATTEMPTS_BEFORE_WARNING = 2;
 
-  // A follower that never catches up must not fill the leader's heap.
-  private static final long MAX_SPARED_BYTES = Runtime.getRuntime().maxMemory() / 4;
-
   /** The latest of the snapshots that a follower was sent without installing any. */
   private record Attempt(long index, int count, long notBefore) {}
 
@@ -94,7 +91,7 @@ final class Followers {
   }
 
   /** Lowers an index so that a compaction spares the entries that the followers are to get next. */
-  long compactable(long index) {
+  long compactable(long index, long maxSparedBytes) {
     long compactable = index;
     for (var follower : node.status().progress().entrySet()) {
       long has = position(follower.getKey(), follower.getValue());
@@ -102,14 +99,15 @@ final class Followers {
       if (has >= index || has < config.storage().firstIndex() - 1) {
         continue;
       }
-      if (logSize.bytesAfter(has) - logSize.bytesAfter(index) <= MAX_SPARED_BYTES) {
+      if (logSize.bytesAfter(has) - logSize.bytesAfter(index) <= maxSparedBytes) {
         compactable = Math.min(compactable, has);
       } else {
         log.warn(
-            "{}: member {} lags by more than a quarter of this heap, and will need a snapshot. If"
-                + " that repeats, give it more bandwidth, or give the leader more heap",
+            "{}: member {} lags by more than {} bytes of entries, and will need a snapshot. If that"
+                + " repeats, its link or its stages are too slow for the rate of proposals",
             MemberId.of(config.id()),
-            MemberId.of(follower.getKey()));
+            MemberId.of(follower.getKey()),
+            maxSparedBytes);
       }
     }
     return compactable;

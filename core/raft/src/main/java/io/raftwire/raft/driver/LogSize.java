@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Estimates the heap that the entries occupy which were appended since the start. */
+/** Estimates the size of the entries that were appended since the start, by their index. */
 final class LogSize {
 
   /** What an entry occupies beside its data, in bytes. */
@@ -16,6 +16,7 @@ final class LogSize {
 
   // The bytes of all entries up to the last index of each append.
   private final NavigableMap<Long, Long> totals = new TreeMap<>(Map.of(0L, 0L));
+  private long merged;
 
   void append(List<Entry> entries) {
     totals.tailMap(entries.get(0).getIndex(), true).clear();
@@ -31,11 +32,14 @@ final class LogSize {
     return totalAt(Long.MAX_VALUE) - totalAt(index);
   }
 
-  /** Forgets what only {@link #bytesAfter} an earlier index would need. */
-  void forgetBefore(long index) {
-    long total = totalAt(index);
-    totals.headMap(index).clear();
-    totals.put(index, total);
+  /** Merges the appends that were applied since the last call, and forgets the compacted ones. */
+  void trim(long compacted, long applied) {
+    totals.put(applied, totalAt(applied));
+    totals.subMap(merged, false, applied, false).clear();
+    merged = applied;
+    long first = Math.min(compacted, applied);
+    totals.put(first, totalAt(first));
+    totals.headMap(first).clear();
   }
 
   private long totalAt(long index) {

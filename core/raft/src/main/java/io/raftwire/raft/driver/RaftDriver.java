@@ -564,9 +564,11 @@ public final class RaftDriver implements Raft {
     }
 
     @Override
-    public Mono<Long> compactable(long index) {
+    public Mono<Long> compactable(long index, long maxSparedBytes) {
       return RaftDriver.this
-          .<Long>request(results, requester -> requester.success(loop.followers.compactable(index)))
+          .<Long>request(
+              results,
+              requester -> requester.success(loop.followers.compactable(index, maxSparedBytes)))
           .onErrorComplete(DriverStoppedException.class);
     }
   }

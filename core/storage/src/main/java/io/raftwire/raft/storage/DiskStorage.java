@@ -15,7 +15,6 @@ import io.raftwire.internal.TransportThreads;
 import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.Checkpoint;
 import io.raftwire.raft.LogStorage;
-import io.raftwire.raft.MemoryStorage;
 import io.raftwire.raft.Ready;
 import io.raftwire.raft.driver.FileBackedStorage;
 import io.raftwire.raft.storage.directory.DataDirectory;
@@ -46,19 +45,21 @@ import reactor.core.publisher.Mono;
  * directory of snapshots, for a composed service (etcd: {@code wal}, {@code snap} and {@code
  * MemoryStorage}, as {@code contrib/raftexample} combines them).
  *
- * <p>As in etcd, the entries that are not compacted are also in the heap, so the algorithm never
- * waits for the disk. Call {@link #createSnapshot(Checkpoint, Writer)} regularly to bound them.
+ * <p>The latest 32 MiB of entries are cached. Earlier ones are read from the disk, on the caller's
+ * thread. Call {@link #createSnapshot(Checkpoint, Writer)} regularly to bound the log's files.
  *
- * <p>All methods may be called from any thread, and none blocks. Each {@code Mono} is cold. A write
- * runs on a worker thread of Raftwire, and a cancellation never interrupts it. A write fails with
- * an {@link IOException} if the disk fails. If that was a write of the log, all later ones fail
- * too, and the member must stop.
+ * <p>All methods may be called from any thread, and none waits for a write. Each {@code Mono} is
+ * cold. A write runs on a worker thread of Raftwire, and a cancellation never interrupts it. A
+ * write fails with an {@link IOException} if the disk fails. If that was a write of the log, all
+ * later ones fail too, and the member must stop.
  */
 public final class DiskStorage implements FileBackedStorage {
 
   private static final Logger log = LoggerFactory.getLogger(DiskStorage.class);
 
   private static final int SEGMENT_BYTES = 16 << 20;
+  private static final long CACHE_BYTES = 32 << 20;
+  private static final long MIN_SPARED_BYTES = 256 << 20;
 
   // A new volume has the first of these. An interrupted first start leaves the others.
   private static final Set<String> FILES_WITHOUT_OWNER =
@@ -67,17 +68,19 @@ public final class DiskStorage implements FileBackedStorage {
   private final DataDirectory directory;
   private final GroupLog disk;
   private final DirectorySnapshotStore files;
-  private final MemoryStorage memory = new MemoryStorage();
+
+  // The latest snapshot that is durable, with its data if it travels in its message.
+  private volatile Snapshot snapshot;
+  // The size of the latest of this member's own snapshots.
+  private volatile long snapshotBytes;
 
   private DiskStorage(DataDirectory directory, DirectorySnapshotStore files) throws IOException {
     this.directory = directory;
     this.files = files;
     disk = directory.log().group(DataDirectory.DEFAULT_GROUP);
-    memory.applySnapshot(load(disk.snapshot().orElseThrow()));
-    memory.setHardState(disk.hardState());
-    while (memory.lastIndex() != disk.lastIndex()) {
-      memory.append(disk.entries(memory.lastIndex() + 1, disk.lastIndex() + 1, SEGMENT_BYTES));
-    }
+    snapshot = load(disk.snapshot().orElseThrow());
+    // A RawNode would otherwise replay the entries that were spared for other members.
+    compact(snapshotIndex());
   }
 
   /**
@@ -107,7 +110,7 @@ public final class DiskStorage implements FileBackedStorage {
     if (Files.exists(path)) {
       verify(path, owner);
     }
-    DataDirectory directory = DataDirectory.open(path, SEGMENT_BYTES, 0);
+    DataDirectory directory = DataDirectory.open(path, SEGMENT_BYTES, CACHE_BYTES);
     try {
       directory.claim(owner);
       if (directory.log().hadTornTail()) {
@@ -178,16 +181,16 @@ public final class DiskStorage implements FileBackedStorage {
         directory.log().flush();
       }
       if (ready.snapshot() != null) {
-        memory.applySnapshot(ready.snapshot());
+        snapshot = ready.snapshot();
       }
-      memory.append(ready.entries());
-      memory.setHardState(disk.hardState());
     }
   }
 
   /**
    * Takes a snapshot in a file, which may be larger than the heap. Then it compacts the log as far
-   * as the checkpoint allows, and deletes the obsolete files. It delays no {@link #save}.
+   * as the checkpoint allows, and deletes the obsolete files. Writing the file delays no {@link
+   * #save}. Entries that a lagging member needs may take as many bytes as the file, and at least
+   * 256 MiB.
    *
    * @param writer writes the state as of the checkpoint, on a worker thread. It may write a later
    *     state if that includes its applied index, by which the application skips commands.
@@ -227,8 +230,18 @@ public final class DiskStorage implements FileBackedStorage {
                 files.deleteBefore(snapshotIndex());
               }
             })
-        .then(at.compactable())
-        .flatMap(index -> onWorker(() -> memory.compactUpTo(index)));
+        .then(Mono.defer(() -> at.compactable(Math.max(MIN_SPARED_BYTES, snapshotBytes))))
+        .flatMap(index -> onWorker(() -> compact(index)));
+  }
+
+  private void compact(long index) throws IOException {
+    synchronized (directory) {
+      long covered = compareUnsigned(index, snapshotIndex()) < 0 ? index : snapshotIndex();
+      if (compareUnsigned(covered, firstIndex()) >= 0) {
+        disk.compact(disk.snapshot().orElseThrow(), covered + 1);
+        directory.log().sync();
+      }
+    }
   }
 
   private void record(Snapshot created, Snapshot record) throws IOException {
@@ -236,9 +249,10 @@ public final class DiskStorage implements FileBackedStorage {
     synchronized (directory) {
       // The leader's snapshot may have overtaken this one while its file was written.
       if (isLater(index)) {
-        disk.compact(record, index + 1);
+        snapshotBytes = Files.size(files.file(record.getMetadata()));
+        disk.compact(record, firstIndex());
         directory.log().sync();
-        memory.recordSnapshot(created);
+        snapshot = created;
       }
     }
   }
@@ -247,11 +261,10 @@ public final class DiskStorage implements FileBackedStorage {
    * Returns what the log records of a snapshot, once its state is in a file. If the snapshot
    * travels in its message, the record's data is present but empty.
    */
-  private Snapshot store(Snapshot snapshot) throws IOException {
-    SnapshotMetadata metadata = snapshot.getMetadata();
+  private Snapshot store(Snapshot stored) throws IOException {
+    SnapshotMetadata metadata = stored.getMetadata();
     if (!metadata.hasFileChecksum()) {
-      Writer writer =
-          file -> DurableFiles.writeNew(file, snapshot.getData().asReadOnlyByteBuffer());
+      Writer writer = file -> DurableFiles.writeNew(file, stored.getData().asReadOnlyByteBuffer());
       return Snapshot.newBuilder()
           .setMetadata(files.create(metadata, writer))
           .setData(ByteString.EMPTY)
@@ -290,7 +303,7 @@ public final class DiskStorage implements FileBackedStorage {
   }
 
   private long snapshotIndex() {
-    return memory.snapshot().orElseThrow().getMetadata().getIndex();
+    return snapshot.getMetadata().getIndex();
   }
 
   /** Makes the log durable, and unlocks the directory. Later writes fail. Idempotent. */
@@ -310,38 +323,43 @@ public final class DiskStorage implements FileBackedStorage {
 
   @Override
   public HardState hardState() {
-    return memory.hardState();
+    return disk.hardState();
   }
 
   @Override
   public ConfState confState() {
-    return memory.confState();
+    return disk.confState();
   }
 
   @Override
   public long firstIndex() {
-    return memory.firstIndex();
+    return disk.firstIndex();
   }
 
   @Override
   public long lastIndex() {
-    return memory.lastIndex();
+    return disk.lastIndex();
   }
 
   @Override
   public long term(long index) {
-    return memory.term(index);
+    return disk.term(index);
   }
 
   @Override
   public List<Entry> entries(long from, long to, long maxBytes) {
-    return memory.entries(from, to, maxBytes);
+    return disk.entries(from, to, maxBytes);
+  }
+
+  @Override
+  public boolean hasConfChange(long from, long to, long pageBytes) {
+    return disk.hasConfChange(from, to, pageBytes);
   }
 
   /** Returns the latest snapshot, or empty if there is none yet. One in a file has no data. */
   @Override
   public Optional<Snapshot> snapshot() {
-    return memory.snapshot().filter(snapshot -> snapshot.getMetadata().getIndex() != 0);
+    return Optional.of(snapshot).filter(latest -> latest.getMetadata().getIndex() != 0);
   }
 
   // Reactor's own schedulers interrupt a cancelled task, which would close the log's file.

@@ -2,22 +2,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.raftexample;
 
-import static io.raftwire.raftpb.ConfChangeType.ConfChangeAddNode;
 import static io.raftwire.raftpb.ConfChangeType.ConfChangeRemoveNode;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.MemberId;
 import io.raftwire.Peer;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.raft.driver.ClusterChanges;
+import io.raftwire.raft.driver.ClusterMembers;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.driver.RequestDroppedException;
 import io.raftwire.raftpb.ConfChange;
-import io.raftwire.raftpb.ConfChangeType;
 import java.time.Duration;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -65,8 +65,8 @@ record HttpApi(RaftDriver raft, RaftLoop loop, KeyValueStore store, RaftHttpTran
     return switch (request.method().name()) {
       case "PUT" -> put(new Put(path, body).encode());
       case "GET" -> get(path);
-      case "POST" -> change(ConfChangeAddNode, memberId(path), peerUrl(memberId(path), body));
-      case "DELETE" -> change(ConfChangeRemoveNode, memberId(path), "");
+      case "POST" -> change(ClusterChanges.addVoter(memberId(path), peerUrl(memberId(path), body)));
+      case "DELETE" -> change(ClusterChanges.remove(memberId(path)));
       default -> error(405, "Method not allowed");
     };
   }
@@ -80,42 +80,36 @@ record HttpApi(RaftDriver raft, RaftLoop loop, KeyValueStore store, RaftHttpTran
         .map(index -> store.get(key).map(value -> new Response(200, value)).orElse(NOT_FOUND));
   }
 
-  private Mono<Response> change(ConfChangeType type, long id, String url) {
-    ConfChange change =
-        ConfChange.newBuilder()
-            .setId(ThreadLocalRandom.current().nextLong())
-            .setType(type)
-            .setNodeId(id)
-            .setContext(ByteString.copyFromUtf8(url))
-            .build();
+  private Mono<Response> change(ConfChange change) {
+    MemberId id = MemberId.of(change.getNodeId());
     // A Go member panics at the removal of a member that it does not know.
-    boolean removes = type == ConfChangeRemoveNode;
+    boolean removes = change.getType() == ConfChangeRemoveNode;
     String message = "id: %s (expected: " + (removes ? "one" : "none") + " of the members %s)";
     return raft.readIndex()
-        .then(raft.status())
-        .map(status -> status.members().getVotersList())
+        .then(raft.members().map(ClusterMembers::voters).next())
         .doOnNext(voters -> require(voters.contains(id) == removes, message, id, voters))
-        .then(loop.whenApplied(change.toByteString()).and(raft.proposeConfChange(change)))
+        .then(raft.proposeConfChange(change))
+        .then(raft.members().any(members -> members.voters().contains(id) != removes))
         .thenReturn(DONE);
   }
 
-  private static long memberId(String path) {
+  private static MemberId memberId(String path) {
     String id = path.substring(1);
     require(id.matches("[1-9]\\d{0,17}"), "id: %s (expected: a positive decimal number)", id);
-    return Long.parseLong(id);
+    return MemberId.of(Long.parseLong(id));
   }
 
-  private String peerUrl(long id, String body) {
+  private PeerUrls peerUrl(MemberId id, String body) {
     PeerUrl url = PeerUrl.parse(body.strip());
     require(!url.secure() && url.port() != 0, "peer URL: %s (expected: http://host:port)", url);
     // A voter that can never start would count against the quorum.
     Stream<PeerUrls> others =
-        transport.peers().stream().filter(peer -> peer.id().value() != id).map(Peer::urls);
+        transport.peers().stream().filter(peer -> !peer.id().equals(id)).map(Peer::urls);
     boolean free =
         Stream.concat(others, transport.advertisedUrls().stream())
             .noneMatch(PeerUrls.of(url)::equals);
     require(free, "peer URL: %s (expected: one that no member has)", url);
-    return url.toString();
+    return PeerUrls.of(url);
   }
 
   private static Mono<String> body(HttpServerRequest request) {

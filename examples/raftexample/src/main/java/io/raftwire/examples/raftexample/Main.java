@@ -9,21 +9,20 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
+import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.metrics.dashboard.RaftwireDashboard;
-import io.raftwire.raft.RaftConfig;
-import io.raftwire.raft.RaftEvent;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.storage.DiskStorage;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Exceptions;
@@ -43,7 +42,7 @@ public final class Main {
 
   /** Takes {@code ID PEER_URLS PORT [join]}. Member n has the nth of the comma-separated URLs. */
   public static void main(String[] args) {
-    // Reactor signals no OutOfMemoryError, so the member would otherwise hang after one.
+    // Reactor signals no OutOfMemoryError, so a request would otherwise hang after one.
     Thread.setDefaultUncaughtExceptionHandler((thread, error) -> exit(error));
     Arguments member = Arguments.parse(args);
     Path directory = Path.of("kv-" + member.id().value());
@@ -57,7 +56,11 @@ public final class Main {
     HttpApi api = new HttpApi(raft, loop, store, transport);
     HttpServer.create().host(member.url().host()).port(member.port()).handle(api::handle).bindNow();
     log.info("{}: the dashboard is at {}", member.id(), RaftwireDashboard.of(registry).serve(0));
-    loop.run().then(transport.stop()).then(storage.close()).block();
+    loop.run()
+        .onErrorComplete(MemberRemovedException.class)
+        .then(transport.stop())
+        .then(storage.close())
+        .block();
     System.exit(0);
   }
 
@@ -71,6 +74,7 @@ public final class Main {
         RaftHttpTransport.create(
             RaftHttpConfig.builder(member.id(), CLUSTER)
                 .listenUrls(PeerUrls.of(member.url()))
+                .electionTimeout(Duration.ofSeconds(1))
                 .maxMessageBytes(MAX_MESSAGE_BYTES)
                 .recorder(MicrometerRecorder.builder(registry).build())
                 .build());
@@ -79,24 +83,9 @@ public final class Main {
   }
 
   private static RaftDriver driver(Arguments member, DiskStorage storage) {
-    RaftDriver.Builder driver =
-        RaftDriver.builder(
-            RaftConfig.builder(member.id().value(), storage, new Random()::nextInt)
-                .maxUncommittedBytes(64 << 20)
-                .maxInflightBytes(16 << 20)
-                .stepDownOnRemoval(true)
-                .listener(event -> logRole(member.id(), event))
-                .build());
-    if (!member.joins() && storage.lastIndex() == 0) {
-      driver.bootstrap(member.cluster());
-    }
-    return driver.build();
-  }
-
-  private static void logRole(MemberId id, RaftEvent event) {
-    if (event instanceof RaftEvent.RoleTaken taken) {
-      log.info("{}: became {} in term {}", id, taken.role(), taken.term());
-    }
+    RaftDriver.Builder driver = RaftDriver.builder(member.id(), storage);
+    // Go's first entries have no URLs, so those of the founders come from the arguments.
+    return (member.joins() ? driver : driver.bootstrap(member.cluster())).build();
   }
 
   private record Arguments(

@@ -20,6 +20,9 @@ enum Library {
   SOFAJRAFT("SofaJraft"),
   RATIS("Ratis"),
 
+  /** A service that is composed of Raftwire's parts, which only the node benchmark runs. */
+  COMPOSED("Composed"),
+
   /** A Go program, which only the groups benchmark runs. */
   DRAGONBOAT("Dragonboat"),
 
@@ -45,7 +48,7 @@ enum Library {
   }
 
   boolean isOurs() {
-    return this == RAFTWIRE || this == RAFTWIRE_TUNED || this == BASELINE;
+    return this == RAFTWIRE || this == COMPOSED || this == RAFTWIRE_TUNED || this == BASELINE;
   }
 
   String mainClass() {
