@@ -5,6 +5,7 @@ package io.raftwire.testing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.netty.buffer.ByteBuf;
+import io.raftwire.ClusterId;
 import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
@@ -15,8 +16,10 @@ import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.RaftwireException;
 import io.raftwire.SendOutcome;
+import io.raftwire.SnapshotStore;
 import io.raftwire.TransportEvent;
 import io.raftwire.TransportFactory;
+import io.raftwire.TransportRecorder;
 import io.raftwire.TransportStoppedException;
 import io.raftwire.UnknownPeerException;
 import io.raftwire.faults.FaultyTransport;
@@ -54,8 +57,9 @@ import reactor.core.scheduler.Schedulers;
 /**
  * An in-process network of transports without sockets, for running a whole cluster in a test.
  * Messages are serialized, parsed and delivered in order on the sender's thread; those to a member
- * that is not started at its URL, or belongs to another cluster, are lost. Any URL will do. To
- * inject faults, wrap each transport in a {@link FaultyTransport}, as {@link TestCluster} does.
+ * that is not started at its URL, or belongs to another cluster, are lost. A snapshot in its
+ * message takes the same way, and needs no store. Any URL will do. To inject faults, wrap each
+ * transport in a {@link FaultyTransport}, as {@link TestCluster} does.
  *
  * <p><b>Messages have no back-pressure.</b> A peer's sink requests all messages of its publisher at
  * once, and the receiver queues them without a limit until its subscriber requests them. An
@@ -64,12 +68,17 @@ import reactor.core.scheduler.Schedulers;
  *
  * <pre>{@code
  * MemoryNetwork network = new MemoryNetwork();
+ * RaftTransport transport = network.transport(MemberId.of(1), PeerUrls.of("http://a:1"));
  * RaftNode.builder(...).initialMembers("1=http://a:1,2=http://b:1").transport(network)
  * RaftHost.builder(...).transport(network::multiplex).clientPort(network.clientPort("http://a:2"))
  * RaftClient.builder(...).urls("http://a:2").connector(network.connector())
  * }</pre>
  */
 public final class MemoryNetwork implements TransportFactory {
+
+  // The default of RaftHttpConfig, on which this module must not depend.
+  private static final long MAX_MESSAGE_BYTES =
+      Math.max(16L << 20, Math.min(512L << 20, Runtime.getRuntime().maxMemory() / 16));
 
   private final Map<PeerUrl, MemoryTransport> listening = new ConcurrentHashMap<>();
   private final Map<PeerUrl, MemoryHost> hosts = new ConcurrentHashMap<>();
@@ -82,6 +91,27 @@ public final class MemoryNetwork implements TransportFactory {
 
   /** Creates a network without members. */
   public MemoryNetwork() {}
+
+  /**
+   * Returns a transport that is not started, for a test without a node. It belongs to cluster 1,
+   * records nothing, and has the default {@code maxMessageBytes} of the HTTP transport. It accepts
+   * a snapshot in its message, and refuses one with a body.
+   *
+   * @param urls the URLs at which its peers reach it
+   */
+  public RaftTransport transport(MemberId id, PeerUrls urls) {
+    return transport(id, urls, SnapshotStore.refusing());
+  }
+
+  /** Like {@link #transport(MemberId, PeerUrls)}, with a store for the bodies of snapshots. */
+  public RaftTransport transport(MemberId id, PeerUrls urls, SnapshotStore store) {
+    Objects.requireNonNull(id, "id");
+    Objects.requireNonNull(urls, "urls");
+    Objects.requireNonNull(store, "store");
+    TransportRecorder recorder = TransportRecorder.noop();
+    return create(
+        new Context(id, ClusterId.of(1), urls, store, recorder, MAX_MESSAGE_BYTES, null, null));
+  }
 
   @Override
   public RaftTransport create(Context context) {
@@ -441,21 +471,25 @@ public final class MemoryNetwork implements TransportFactory {
       if (!peers.containsKey(to) && !remotes.containsKey(to)) {
         return SendOutcome.UNKNOWN_PEER;
       }
-      if (message.getSerializedSize() > context.maxMessageBytes()) {
+      Message sent = withSender(message);
+      if (sent.getSerializedSize() > context.maxMessageBytes()) {
         return SendOutcome.TOO_LARGE;
       }
       MemoryTransport peer = find(to);
-      if (peer != null && peer.isRemoved(id())) {
-        emit(new TransportEvent.MemberRemoved(to, failure(Reason.REMOVED, "was removed")));
-      } else if (peer != null) {
-        peer.receive(copy(message), context.urls());
+      if (peer != null && dial(peer)) {
+        peer.receive(copy(sent), this);
       }
       return SendOutcome.QUEUED;
     }
 
-    private synchronized void receive(Message message, PeerUrls sender) {
-      // A joining member has no peers yet, but must be able to respond.
-      remotes.putIfAbsent(MemberId.of(message.getFrom()), sender);
+    private Message withSender(Message message) {
+      return message.getFrom() == 0 ? message.toBuilder().setFrom(id().value()).build() : message;
+    }
+
+    private synchronized void receive(Message message, MemoryTransport sender) {
+      // A joining member has no peers yet, but must be able to respond. The from of a forwarded
+      // proposal would give another member the sender's URLs.
+      remotes.putIfAbsent(sender.id(), sender.context.urls());
       deliver(message);
     }
 
@@ -464,24 +498,62 @@ public final class MemoryNetwork implements TransportFactory {
     }
 
     @Override
+    public Mono<Void> sendSnapshot(Message snapshot) {
+      Message sent = withSender(Objects.requireNonNull(snapshot, "snapshot"));
+      return Mono.fromRunnable(
+          () -> {
+            MemoryTransport peer = receiverOf(sent);
+            long size = Integer.toUnsignedLong(sent.getSerializedSize());
+            long limit = Math.min(context.maxMessageBytes(), peer.context.maxMessageBytes());
+            if (size > limit) {
+              String detail =
+                  "a snapshot message of %s bytes is too large (maxMessageBytes is %s); raise"
+                      + " maxMessageBytes on all members, or send the snapshot as a file";
+              throw snapshotFailure(peer.id(), Reason.LOCAL, detail.formatted(size, limit));
+            }
+            peer.receive(copy(sent), this);
+          });
+    }
+
+    @Override
     public Mono<Void> sendSnapshot(Message snapshot, Publisher<ByteBuf> body) {
-      MemberId to = MemberId.of(snapshot.getTo());
+      Message sent = withSender(snapshot);
       return Mono.defer(
           () -> {
-            MemoryTransport peer = find(to);
-            if (peer == null) {
-              return Mono.error(new LinkException(to, failure(Reason.CONNECT, "is not started")));
-            }
+            MemoryTransport peer = receiverOf(sent);
             return peer.context
                 .snapshotStore()
-                .save(snapshot, Flux.from(body))
-                .doOnNext(bytes -> peer.receive(copy(snapshot), context.urls()))
+                .save(sent, Flux.from(body))
+                .doOnNext(bytes -> peer.receive(copy(sent), this))
                 .then();
           });
     }
 
-    private static LinkFailure failure(Reason reason, String detail) {
-      return LinkFailure.of(PeerChannel.MESSAGE, "send", reason, detail);
+    /** Returns the transport that accepts a snapshot, or throws what the transfer fails with. */
+    private MemoryTransport receiverOf(Message snapshot) {
+      MemberId to = MemberId.of(snapshot.getTo());
+      if (snapshot.getType() != MessageType.MsgSnap) {
+        throw new IllegalArgumentException(
+            "message type: " + snapshot.getType() + " (expected: MsgSnap)");
+      }
+      if (!running) {
+        throw new TransportStoppedException("send a snapshot");
+      }
+      if (urlsOf(to).isEmpty()) {
+        throw new UnknownPeerException(to);
+      }
+      MemoryTransport peer = find(to);
+      if (peer == null) {
+        throw snapshotFailure(to, Reason.CONNECT, "is not started");
+      }
+      if (!dial(peer)) {
+        throw snapshotFailure(to, Reason.REMOVED, "this member was removed from the cluster");
+      }
+      return peer;
+    }
+
+    private static LinkException snapshotFailure(MemberId to, Reason reason, String detail) {
+      return new LinkException(to, LinkFailure.of(PeerChannel.SNAPSHOT, "post", reason, detail));
     }
 
     @Override
@@ -497,6 +569,11 @@ public final class MemoryNetwork implements TransportFactory {
     private void open() {
       listen(listening, context.urls(), this);
       running = true;
+      // A removed member would otherwise miss its removal if it added a peer before that started.
+      for (MemoryTransport other : Set.copyOf(listening.values())) {
+        other.dialIfPeer(id());
+        dialIfPeer(other.id());
+      }
     }
 
     @Override
@@ -512,18 +589,34 @@ public final class MemoryNetwork implements TransportFactory {
     @Override
     public boolean addPeer(MemberId peer, PeerUrls urls) {
       boolean added = peers.putIfAbsent(peer, urls) == null;
-      MemoryTransport other = find(peer);
-      if (other != null) {
-        dial(other);
-      }
+      dialIfPeer(peer);
       return added;
     }
 
+    @Override
+    public boolean updatePeer(MemberId peer, PeerUrls urls) {
+      boolean exists = super.updatePeer(peer, urls);
+      dialIfPeer(peer);
+      return exists;
+    }
+
     // As with a stream, even a member that sends nothing learns of its removal.
-    private void dial(MemoryTransport peer) {
-      if (peer.isRemoved(id())) {
-        emit(new TransportEvent.MemberRemoved(peer.id(), failure(Reason.REMOVED, "was removed")));
+    private void dialIfPeer(MemberId member) {
+      MemoryTransport peer = running && peers.containsKey(member) ? find(member) : null;
+      if (peer != null) {
+        dial(peer);
       }
+    }
+
+    /** Returns whether the peer accepts this member, and otherwise reports the removal. */
+    private boolean dial(MemoryTransport peer) {
+      boolean removed = peer.isRemoved(id());
+      if (removed) {
+        LinkFailure cause =
+            LinkFailure.of(PeerChannel.MESSAGE, "send", Reason.REMOVED, "was removed");
+        emit(new TransportEvent.MemberRemoved(peer.id(), cause));
+      }
+      return !removed;
     }
 
     @Override
