@@ -8,9 +8,9 @@ public enum PeerChannel {
   MSGAPP("msgapp"),
   /** The stream for every other message. */
   MESSAGE("message"),
-  /** One POST per message: MsgSnap, and any message sent while its stream is unavailable. */
+  /** One POST per message, for any message sent while its stream is unavailable. */
   PIPELINE("pipeline"),
-  /** One POST per snapshot, including its body. */
+  /** One POST per snapshot, whether its data is in a body or in its message. */
   SNAPSHOT("snapshot"),
   /** The probes that measure the round-trip time. */
   PROBE("probe"),

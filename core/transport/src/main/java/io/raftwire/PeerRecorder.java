@@ -67,7 +67,7 @@ public interface PeerRecorder {
   /** Records the start of a snapshot transfer. */
   default void snapshotStarted(Direction direction) {}
 
-  /** Records transferred bytes of a snapshot body, in their uncompressed size. */
+  /** Records uncompressed bytes of a snapshot's body, or of its message if it has no body. */
   default void snapshotProgress(Direction direction, long bytes) {}
 
   /**

@@ -98,7 +98,9 @@ public interface RaftTransport {
   SendOutcome send(Message message);
 
   /**
-   * Sends a snapshot whose data is in the message itself.
+   * Sends a snapshot whose data is in the message itself, as Go's raftexample expects it. It has
+   * the connection, progress timeout, bandwidth limit and meters of any snapshot. A message above
+   * the {@code maxMessageBytes} of either member fails with a {@link LinkException}.
    *
    * @param snapshot a MsgSnap; a {@code from} of 0 means this member
    * @return as {@link #sendSnapshot(Message, Publisher)}

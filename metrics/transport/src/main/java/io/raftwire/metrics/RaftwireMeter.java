@@ -209,7 +209,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       "raftwire.snapshot.progress",
       GAUGE,
       "bytes",
-      "Body bytes transferred so far by the snapshots in flight, or 0 if there are none",
+      "Bytes transferred so far by the snapshots in flight, or 0 if there are none",
       PEER,
       DIRECTION),
   /** Bytes of snapshots. */
@@ -217,7 +217,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       "raftwire.snapshot.bytes",
       COUNTER,
       "bytes",
-      "Body bytes transferred by all snapshots; its rate is the transfer throughput",
+      "Bytes transferred by all snapshots; its rate is the transfer throughput",
       PEER,
       DIRECTION),
   /** Duration of snapshots. */

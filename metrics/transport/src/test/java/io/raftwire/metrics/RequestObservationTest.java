@@ -77,13 +77,15 @@ class RequestObservationTest {
     RaftHttpTransport two = transport(TWO, urls.get(1));
     try {
       one.addPeer(TWO, PeerUrls.of(urls.get(1)));
-      two.addPeer(ONE, PeerUrls.of(urls.get(0)));
       two.inbound().subscribe();
       two.start().then(one.start()).block(Readings.WAIT);
-      one.sendSnapshot(snapshot()).block(Readings.WAIT);
+      // The receiver has no peer and opens no stream, so the message is posted.
+      one.send(snapshot().toBuilder().setType(MessageType.MsgVote).build());
       await("the POST of a message")
           .atMost(Readings.WAIT)
           .until(() -> ended.contains("2 pipeline none"));
+      one.sendSnapshot(snapshot()).block(Readings.WAIT);
+      assertThat(ended).contains("2 snapshot none");
       // No snapshot store is configured, so the snapshot is rejected.
       one.sendSnapshot(snapshot(), Mono.empty())
           .onErrorResume(refused -> Mono.empty())

@@ -239,6 +239,27 @@ class TrueTransportMetersTest {
   }
 
   @Test
+  void aSnapshotInItsMessage() throws IOException {
+    RaftHttpTransport sender = start(1, one, urls.get(1), config -> {});
+    RaftHttpTransport receiver = start(2, two, urls.get(0), config -> {});
+    others.add(receiver.inbound().subscribe());
+    Message.Builder snapshot = snapshot(1).toBuilder();
+    snapshot.getSnapshotBuilder().setData(ByteString.copyFrom(new byte[BODY_BYTES]));
+    double size = snapshot.build().getSerializedSize();
+
+    sender.sendSnapshot(snapshot.build()).block(WAIT);
+
+    assertTransfers(0, 0, size);
+    one.of("raftwire.sent.bytes", "channel", "snapshot").isEqualTo(size);
+    two.of("raftwire.received.bytes", "channel", "snapshot").isEqualTo(size);
+    receiver.stop().block(WAIT);
+    for (int n = 0; n < 3; n++) {
+      sender.sendSnapshot(snapshot.build()).onErrorComplete().block(WAIT);
+    }
+    one.of("raftwire.snapshot.failures", "direction", "send").isEqualTo(3);
+  }
+
+  @Test
   void theProgressOmitsAFinishedSnapshotWhileAnotherIsInFlight() throws IOException {
     RaftHttpTransport sender = start(1, one, urls.get(1), config -> {});
     others.add(start(2, two, urls.get(0), config -> {}).inbound().subscribe());

@@ -77,7 +77,7 @@ public final class RaftHttpConfig {
     return id;
   }
 
-  /** Returns whether this member compresses the appends and snapshots that it sends. */
+  /** Returns whether this member compresses the appends and snapshot bodies that it sends. */
   public boolean compression() {
     return compression;
   }
@@ -318,9 +318,9 @@ public final class RaftHttpConfig {
     }
 
     /**
-     * Limits the bandwidth of outgoing snapshot bodies, in bytes per second. All transfers of the
-     * transport share the limit. Raft messages, including the {@code MsgSnap} itself, are not
-     * limited. Default: unlimited, as in etcd.
+     * Limits the bandwidth of outgoing snapshots, in bytes per second. All transfers of the
+     * transport share the limit. It applies to a snapshot's body, or to its {@code MsgSnap} if it
+     * has none. Default: unlimited, as in etcd.
      *
      * <p>The minimum is 5 KiB per {@link #linkTimeout}, which is 1,024 with the default timeout;
      * {@link #build} rejects a lower rate. At any valid rate, up to 40 concurrent transfers each
@@ -336,9 +336,10 @@ public final class RaftHttpConfig {
 
     /**
      * Sets whether this member compresses the appends, forwarded proposals, bulk payloads and
-     * snapshots that it sends, with DEFLATE (RFC 1951). Every Raftwire member can read them, so the
-     * setting may differ between members. An etcd member never receives compressed data. It pays
-     * where the link is slower than about 500 Mbit/s and the commands are text. Default: false.
+     * snapshot bodies that it sends, with DEFLATE (RFC 1951). Every Raftwire member can read them,
+     * so the setting may differ between members. An etcd member never receives compressed data. It
+     * pays where the link is slower than about 500 Mbit/s and the commands are text. Default:
+     * false.
      *
      * <p>Under TLS, the size of compressed data reveals how similar the commands are. Leave it off
      * if an attacker can both submit commands and observe the link.

@@ -14,6 +14,7 @@ import io.netty.util.ReferenceCountUtil;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.netty.GrowingArray;
 import io.raftwire.http.server.ReceiveBudget.Share;
+import java.util.function.Consumer;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -83,12 +84,18 @@ public final class RequestBody {
 
   /** Reads the whole body. Fails with a {@link Refusal} if it violates a limit. */
   public Mono<byte[]> readAll() {
+    return readAll(part -> {});
+  }
+
+  /** Like {@link #readAll()}, and passes each part to an observer, which must not consume it. */
+  public Mono<byte[]> readAll(Consumer<ByteBuf> observer) {
     int expected = (int) (announcedBytes < 0 ? maxBytes : announcedBytes);
     // The bytes are copied, because a small part would pin the large buffer that it was read into.
     return parts()
         .collect(
             GrowingArray::new,
             (array, part) -> {
+              observer.accept(part);
               array.append(part, part.readableBytes(), expected);
               hold(array.capacity());
             })

@@ -6,7 +6,8 @@ import io.netty.buffer.ByteBuf;
 import io.raftwire.http.netty.CorruptStreamException;
 import io.raftwire.internal.ParsedSize;
 import io.raftwire.raftpb.Message;
-import java.util.function.Consumer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.LongConsumer;
 
 /** Codec for an unframed message that makes up an entire HTTP body, as posted by the pipeline. */
@@ -25,13 +26,14 @@ public final class MessageBody {
   }
 
   /**
-   * Emits a body of {@link Message#getSerializedSize()} bytes in pieces. Large byte strings in the
-   * message are not copied.
+   * Returns a body of {@link Message#getSerializedSize()} bytes in pieces, which the caller
+   * releases. Large byte strings in the message are not copied.
    *
    * @param pieceBytes the maximum size of a piece
-   * @param out receives the pieces in order and releases them
    */
-  public static void write(Message message, int pieceBytes, Consumer<ByteBuf> out) {
-    PieceStream.write(message::writeTo, pieceBytes, out);
+  public static List<ByteBuf> pieces(Message message, int pieceBytes) {
+    List<ByteBuf> pieces = new ArrayList<>();
+    PieceStream.write(message::writeTo, pieceBytes, pieces::add);
+    return pieces;
   }
 }

@@ -110,9 +110,9 @@ public class Remote {
 
   // ---- snapshots --------------------------------------------------------------------------------
 
-  /** Sends a snapshot without a body. */
+  /** Sends a snapshot whose data is in its message. */
   public final Mono<Void> sendSnapshot(Message snapshot) {
-    return sink.unlessClosed(pipeline.post(withSender(snapshot)));
+    return sink.unlessClosed(snapshots.send(withSender(snapshot)));
   }
 
   /** Sends a snapshot with its body. */

@@ -5,8 +5,8 @@ package io.raftwire.http.pipeline;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.raftwire.DropReason;
-import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
 import io.raftwire.MessageClass;
@@ -27,13 +27,7 @@ import io.raftwire.internal.TransportThreads;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -50,6 +44,8 @@ public final class Pipeline {
 
   private static final PeerChannel CHANNEL = PeerChannel.PIPELINE;
   static final String PATH = "/raft";
+  private static final LinkFailure STOPPED =
+      LinkFailure.of(CHANNEL, "post", Reason.LOCAL, "the pipeline was stopped");
 
   // Match pipelineBufSize and connPerPipeline in rafthttp's pipeline.go.
   private static final int LANE_MESSAGES = 64;
@@ -139,24 +135,7 @@ public final class Pipeline {
   }
 
   private Mono<Void> postOrDrop(Message message) {
-    // A stop can race with the response; record the drop at most once.
-    AtomicBoolean open = new AtomicBoolean(true);
-    Consumer<DropReason> drop =
-        reason -> {
-          if (open.getAndSet(false)) {
-            dropped(message, reason);
-          }
-        };
-    return post(message)
-        .doOnSuccess(accepted -> open.set(false))
-        .doOnCancel(() -> drop.accept(DropReason.REMOVED))
-        .onErrorResume(
-            LinkException.class,
-            failed -> {
-              drop.accept(DropReason.POST_FAILED);
-              member.unreachable(failed.failure());
-              return Mono.empty();
-            });
+    return Mono.defer(() -> new Post(message).send());
   }
 
   private void dropped(Message message, DropReason reason) {
@@ -164,67 +143,69 @@ public final class Pipeline {
     member.dropped(CHANNEL, MessageClass.of(message), reason, 1, size);
   }
 
-  /**
-   * Posts one message.
-   *
-   * @return a mono that completes when the peer's Raft has accepted the message, or fails with a
-   *     {@link LinkException}
-   */
-  public Mono<Void> post(Message message) {
-    return Mono.defer(
-        () -> {
-          PeerUrl url = member.urls().pick();
-          int size = message.getSerializedSize();
-          AtomicReference<PeerRecorder.Request> request =
-              new AtomicReference<>(PeerRecorder.Request.UNOBSERVED);
-          Mono<Void> exchange =
-              clients
-                  .pooled(url, CHANNEL)
-                  .headers(
-                      headers -> {
-                        headers.set(HttpHeaderNames.CONTENT_TYPE, "application/protobuf");
-                        headers.set(HttpHeaderNames.CONTENT_LENGTH, size);
-                        request.set(member.recorder().request(CHANNEL, headers::set));
-                      })
-                  .post()
-                  .uri(Payloads.isPayload(message) ? Extensions.PATH : PATH)
-                  .send(body(message))
-                  .response(
-                      (response, body) ->
-                          PeerResponses.checkPostResponse(member, CHANNEL, response, body))
-                  .then();
-          return ProgressTimeout.limit(exchange, member, CHANNEL, () -> 0)
-              .doOnSuccess(
-                  accepted -> {
-                    member.seen();
-                    member.status().postSucceeded(CHANNEL);
-                    member.recorder().sent(CHANNEL, 1, size);
-                    ended(request, null);
-                  })
-              .onErrorMap(cause -> failed(url, Failures.of(CHANNEL, "post", cause), request))
-              .doOnCancel(
-                  () ->
-                      ended(
-                          request,
-                          LinkFailure.of(
-                              CHANNEL, "post", Reason.LOCAL, "the pipeline was stopped")))
-              .contextWrite(LateSignals.context());
-        });
-  }
+  /** The request for one message. */
+  private final class Post {
 
-  private static void ended(
-      AtomicReference<PeerRecorder.Request> request, @Nullable LinkFailure cause) {
-    // Reports only once, even if a stop races with the response.
-    Objects.requireNonNull(request.getAndSet(PeerRecorder.Request.UNOBSERVED)).ended(cause);
-  }
+    private final Message message;
+    private final PeerUrl url = member.urls().pick();
+    // A stop can race with the response, and would record a second outcome.
+    private final AtomicBoolean open = new AtomicBoolean(true);
+    private volatile PeerRecorder.Request request = PeerRecorder.Request.UNOBSERVED;
 
-  private LinkException failed(
-      PeerUrl url, LinkFailure cause, AtomicReference<PeerRecorder.Request> request) {
-    member.urls().failed(url);
-    member.status().failed(cause);
-    member.recorder().sendFailed(CHANNEL);
-    ended(request, cause);
-    return new LinkException(member.id(), cause);
+    Post(Message message) {
+      this.message = message;
+    }
+
+    /** Completes when the peer's Raft has accepted the message, or the message is dropped. */
+    Mono<Void> send() {
+      Mono<Void> exchange =
+          clients
+              .pooled(url, CHANNEL)
+              .headers(this::head)
+              .post()
+              .uri(Payloads.isPayload(message) ? Extensions.PATH : PATH)
+              .send(body(message))
+              .response(
+                  (response, body) ->
+                      PeerResponses.checkPostResponse(member, CHANNEL, response, body))
+              .then();
+      return ProgressTimeout.limit(exchange, member, CHANNEL, () -> 0)
+          .doOnSuccess(accepted -> succeeded())
+          .doOnError(cause -> failed(Failures.of(CHANNEL, "post", cause)))
+          .onErrorComplete()
+          .doOnCancel(() -> drop(DropReason.REMOVED, STOPPED))
+          .contextWrite(LateSignals.context());
+    }
+
+    private void head(HttpHeaders headers) {
+      headers.set(HttpHeaderNames.CONTENT_TYPE, "application/protobuf");
+      headers.set(HttpHeaderNames.CONTENT_LENGTH, message.getSerializedSize());
+      request = member.recorder().request(CHANNEL, headers::set);
+    }
+
+    private void succeeded() {
+      if (open.getAndSet(false)) {
+        member.seen();
+        member.status().postSucceeded(CHANNEL);
+        member.recorder().sent(CHANNEL, 1, message.getSerializedSize());
+        request.ended(null);
+      }
+    }
+
+    private void failed(LinkFailure cause) {
+      member.urls().failed(url);
+      member.status().failed(cause);
+      member.recorder().sendFailed(CHANNEL);
+      drop(DropReason.POST_FAILED, cause);
+      member.unreachable(cause);
+    }
+
+    private void drop(DropReason reason, LinkFailure cause) {
+      if (open.getAndSet(false)) {
+        request.ended(cause);
+        dropped(message, reason);
+      }
+    }
   }
 
   private static Publisher<ByteBuf> body(Message message) {
@@ -232,11 +213,6 @@ public final class Pipeline {
     if (message.getSerializedSize() <= PIECE_BYTES) {
       return Mono.fromSupplier(() -> Unpooled.wrappedBuffer(message.toByteArray()));
     }
-    return Flux.defer(
-        () -> {
-          List<ByteBuf> pieces = new ArrayList<>();
-          MessageBody.write(message, PIECE_BYTES, pieces::add);
-          return Flux.fromIterable(pieces);
-        });
+    return Flux.defer(() -> Flux.fromIterable(MessageBody.pieces(message, PIECE_BYTES)));
   }
 }

@@ -2,16 +2,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.pipeline;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.raftwire.DropReason;
+import io.raftwire.LinkFailure.Reason;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
+import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.http.codec.MessageBody;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.netty.CorruptStreamException;
 import io.raftwire.http.netty.Failures;
+import io.raftwire.http.netty.SocketMeter;
 import io.raftwire.http.queue.Admission;
 import io.raftwire.http.queue.Inbox;
 import io.raftwire.http.queue.Inbox.RaftFailedException;
@@ -22,6 +27,10 @@ import io.raftwire.http.server.RequestGuard;
 import io.raftwire.http.server.RequestGuard.Caller;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.MessageType;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
@@ -32,7 +41,10 @@ import reactor.netty.http.server.HttpServerResponse;
 public final class PipelineHandler {
 
   private static final Logger log = LoggerFactory.getLogger(PipelineHandler.class);
-  private static final PeerChannel CHANNEL = PeerChannel.PIPELINE;
+
+  // Go and Java write the type first, so these two bytes identify a snapshot while it arrives.
+  private static final int SNAPSHOT_PREFIX =
+      Message.TYPE_FIELD_NUMBER << 11 | MessageType.MsgSnap_VALUE;
 
   private final RaftHttpConfig config;
   private final RequestGuard guard;
@@ -53,15 +65,19 @@ public final class PipelineHandler {
   public Mono<Void> handle(
       HttpServerRequest request, HttpServerResponse response, RequestBody body) {
     Caller caller = guard.caller(request);
-    return body.readAll()
+    Post post = new Post(caller, body.channel());
+    return body.readAll(post::arrived)
         .map(bytes -> MessageBody.parse(bytes, body::hold))
+        .doOnError(post::failed)
         .onErrorMap(cause -> unreadable(cause, caller))
-        .flatMap(message -> process(message, caller))
+        .flatMap(message -> process(message, caller, post.parsed(message)))
+        .doOnSuccess(accepted -> post.ended(null))
+        .doOnError(post::failed)
+        .doOnCancel(post::cancelled)
         .then(response.status(HttpResponseStatus.NO_CONTENT).send());
   }
 
   private Throwable unreadable(Throwable cause, Caller caller) {
-    caller.recorder().receiveFailed(CHANNEL);
     unreadable.warn(
         log,
         "{}: cannot read the message posted by {}: {}",
@@ -78,13 +94,12 @@ public final class PipelineHandler {
   }
 
   /** Completes when Raft has accepted the message. */
-  private Mono<Void> process(Message message, Caller caller) {
+  private Mono<Void> process(Message message, Caller caller, PeerChannel channel) {
     int size = message.getSerializedSize();
-    caller.recorder().received(CHANNEL, 1, size);
+    caller.recorder().received(channel, 1, size);
     DropReason refused = Admission.refuse(message, config.id(), caller.id());
     if (refused != null) {
-      caller.recorder().receiveFailed(CHANNEL);
-      caller.recorder().dropped(CHANNEL, MessageClass.of(message), refused, 1, size);
+      caller.recorder().dropped(channel, MessageClass.of(message), refused, 1, size);
       refusedMessage.warn(
           log,
           "{}: refused {} posted by {}: {} (from {}, to {})",
@@ -101,7 +116,6 @@ public final class PipelineHandler {
     }
     return inbox
         .deliver(message)
-        .doOnError(cause -> caller.recorder().receiveFailed(CHANNEL))
         .onErrorMap(
             MemberRemovedException.class,
             removed ->
@@ -111,5 +125,73 @@ public final class PipelineHandler {
             failed ->
                 new Refusal(
                     HttpResponseStatus.INTERNAL_SERVER_ERROR, "error processing raft message"));
+  }
+
+  /** The meters of one request. A MsgSnap counts as a snapshot transfer, with all its bytes. */
+  private static final class Post {
+
+    private final Caller caller;
+    private final Channel connection;
+    private final long startNanos = System.nanoTime();
+    private final AtomicBoolean open = new AtomicBoolean(true);
+    // Written on the event loop, before Raft gets the message.
+    private PeerChannel channel = PeerChannel.PIPELINE;
+    private long bytes;
+
+    Post(Caller caller, Channel connection) {
+      this.caller = caller;
+      this.connection = connection;
+    }
+
+    void arrived(ByteBuf part) {
+      int size = part.readableBytes();
+      if (bytes == 0 && size >= 2 && part.getShort(part.readerIndex()) == SNAPSHOT_PREFIX) {
+        startSnapshot();
+      }
+      bytes += size;
+      if (channel == PeerChannel.SNAPSHOT) {
+        caller.recorder().snapshotProgress(Direction.RECEIVE, size);
+      }
+    }
+
+    /** Returns the channel for which the message counts. */
+    PeerChannel parsed(Message message) {
+      // The prefix may have been split, or the sender has another order of fields.
+      if (message.getType() == MessageType.MsgSnap && channel != PeerChannel.SNAPSHOT) {
+        startSnapshot();
+        caller.recorder().snapshotProgress(Direction.RECEIVE, bytes);
+      }
+      return channel;
+    }
+
+    private void startSnapshot() {
+      channel = PeerChannel.SNAPSHOT;
+      SocketMeter.assign(connection, caller.recorder(), channel);
+      caller.recorder().snapshotStarted(Direction.RECEIVE);
+    }
+
+    void failed(Throwable cause) {
+      ended(Failures.of(channel, "receive", cause).reason());
+    }
+
+    void cancelled() {
+      if (channel == PeerChannel.SNAPSHOT) {
+        ended(Reason.BROKEN);
+      }
+    }
+
+    /** Records only the first outcome. */
+    void ended(@Nullable Reason failure) {
+      if (!open.getAndSet(false)) {
+        return;
+      }
+      if (failure != null) {
+        caller.recorder().receiveFailed(channel);
+      }
+      if (channel == PeerChannel.SNAPSHOT) {
+        Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
+        caller.recorder().snapshotEnded(Direction.RECEIVE, bytes, elapsed, failure);
+      }
+    }
   }
 }

@@ -16,7 +16,7 @@ import reactor.core.publisher.Operators;
 import reactor.util.context.Context;
 
 /**
- * Limits the combined rate of a transport's outgoing snapshot bodies. Thread-safe.
+ * Limits the combined rate of a transport's outgoing snapshots. Thread-safe.
  *
  * <p>Each slice reserves its transmission time on a shared schedule, and its transfer requests the
  * next slice when that time has elapsed, so concurrent transfers alternate. Only demand is delayed:
@@ -25,7 +25,7 @@ import reactor.util.context.Context;
 public final class BandwidthLimiter {
 
   // Reactor Netty prefetches 128 items of a body, so their size bounds the memory of a transfer.
-  private static final int MAX_SLICE_BYTES = 64 * 1024;
+  static final int MAX_SLICE_BYTES = 64 * 1024;
 
   // This many concurrent transfers each make progress within one link timeout. With the minimum
   // rate in RaftHttpConfig a slice has 128 bytes; AcceptedConnection rejects much smaller chunks.

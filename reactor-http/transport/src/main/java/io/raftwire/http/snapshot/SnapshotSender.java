@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.snapshot;
 
+import static io.raftwire.http.snapshot.BandwidthLimiter.MAX_SLICE_BYTES;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -18,6 +20,7 @@ import io.raftwire.PeerRecorder;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.PeerUrl;
 import io.raftwire.http.codec.Compressor;
+import io.raftwire.http.codec.MessageBody;
 import io.raftwire.http.dial.HttpClients;
 import io.raftwire.http.headers.Extensions;
 import io.raftwire.http.headers.PeerHeaders;
@@ -26,6 +29,7 @@ import io.raftwire.http.netty.LateSignals;
 import io.raftwire.http.remote.PeerResponses;
 import io.raftwire.http.remote.ProgressTimeout;
 import io.raftwire.http.remote.RemoteMember;
+import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.TransportThreads;
 import io.raftwire.raftpb.Message;
 import java.io.IOException;
@@ -40,12 +44,12 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.SignalType;
 import reactor.netty.ByteBufFlux;
 import reactor.netty.NettyOutbound;
+import reactor.netty.http.client.HttpClientResponse;
 
 /** Sends snapshots to one peer, each over a dedicated connection. */
 public final class SnapshotSender {
@@ -53,6 +57,8 @@ public final class SnapshotSender {
   private static final Logger log = LoggerFactory.getLogger(SnapshotSender.class);
   private static final PeerChannel CHANNEL = PeerChannel.SNAPSHOT;
   private static final String PATH = "/raft/snapshot";
+  // Where rafthttp expects a snapshot in its message.
+  private static final String MESSAGE_PATH = "/raft";
 
   private final RemoteMember member;
   private final HttpClients clients;
@@ -61,6 +67,9 @@ public final class SnapshotSender {
   // Whether all lines are at debug level, because a host may transfer thousands of snapshots in a
   // row. A failure still reaches the sending group and both recorders.
   private final boolean quiet;
+  // Raft repeats a snapshot that has failed or was rejected, which would flood the log.
+  private final LogLimiter lines = new LogLimiter(10, LogLimiter.INTERVAL, System::nanoTime);
+  private final LogLimiter failures = new LogLimiter();
 
   /** Creates the sender for a peer. */
   public SnapshotSender(RemoteMember member, HttpClients clients, BandwidthLimiter limiter) {
@@ -77,9 +86,16 @@ public final class SnapshotSender {
     this.limiter = limiter;
   }
 
+  /** Sends a snapshot whose data is in its message, in the form of any other posted message. */
+  public Mono<Void> send(Message snapshot) {
+    Flux<ByteBuf> message =
+        Flux.defer(() -> Flux.fromIterable(MessageBody.pieces(snapshot, MAX_SLICE_BYTES)));
+    return Mono.defer(() -> new Transfer(snapshot, true, size(snapshot)).post(message));
+  }
+
   /** Sends a snapshot with a body from a publisher. Releases every buffer. */
   public Mono<Void> send(Message snapshot, Publisher<ByteBuf> body) {
-    return Mono.defer(() -> new Transfer(snapshot, null).post(body));
+    return Mono.defer(() -> new Transfer(snapshot, false, null).post(body));
   }
 
   /** Sends a snapshot with a body from a file. */
@@ -89,7 +105,7 @@ public final class SnapshotSender {
         .onErrorMap(cause -> new LinkException(member.id(), ofBody(cause)))
         .flatMap(
             size ->
-                new Transfer(snapshot, size)
+                new Transfer(snapshot, false, size)
                     .post(
                         ByteBufFlux.fromPath(file, limiter.sliceBytes())
                             // Also moves reads that an event loop requests off that loop.
@@ -103,6 +119,19 @@ public final class SnapshotSender {
     return Files.size(file);
   }
 
+  // protobuf returns the size as an int, so 2 to 4 GiB overflow to a negative value.
+  private static long size(Message snapshot) {
+    return Integer.toUnsignedLong(snapshot.getSerializedSize());
+  }
+
+  private void info(String format, Object... arguments) {
+    if (quiet) {
+      log.debug(format, arguments);
+    } else {
+      lines.info(log, format, arguments);
+    }
+  }
+
   private static LinkFailure ofBody(Throwable cause) {
     return new LinkFailure(CHANNEL, "post", Reason.LOCAL, Failures.text(cause), cause);
   }
@@ -111,9 +140,11 @@ public final class SnapshotSender {
   private final class Transfer {
 
     private final Message snapshot;
+    // Whether the message is itself the body, instead of a frame that precedes the body.
+    private final boolean inMessage;
     private final @Nullable Long bodySize;
     private final PeerUrl url = member.urls().pick();
-    private final boolean compresses = member.config().compression() && member.terms().raftwire();
+    private final boolean compresses;
     private final long startNanos = System.nanoTime();
     private final AtomicLong sentBytes = new AtomicLong();
     private volatile @Nullable Channel connection;
@@ -127,36 +158,65 @@ public final class SnapshotSender {
     /**
      * @param bodySize null if unknown in advance
      */
-    Transfer(Message snapshot, @Nullable Long bodySize) {
+    Transfer(Message snapshot, boolean inMessage, @Nullable Long bodySize) {
       this.snapshot = snapshot;
+      this.inMessage = inMessage;
+      this.compresses = !inMessage && member.config().compression() && member.terms().raftwire();
       this.bodySize = bodySize;
     }
 
     Mono<Void> post(Publisher<ByteBuf> body) {
       member.recorder().snapshotStarted(Direction.SEND);
-      log.atLevel(quiet ? Level.DEBUG : Level.INFO)
-          .log("{}: sending snapshot {} to peer {}", member.local(), index(), member.id());
-      boolean extended = compresses || Payloads.isPayload(snapshot);
+      long limit = member.maxMessageBytes();
+      if (inMessage && size(snapshot) > limit) {
+        String owner = limit < member.config().maxMessageBytes() ? "the peer's" : "the local";
+        return Mono.error(failed(tooLarge(Reason.LOCAL, owner + " maxMessageBytes is " + limit)));
+      }
+      info("{}: sending snapshot {} to peer {}", member.local(), index(), member.id());
       Mono<Void> exchange =
           clients
               .dedicated(url, CHANNEL)
               .headers(this::head)
               .post()
-              .uri(extended && path.equals(PATH) ? Extensions.PATH + "/snapshot" : path)
+              .uri(uri())
               .send((request, out) -> out.send(content(body, attach(out))))
-              .response(
-                  (response, text) -> {
-                    refusedByGroup =
-                        response.status().equals(HttpResponseStatus.CONFLICT)
-                            || response.status().equals(HttpResponseStatus.INTERNAL_SERVER_ERROR);
-                    return PeerResponses.checkPostResponse(member, CHANNEL, response, text);
-                  })
+              .response(this::check)
               .then();
       return ProgressTimeout.limit(exchange, member, CHANNEL, this::progress)
           .doOnSuccess(ignored -> succeeded())
           .onErrorMap(cause -> failed(Failures.of(CHANNEL, "post", cause)))
           .doFinally(this::cancelled)
           .contextWrite(LateSignals.context());
+    }
+
+    private String uri() {
+      boolean extended = compresses || Payloads.isPayload(snapshot);
+      if (inMessage) {
+        return extended ? Extensions.PATH : MESSAGE_PATH;
+      }
+      return extended && path.equals(PATH) ? Extensions.PATH + "/snapshot" : path;
+    }
+
+    private Mono<Void> check(HttpClientResponse response, Flux<ByteBuf> text) {
+      HttpResponseStatus status = response.status();
+      refusedByGroup =
+          status.equals(HttpResponseStatus.CONFLICT)
+              || status.equals(HttpResponseStatus.INTERNAL_SERVER_ERROR);
+      return PeerResponses.checkPostResponse(member, CHANNEL, response, text)
+          // The limit of a peer that has not opened a stream is known only from its response.
+          .onErrorMap(
+              cause -> inMessage && status.equals(HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE),
+              cause -> {
+                String limit = Failures.of(CHANNEL, "post", cause).detail();
+                return new LinkException(member.id(), tooLarge(Reason.REFUSED, limit));
+              });
+    }
+
+    private LinkFailure tooLarge(Reason reason, String limit) {
+      String detail =
+          "a snapshot message of %s bytes is too large (%s); raise maxMessageBytes on all members,"
+              + " or send the snapshot as a file";
+      return LinkFailure.of(CHANNEL, "post", reason, detail.formatted(size(snapshot), limit));
     }
 
     private EventLoop attach(NettyOutbound out) {
@@ -179,22 +239,25 @@ public final class SnapshotSender {
     }
 
     private void head(HttpHeaders headers) {
-      headers.set(HttpHeaderNames.CONTENT_TYPE, "application/octet-stream");
+      headers.set(
+          HttpHeaderNames.CONTENT_TYPE,
+          inMessage ? "application/protobuf" : "application/octet-stream");
       if (quiet) {
         PeerHeaders.to(headers, member.id());
       }
       if (compresses) {
         headers.set(PeerHeaders.ENCODING, PeerHeaders.DEFLATE);
       } else if (bodySize != null) {
-        headers.set(
-            HttpHeaderNames.CONTENT_LENGTH, Long.BYTES + snapshot.getSerializedSize() + bodySize);
+        long frameBytes = inMessage ? 0 : Long.BYTES + size(snapshot);
+        headers.set(HttpHeaderNames.CONTENT_LENGTH, frameBytes + bodySize);
       }
       request = member.recorder().request(CHANNEL, headers::set);
     }
 
     private Flux<ByteBuf> content(Publisher<ByteBuf> body, EventLoop loop) {
       Flux<ByteBuf> slices = compresses ? sliced(body).map(this::compress) : sliced(body);
-      return Flux.concat(Mono.fromSupplier(this::frame), limiter.limit(slices, loop));
+      Flux<ByteBuf> limited = limiter.limit(slices, loop);
+      return inMessage ? limited : Flux.concat(Mono.fromSupplier(this::frame), limited);
     }
 
     // Each slice has its own compressor, so that a cancellation leaves no native memory behind.
@@ -246,20 +309,19 @@ public final class SnapshotSender {
         return;
       }
       Duration elapsed = Duration.ofNanos(System.nanoTime() - startNanos);
-      long bytes = snapshot.getSerializedSize() + sentBytes.get();
+      long bytes = (inMessage ? 0 : size(snapshot)) + sentBytes.get();
       member.seen();
       member.status().postSucceeded(CHANNEL);
       member.recorder().sent(CHANNEL, 1, bytes);
       member.recorder().snapshotEnded(Direction.SEND, sentBytes.get(), elapsed, null);
       request.ended(null);
-      log.atLevel(quiet ? Level.DEBUG : Level.INFO)
-          .log(
-              "{}: sent snapshot {} of {} bytes to peer {} in {} ms",
-              member.local(),
-              index(),
-              sentBytes,
-              member.id(),
-              elapsed.toMillis());
+      info(
+          "{}: sent snapshot {} of {} bytes to peer {} in {} ms",
+          member.local(),
+          index(),
+          sentBytes,
+          member.id(),
+          elapsed.toMillis());
     }
 
     private LinkException failed(LinkFailure cause) {
@@ -278,13 +340,12 @@ public final class SnapshotSender {
         member.recorder().sendFailed(CHANNEL);
         member.recorder().snapshotEnded(Direction.SEND, sentBytes.get(), elapsed, cause.reason());
         request.ended(cause);
-        log.atLevel(quiet ? Level.DEBUG : Level.WARN)
-            .log(
-                "{}: failed to send snapshot {} to peer {} ({})",
-                member.local(),
-                index(),
-                member.id(),
-                cause);
+        String line = "{}: failed to send snapshot {} to peer {} ({})";
+        if (quiet) {
+          log.debug(line, member.local(), index(), member.id(), cause);
+        } else {
+          failures.warn(log, line, member.local(), index(), member.id(), cause);
+        }
       }
       return new LinkException(member.id(), cause);
     }

@@ -108,8 +108,8 @@ class LargeFrameTest {
 
     assertThatThrownBy(
             () ->
-                MessageBody.write(
-                    app(ByteString.copyFrom(new byte[MIB])),
+                PieceStream.write(
+                    app(ByteString.copyFrom(new byte[MIB]))::writeTo,
                     PIECE,
                     piece -> {
                       pieces.add(piece);
@@ -123,9 +123,8 @@ class LargeFrameTest {
   @Test
   void bodiesRoundTrip() {
     Message message = app(ByteString.copyFrom(new byte[MIB]));
-    List<ByteBuf> pieces = new ArrayList<>();
 
-    MessageBody.write(message, PIECE, pieces::add);
+    List<ByteBuf> pieces = MessageBody.pieces(message, PIECE);
 
     ByteBuf body = Unpooled.wrappedBuffer(Encoding.join(pieces));
     assertThat(body.readableBytes()).isEqualTo(message.getSerializedSize());

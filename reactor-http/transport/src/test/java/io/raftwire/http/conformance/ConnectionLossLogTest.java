@@ -3,7 +3,6 @@
 package io.raftwire.http.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -15,13 +14,13 @@ import io.raftwire.ClusterId;
 import io.raftwire.LinkException;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
+import io.raftwire.TransportEvent.PeerUnreachable;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.remote.RemoteMember;
 import io.raftwire.http.testkit.Await;
 import io.raftwire.http.testkit.RawServer;
 import io.raftwire.http.testkit.Sample;
-import io.raftwire.raftpb.Message;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -65,12 +64,18 @@ class ConnectionLossLogTest {
     try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       transport.start().block();
       transport.addRemote(PEER, PeerUrls.of(scheme + "://127.0.0.1:" + server.getLocalPort()));
-      Message snapshot = Sample.snapshot(1, 2, 1);
-      CompletableFuture<Void> request =
-          (connection.equals("pooled")
-                  ? transport.sendSnapshot(snapshot)
-                  : transport.sendSnapshot(snapshot, Mono.just(Unpooled.EMPTY_BUFFER)))
-              .toFuture();
+      CompletableFuture<?> failure;
+      if (connection.equals("pooled")) {
+        failure = transport.events().ofType(PeerUnreachable.class).next().toFuture();
+        transport.send(Sample.append(1, 2, 1, 10));
+      } else {
+        failure =
+            transport
+                .sendSnapshot(Sample.snapshot(1, 2, 1), Mono.just(Unpooled.EMPTY_BUFFER))
+                .cast(Object.class)
+                .onErrorResume(LinkException.class, Mono::just)
+                .toFuture();
+      }
       try (Socket accepted = server.accept()) {
         assertThat(accepted.getInputStream().read()).isNotNegative();
         if (loss.equals("reset")) {
@@ -81,7 +86,7 @@ class ConnectionLossLogTest {
         }
       }
       // A retry would never get a response.
-      assertThatThrownBy(request::get).hasCauseInstanceOf(LinkException.class);
+      assertThat(failure.get()).isNotNull();
     } finally {
       transport.stop().block();
       reactor.detachAppender(logged);

@@ -143,7 +143,8 @@ class SocketOwnershipTest {
         ServerSocket silent = new ServerSocket(0, 50, LOOPBACK)) {
       RaftHttpTransport transport = start(config().loopResources(loops));
       transport.addPeer(PEER, PeerUrls.of(previous.url()));
-      transport.sendSnapshot(Sample.snapshot(1, 2, 1)).block();
+      transport.send(Sample.append(1, 2, 1, 10));
+      Await.until("posted", () -> transport.peer(PEER).activeSince().isPresent());
       transport.updatePeer(PEER, url("http", silent));
       run(action, transport);
       assertAllClosed(action, transport);

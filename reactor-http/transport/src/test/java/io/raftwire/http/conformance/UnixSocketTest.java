@@ -162,7 +162,7 @@ class UnixSocketTest {
     for (List<TestPeer> direction : directions) {
       TestPeer from = direction.get(0);
       TestPeer to = direction.get(1);
-      // A MsgSnap without a body always takes the pipeline.
+      // A MsgSnap without a body is always posted.
       for (MessageType type :
           List.of(MessageType.MsgApp, MessageType.MsgVote, MessageType.MsgSnap)) {
         to.forgetReceived();
