@@ -17,7 +17,6 @@ import io.raftwire.raft.RawNode;
 import io.raftwire.raft.Ready;
 import io.raftwire.raft.SoftState;
 import io.raftwire.raft.StepResult;
-import io.raftwire.raft.driver.Stage.Job;
 import io.raftwire.raftpb.ConfChangeV2;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;
@@ -170,19 +169,14 @@ final class DriverLoop {
     reads.complete(commits.applied());
     transfers.removeIf(this::complete);
     if (save.isReady() && !writes.isEmpty()) {
-      write(writes.take());
+      if (writes.mustSync()) {
+        save.start(writes.take());
+      } else {
+        tasks.execute(writes.takeActions());
+      }
     }
     if (apply.isReady() && !commits.isEmpty()) {
       apply.start(commits.take());
-    }
-  }
-
-  private void write(Job<Ready> job) {
-    Ready write = job.work();
-    if (write.mustSync() || write.hardState() != null) {
-      save.start(job);
-    } else {
-      tasks.execute(job.onSuccess()); // Its responses only waited for the earlier writes.
     }
   }
 

@@ -97,7 +97,7 @@ public final class RaftDriver implements Raft {
   private final RaftConfig config;
   private final Scheduler scheduler;
   private final long tickNanos;
-  private final Executor tasks;
+  private final TaskQueue tasks;
   private final Executor results;
   private final Stage<Ready> save;
   private final Stage<Committed> apply;
@@ -197,8 +197,7 @@ public final class RaftDriver implements Raft {
    * first subscription to either stage starts the ticks.
    *
    * @param save writes the snapshot, the entries and the hard state of a {@link Ready} atomically.
-   *     With {@link Ready#mustSync}, it completes only when those and all earlier writes are
-   *     durable. The other components are empty.
+   *     It completes only when those are durable. The other components are empty.
    * @return terminates with the driver. A second subscriber gets an {@link IllegalStateException}.
    */
   public Mono<Void> saveWith(Function<Ready, Mono<Void>> save) {
@@ -364,7 +363,17 @@ public final class RaftDriver implements Raft {
   }
 
   private <T> Mono<T> request(Executor signals, Consumer<Requester<T>> action) {
-    return Mono.create(sink -> tasks.execute(() -> serve(new Requester<>(sink, signals), action)));
+    return Mono.create(
+        sink -> {
+          Runnable task = () -> serve(new Requester<>(sink, signals), action);
+          // The callers that one call of the apply stage completes often make their next requests
+          // at once. Those share a batch if the end of the call, or else a tick, starts the burst.
+          if (apply.isInCall()) {
+            tasks.executeLater(task);
+          } else {
+            tasks.execute(task);
+          }
+        });
   }
 
   private <T> void serve(Requester<T> requester, Consumer<Requester<T>> action) {

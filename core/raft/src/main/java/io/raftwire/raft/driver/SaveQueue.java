@@ -49,6 +49,11 @@ final class SaveQueue {
     return afterSave.isEmpty();
   }
 
+  /** Returns whether the actions need a write. A mere commit index waits for the next one. */
+  boolean mustSync() {
+    return mustSync;
+  }
+
   /** Removes all writes, and returns them as one. */
   Job<Ready> take() {
     Ready merged =
@@ -60,14 +65,19 @@ final class SaveQueue {
             snapshot,
             List.of(),
             List.of(),
-            mustSync,
+            true,
             null);
-    List<Runnable> actions = List.copyOf(afterSave);
-    afterSave.clear();
     entries.clear();
     hardState = null;
     snapshot = null;
     mustSync = false;
-    return new Job<>(merged, () -> actions.forEach(Runnable::run));
+    return new Job<>(merged, takeActions());
+  }
+
+  /** Removes the actions, and returns them as one. */
+  Runnable takeActions() {
+    List<Runnable> actions = List.copyOf(afterSave);
+    afterSave.clear();
+    return () -> actions.forEach(Runnable::run);
   }
 }

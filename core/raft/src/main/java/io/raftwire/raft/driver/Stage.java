@@ -22,7 +22,7 @@ import reactor.core.scheduler.Scheduler;
 
 /**
  * Calls one of the application's functions on a scheduler of its own, one call at a time. Except
- * for {@link #run}, only the driver's tasks use this class.
+ * for {@link #run} and {@link #isInCall}, only the driver's tasks use this class.
  *
  * @param <W> the function's argument
  */
@@ -44,6 +44,7 @@ final class Stage<W> {
   private final Consumer<@Nullable Throwable> terminate;
   private final AtomicBoolean subscribed = new AtomicBoolean();
   private final Disposable.Swap call = Disposables.swap();
+  private volatile @Nullable Thread caller;
 
   private @Nullable Subscription<W> subscription;
   private boolean busy;
@@ -86,6 +87,11 @@ final class Stage<W> {
         });
   }
 
+  /** Returns whether the current thread is inside a call of the function. From any thread. */
+  boolean isInCall() {
+    return Thread.currentThread().equals(caller);
+  }
+
   /** Returns whether a call is in progress. */
   boolean isBusy() {
     return busy;
@@ -104,12 +110,15 @@ final class Stage<W> {
             return; // The application may have closed its state after the cancellation.
           }
           Consumer<Throwable> onError = cause -> finish(() -> terminate.accept(cause));
+          caller = Thread.currentThread();
           try {
             Mono<?> result = function.apply(job.work());
             call.replace(result.subscribe(null, onError, () -> finish(job.onSuccess())));
           } catch (Throwable e) {
             // Reactor throws a LinkageError or a VirtualMachineError instead of signalling it.
             onError.accept(e);
+          } finally {
+            caller = null;
           }
         });
     busy = true;

@@ -6,6 +6,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import reactor.core.scheduler.Scheduler;
@@ -20,6 +21,7 @@ final class TaskQueue implements Executor {
   private final Consumer<Throwable> onError;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicInteger taskCount = new AtomicInteger();
+  private final AtomicBoolean scheduled = new AtomicBoolean();
 
   /**
    * Creates an empty queue.
@@ -35,10 +37,16 @@ final class TaskQueue implements Executor {
 
   @Override
   public void execute(Runnable task) {
-    tasks.add(task);
-    if (taskCount.getAndIncrement() == 0) {
+    executeLater(task);
+    if (!scheduled.getAndSet(true)) {
       schedule();
     }
+  }
+
+  /** Adds a task to the next burst, without starting one. */
+  void executeLater(Runnable task) {
+    tasks.add(task);
+    taskCount.incrementAndGet();
   }
 
   private void schedule() {
@@ -58,12 +66,13 @@ final class TaskQueue implements Executor {
 
   /** Runs the queued tasks, and returns whether more of them wait. */
   private boolean runBurst() {
-    int count = taskCount.get();
+    int count = taskCount.getAndSet(0);
     for (int i = 0; i < count; i++) {
       run(tasks.remove());
     }
     run(afterBurst);
-    return taskCount.addAndGet(-count) > 0;
+    scheduled.set(false);
+    return taskCount.get() > 0 && !scheduled.getAndSet(true);
   }
 
   private void run(Runnable task) {

@@ -45,7 +45,7 @@ import reactor.core.publisher.Mono;
  * directory of snapshots, for a composed service (etcd: {@code wal}, {@code snap} and {@code
  * MemoryStorage}, as {@code contrib/raftexample} combines them).
  *
- * <p>The latest 32 MiB of entries are cached. Earlier ones are read from the disk, on the caller's
+ * <p>The latest 10,000 entries are cached, up to 32 MiB. Earlier ones are read from the disk, on the caller's
  * thread. Call {@link #createSnapshot(Checkpoint, Writer)} regularly to bound the log's files.
  *
  * <p>All methods may be called from any thread, and none waits for a write. Each {@code Mono} is
@@ -59,6 +59,7 @@ public final class DiskStorage implements FileBackedStorage {
 
   private static final int SEGMENT_BYTES = 16 << 20;
   private static final long CACHE_BYTES = 32 << 20;
+  private static final int CACHE_ENTRIES = 10_000;
   private static final long MIN_SPARED_BYTES = 256 << 20;
 
   // A new volume has the first of these. An interrupted first start leaves the others.
@@ -180,6 +181,8 @@ public final class DiskStorage implements FileBackedStorage {
       } else {
         directory.log().flush();
       }
+      // The garbage collector would spend more time on small entries than the cache saves.
+      disk.evict(Math.max(0, lastIndex() - CACHE_ENTRIES));
       if (ready.snapshot() != null) {
         snapshot = ready.snapshot();
       }

@@ -34,7 +34,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.MonoSink;
+import reactor.core.publisher.Sinks;
 import reactor.util.retry.Retry;
 
 /** A service that is composed as core/raft/README.md shows, with the default settings. */
@@ -91,7 +91,7 @@ final class ComposedCluster implements Cluster {
     private final DiskStorage storage;
     private final RaftTransport transport;
     private final RaftDriver raft;
-    private final Map<Long, MonoSink<Long>> waiting = new ConcurrentHashMap<>();
+    private final Map<Long, Sinks.One<Long>> waiting = new ConcurrentHashMap<>();
     private final AtomicLong count = new AtomicLong();
     private long snapshotIndex;
 
@@ -130,9 +130,9 @@ final class ComposedCluster implements Cluster {
       }
       for (Entry entry : work.commands()) {
         long result = count.incrementAndGet();
-        MonoSink<Long> caller = waiting.remove(entry.getData().asReadOnlyByteBuffer().getLong());
+        Sinks.One<Long> caller = waiting.remove(entry.getData().asReadOnlyByteBuffer().getLong());
         if (caller != null) {
-          caller.success(result);
+          caller.tryEmitValue(result);
         }
       }
       if (work.index() - snapshotIndex < SNAPSHOT_INTERVAL) {
@@ -150,10 +150,13 @@ final class ComposedCluster implements Cluster {
       long key = ThreadLocalRandom.current().nextLong();
       ByteBuffer bytes = ByteBuffer.allocate(Long.BYTES + command.length).putLong(key).put(command);
       ByteString data = UnsafeByteOperations.unsafeWrap(bytes.array());
-      Mono<Long> result =
-          Mono.create(caller -> waiting.put(key, caller.onCancel(() -> waiting.remove(key))));
-      Mono<Void> proposal = raft.propose(data).retryWhen(WHILE_DROPPED);
-      return result.or(proposal.then(Mono.never())).timeout(TIMEOUT);
+      Sinks.One<Long> result = Sinks.one();
+      waiting.put(key, result);
+      return raft.propose(data)
+          .retryWhen(WHILE_DROPPED)
+          .then(result.asMono())
+          .timeout(TIMEOUT)
+          .doFinally(signal -> waiting.remove(key));
     }
 
     Mono<Long> read() {

@@ -1,0 +1,122 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.driver;
+
+import static io.raftwire.raft.driver.VirtualCluster.DATA;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftwire.MemberId;
+import io.raftwire.raft.MemoryStorage;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+import reactor.test.StepVerifier;
+import reactor.util.retry.Retry;
+
+/** The driver on its own threads. */
+@Timeout(120)
+class DriverThreadsTest {
+
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  private final MemoryStorage storage = new MemoryStorage();
+  private final RaftDriver.Builder builder =
+      RaftDriver.builder(MemberId.of(1), storage).bootstrap(List.of(MemberId.of(1)));
+
+  private static void awaitLeader(RaftDriver raft) {
+    raft.campaign()
+        .then(raft.readIndex())
+        .retryWhen(
+            Retry.fixedDelay(Long.MAX_VALUE, Duration.ofMillis(20))
+                .filter(RequestDroppedException.class::isInstance))
+        .block();
+  }
+
+  @Test
+  void concurrentCallersOnManyThreadsLoseNothing() {
+    RaftDriver raft = builder.build();
+    AtomicInteger count = new AtomicInteger();
+    var running =
+        Mono.when(
+                raft.saveWith(storage::save),
+                raft.applyWith(work -> Mono.just(count.addAndGet(work.commands().size()))))
+            .toFuture();
+    awaitLeader(raft);
+    Flux.range(0, 10_000)
+        .flatMap(i -> raft.propose(DATA).subscribeOn(Schedulers.boundedElastic()), 16)
+        .blockLast();
+    await().atMost(PATIENCE).until(() -> count.get() == 10_000);
+    raft.stop().then(Mono.fromFuture(running)).block();
+  }
+
+  @Test
+  void theTicksGoOnWhileAResultAndReactorsThreadsAreBlocked() throws Exception {
+    CountDownLatch released = new CountDownLatch(1);
+    Runnable block =
+        () -> {
+          while (released.getCount() > 0) {
+            Thread.yield(); // BlockHound forbids waiting on some of these threads.
+          }
+        };
+    // With a second voter that never responds, the ticks show as repeated pre-votes.
+    RaftDriver raft =
+        builder
+            .bootstrap(List.of(MemberId.of(1), MemberId.of(2)))
+            .tickInterval(Duration.ofMillis(5))
+            .build();
+    var running =
+        Mono.when(raft.saveWith(storage::save), raft.applyWith(work -> Mono.empty())).toFuture();
+    try {
+      for (int i = 0; i < Schedulers.DEFAULT_POOL_SIZE; i++) {
+        Schedulers.parallel().schedule(block);
+      }
+      raft.status().subscribe(status -> block.run());
+      assertThat(raft.messages().take(3).count().toFuture().get()).isEqualTo(3);
+    } finally {
+      released.countDown();
+    }
+    raft.stop().then(Mono.fromFuture(running)).block();
+  }
+
+  @Test
+  void aStageMayBlockItsThread() {
+    RaftDriver raft = builder.build();
+    CountDownLatch entered = new CountDownLatch(1);
+    CountDownLatch released = new CountDownLatch(1);
+    var running =
+        Mono.when(
+                raft.saveWith(storage::save),
+                raft.applyWith(
+                    work ->
+                        Mono.fromCallable(
+                            () -> {
+                              if (!work.commands().isEmpty()) {
+                                entered.countDown();
+                                released.await();
+                              }
+                              return work;
+                            })))
+            .toFuture();
+    awaitLeader(raft);
+    raft.propose(DATA).block();
+    await().atMost(PATIENCE).until(() -> entered.getCount() == 0);
+    assertThat(raft.status().block().applied()).isEqualTo(2);
+    raft.stop().block();
+    released.countDown();
+    running.join();
+  }
+
+  @Test
+  void aResultThatWaitsForAnotherOneFailsInsteadOfDeadlocking() {
+    RaftDriver raft = builder.build();
+    StepVerifier.create(raft.status().map(status -> raft.status().block()))
+        .verifyError(IllegalStateException.class);
+  }
+}
