@@ -410,9 +410,13 @@ public final class RaftDriver implements Raft {
         });
   }
 
+  /** Returns whether to refuse a member, which stops it. Only a voter refuses a removed one. */
   @Override
   public boolean isIdRemoved(MemberId member) {
-    return members.isRemoved(member);
+    // Voters that do not know of the removal may need that member's vote. They learn of it from
+    // another voter's pre-vote, but never from a learner.
+    ClusterMembers known = members;
+    return known.isRemoved(member) && known.voters().contains(id);
   }
 
   @Override
