@@ -1,0 +1,382 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.driver;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.MemberId;
+import io.raftwire.MemberRemovedException;
+import io.raftwire.PeerUrls;
+import io.raftwire.Raft.SnapshotStatus;
+import io.raftwire.raftpb.ConfChange;
+import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.MessageType;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import reactor.core.publisher.Mono;
+
+/** A cluster of drivers with its network, clients and faults, in virtual milliseconds. */
+final class DriverSimulation {
+
+  /** The events without which a series of seeds would prove little. */
+  enum Probe {
+    WRITE,
+    READ,
+    ELECTION,
+    TRANSFER,
+    HUNG_STAGE,
+    CRASH_OF_ALL,
+    LOST_ENTRIES,
+    LOST_COMMIT_INDEX,
+    REPLACED_ENTRIES,
+    RESTORED_LEADERS_SNAPSHOT,
+    START_WITH_COVERED_ENTRIES,
+    START_WITH_COMMIT_BEFORE_SNAPSHOT,
+    SKIPPED_BY_DURABLE_STATE,
+    GREW_FROM_ONE_VOTER,
+    SHRANK_TO_ONE_VOTER,
+    PROMOTION,
+    JOINT,
+    INVALID_CHANGE,
+    REMOVED_LEADER,
+    STOPPED_AS_REMOVED
+  }
+
+  private record Event(long time, long sequence, Runnable action) {}
+
+  private record Link(MemberId from, MemberId to) {}
+
+  private static final int FAULT_MILLIS = 40_000;
+  // The driver delays a repeated snapshot by up to 32 s.
+  private static final int RECOVERY_MILLIS = 60_000;
+  private static final int ID_BYTES = 6;
+  // A few of these fill a driver's backlog.
+  private static final ByteString PADDING = ByteString.copyFrom(new byte[2 << 20]);
+
+  final SplittableRandom random;
+  final History history = new History(this);
+  final Map<MemberId, PeerUrls> founders = new TreeMap<>();
+  final Map<MemberId, SimulatedProcess> processes = new TreeMap<>();
+  final boolean piggyback;
+  final int snapshotRarity;
+  long now;
+  boolean healed;
+
+  private final long seed;
+  private final Queue<Event> events =
+      new PriorityQueue<>(Comparator.comparingLong(Event::time).thenComparingLong(Event::sequence));
+  private final Set<Link> cut = new HashSet<>();
+  private final Map<Probe, Integer> probes = new EnumMap<>(Probe.class);
+  private final int lossPercent;
+  private final int maxDelayMillis;
+  private int largeCommands;
+  private long sequence;
+  private int proposals;
+  private Throwable failure;
+
+  DriverSimulation(long seed) {
+    this.seed = seed;
+    random = new SplittableRandom(seed);
+    piggyback = oneIn(2);
+    snapshotRarity = oneOf(3, 20, 200);
+    lossPercent = oneOf(0, 2, 10);
+    maxDelayMillis = oneOf(2, 20, 100);
+    largeCommands = oneOf(0, 0, 0, 20);
+  }
+
+  /** Returns how often each probe has occurred. */
+  Map<Probe, Integer> run() {
+    try {
+      for (int id = oneOf(1, 1, 2, 3, 3, 5); id > 0; id--) {
+        founders.put(MemberId.of(id), urls(MemberId.of(id)));
+      }
+      founders.keySet().forEach(this::launch);
+      repeat(oneOf(100, 400), () -> !healed, () -> write(anyProcess()));
+      repeat(300, () -> !healed, () -> anyProcess().read(() -> {}));
+      repeat(oneOf(1_500, 4_000), () -> !healed, this::injectFault);
+      repeat(oneOf(1_000, 5_000, 50_000), () -> !healed, this::changeMembers);
+      repeat(1_000, () -> true, this::dial);
+      runUntil("the faults end", () -> now >= FAULT_MILLIS, () -> {});
+      recover();
+      return probes;
+    } catch (RuntimeException | AssertionError e) {
+      throw new AssertionError("raft.seed=" + seed + ", at " + now + " ms", e);
+    }
+  }
+
+  private void recover() {
+    healed = true;
+    cut.clear();
+    processes.values().forEach(SimulatedProcess::start);
+    int earlier = proposals;
+    runUntil(
+        "it commits",
+        () -> history.hasCommandAfter(earlier) && !history.members().isJoint(),
+        () -> write(anyProcess()));
+    runUntil("it converges", () -> remaining().allMatch(this::isCurrent), () -> {});
+    Set<MemberId> served = new HashSet<>();
+    runUntil(
+        "each member serves a read",
+        () -> remaining().allMatch(member -> served.contains(member.id)),
+        () -> remaining().forEach(member -> member.read(() -> served.add(member.id))));
+  }
+
+  private Stream<SimulatedProcess> remaining() {
+    return all(history.members()).stream().map(processes::get);
+  }
+
+  private boolean isCurrent(SimulatedProcess member) {
+    return member.isUp()
+        && member.applied == history.lastIndex()
+        && member.members.equals(history.members());
+  }
+
+  // ---- clients and faults ----
+
+  private void write(SimulatedProcess at) {
+    for (int i = oneOf(1, 1, 1, 4); i > 0; i--) {
+      ByteString id = ByteString.copyFromUtf8(Integer.toString(100_000 + ++proposals));
+      boolean large = now > FAULT_MILLIS / 2 && largeCommands-- > 0;
+      at.driver.propose(large ? id.concat(PADDING) : id).subscribe(null, this::refused);
+    }
+  }
+
+  static int idOf(ByteString command) {
+    return Integer.parseInt(command.substring(0, ID_BYTES).toStringUtf8()) - 100_000;
+  }
+
+  private void injectFault() {
+    SimulatedProcess victim = oneIn(2) ? processes.get(history.leader) : anyProcess();
+    int millis = oneOf(300, 1_500, 1_500, 3_000, 7_000);
+    switch (random.nextInt(10)) {
+      case 0, 1 -> crash(victim);
+      case 2 -> {
+        count(Probe.CRASH_OF_ALL, true);
+        processes.values().forEach(this::crash);
+      }
+      case 3, 4 -> partition(victim, millis);
+      case 5 -> victim.saveStallsUntil = now + millis;
+      case 6 -> victim.applyStallsUntil = now + millis;
+      case 7 -> {
+        // The next leader replaces entries that still wait for their write.
+        victim.saveStallsUntil = now + 4_500;
+        partition(victim, 2_500);
+      }
+      case 8 ->
+          victim
+              .driver
+              .transferLeadership()
+              .subscribe(
+                  null, this::fail, () -> count(Probe.TRANSFER, !victim.id.equals(history.leader)));
+      default -> victim.driver.campaign().subscribe(null, this::refused);
+    }
+  }
+
+  private void crash(SimulatedProcess victim) {
+    victim.crash();
+    after(random.nextInt(oneOf(20, 3_000)), victim::start);
+  }
+
+  private void partition(SimulatedProcess victim, int millis) {
+    List<MemberId> side = List.of(victim.id, oneIn(3) ? anyProcess().id : victim.id);
+    int direction = random.nextInt(4);
+    Set<Link> links = new HashSet<>();
+    for (MemberId inside : side) {
+      for (MemberId outside : processes.keySet()) {
+        if (!side.contains(outside) && direction != 0) {
+          links.add(new Link(inside, outside));
+        }
+        if (!side.contains(outside) && direction != 1) {
+          links.add(new Link(outside, inside));
+        }
+      }
+    }
+    cut.addAll(links);
+    after(millis, () -> cut.removeAll(links));
+  }
+
+  private void changeMembers() {
+    for (int i = oneOf(1, 1, 2); i > 0; i--) {
+      RaftDriver at = anyProcess().driver;
+      Mono<Void> proposal =
+          oneIn(3)
+              ? at.proposeConfChange(ClusterChanges.joint(anyChange(), anyChange()))
+              : at.proposeConfChange(anyChange());
+      proposal.onErrorComplete(this::isInvalidChange).subscribe(null, this::refused);
+    }
+  }
+
+  // Some of these are invalid, such as the removal of the last voter or the return of a removed id.
+  private ConfChange anyChange() {
+    List<MemberId> members = all(history.members());
+    MemberId known =
+        members.isEmpty() || oneIn(6) ? anyOf(List.copyOf(processes.keySet())) : anyOf(members);
+    int kind = random.nextInt(members.size() < 5 ? 0 : 2, 8);
+    MemberId id = kind < 2 ? launch(MemberId.of(processes.size() + 1)) : known;
+    return switch (kind) {
+      case 0, 2, 3 -> ClusterChanges.addVoter(id, urls(id));
+      case 1, 4 -> ClusterChanges.addLearner(id, urls(id));
+      case 5 -> ClusterChanges.remove(history.leader);
+      default -> oneIn(4) ? ClusterChanges.update(id, urls(id)) : ClusterChanges.remove(id);
+    };
+  }
+
+  private boolean isInvalidChange(Throwable error) {
+    count(Probe.INVALID_CHANGE, error instanceof IllegalArgumentException);
+    return error instanceof IllegalArgumentException;
+  }
+
+  private MemberId launch(MemberId id) {
+    processes.put(id, new SimulatedProcess(id, this));
+    processes.get(id).start();
+    return id;
+  }
+
+  private SimulatedProcess anyProcess() {
+    List<MemberId> members = all(history.members());
+    return processes.get(
+        anyOf(members.isEmpty() || oneIn(5) ? List.copyOf(processes.keySet()) : members));
+  }
+
+  private static List<MemberId> all(ClusterMembers members) {
+    List<MemberId> all = new ArrayList<>(members.voters());
+    all.addAll(members.learners());
+    return all;
+  }
+
+  private static PeerUrls urls(MemberId id) {
+    return PeerUrls.of("http://member" + id + ":2380");
+  }
+
+  // ---- the network ----
+
+  void send(SimulatedProcess from, Message message) {
+    RaftDriver sender = from.driver;
+    SimulatedProcess to = processes.get(MemberId.of(message.getTo()));
+    boolean proposal = message.getType() == MessageType.MsgProp;
+    boolean snapshot = message.getType() == MessageType.MsgSnap;
+    // A transport has no peer for a removed member.
+    boolean lost = from.members.isRemoved(to.id) || (!healed && random.nextInt(100) < lossPercent);
+    Runnable arrival =
+        () -> {
+          boolean delivered = !lost && connect(from, to);
+          if (delivered) {
+            to.driver
+                .process(message)
+                .onErrorComplete(error -> proposal && isInvalidChange(error))
+                .subscribe(null, this::refused);
+          } else if (oneIn(3)) {
+            sender.reportUnreachable(to.id);
+          }
+          if (snapshot) {
+            sender.reportSnapshot(
+                to.id, delivered ? SnapshotStatus.FINISH : SnapshotStatus.FAILURE);
+          }
+        };
+    after(random.nextInt(!healed && oneIn(snapshot ? 2 : 100) ? 3_000 : maxDelayMillis), arrival);
+    if (!healed && !proposal && oneIn(50)) {
+      after(random.nextInt(oneOf(maxDelayMillis, 3_000)), arrival);
+    }
+  }
+
+  // A transport dials its peers even if it has nothing to send.
+  private void dial() {
+    for (SimulatedProcess from : processes.values()) {
+      if (from.isUp()) {
+        all(from.members).forEach(to -> connect(from, processes.get(to)));
+      }
+    }
+  }
+
+  private boolean connect(SimulatedProcess from, SimulatedProcess to) {
+    if (from.equals(to) || !to.isUp() || cut.contains(new Link(from.id, to.id))) {
+      return false;
+    }
+    boolean refused = to.driver.isIdRemoved(from.id);
+    if (refused && from.isUp()) {
+      from.stopAsRemoved();
+    }
+    return !refused;
+  }
+
+  // ---- time, chance and checks ----
+
+  void after(long millis, Runnable action) {
+    events.add(new Event(now + millis, sequence++, action));
+  }
+
+  private void repeat(int maxMillis, BooleanSupplier condition, Runnable action) {
+    after(
+        random.nextInt(maxMillis),
+        () -> {
+          if (condition.getAsBoolean()) {
+            action.run();
+            repeat(maxMillis, condition, action);
+          }
+        });
+  }
+
+  private void runUntil(String goal, BooleanSupplier reached, Runnable attempt) {
+    for (long deadline = now + RECOVERY_MILLIS; !reached.getAsBoolean(); ) {
+      check(now < deadline, "timed out before %s, with %s", goal, history.members());
+      attempt.run();
+      for (long end = now + 500; now < end && failure == null; ) {
+        Event event = events.remove();
+        now = event.time();
+        event.action().run();
+      }
+      if (failure != null) {
+        throw new AssertionError(failure);
+      }
+    }
+  }
+
+  boolean oneIn(int n) {
+    return random.nextInt(n) == 0;
+  }
+
+  int oneOf(int... values) {
+    return values[random.nextInt(values.length)];
+  }
+
+  private <T> T anyOf(List<T> values) {
+    return values.get(random.nextInt(values.size()));
+  }
+
+  void count(Probe probe, boolean occurred) {
+    if (occurred) {
+      probes.merge(probe, 1, Integer::sum);
+    }
+  }
+
+  // An exception would only terminate the driver that has called.
+  void check(boolean condition, String format, Object... arguments) {
+    if (!condition) {
+      fail(new AssertionError(format.formatted(arguments)));
+    }
+  }
+
+  /** Accepts the errors with which a correct driver may fail a request. */
+  void refused(Throwable error) {
+    if (!(error instanceof RequestDroppedException
+        || error.getCause() instanceof MemberRemovedException)) {
+      fail(error);
+    }
+  }
+
+  void fail(Throwable cause) {
+    if (failure == null) {
+      failure = cause;
+    }
+  }
+}

@@ -1,0 +1,75 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.driver;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import io.raftwire.raft.driver.DriverSimulation.Probe;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks that drivers stay safe under faults and recover from them. A failing seed is printed; set
+ * the system property {@code raft.seed} to run it again as the first seed, and {@code
+ * raft.clusters} for the number of seeds.
+ */
+class DriverSimulationTest {
+
+  // Only one seed in ten reaches the rarest probe, so a shorter series could miss it by chance.
+  private static final int MIN_CLUSTERS_FOR_PROBES = 200;
+
+  private final Logger driverLog = (Logger) LoggerFactory.getLogger(RaftDriver.class);
+
+  @BeforeEach
+  void silenceTheDrivers() {
+    driverLog.setLevel(Level.ERROR);
+  }
+
+  @AfterEach
+  void restoreTheLog() {
+    driverLog.setLevel(null);
+  }
+
+  @Test
+  void staysSafeAndRecovers() {
+    run(Integer.getInteger("raft.clusters", 40));
+  }
+
+  @Test
+  @Tag("long")
+  void staysSafeAndRecoversWithManySeeds() {
+    run(800);
+  }
+
+  @Test
+  void repeatsTheRunOfASeed() {
+    long seed = firstSeed();
+    assertThat(new DriverSimulation(seed).run()).isEqualTo(new DriverSimulation(seed).run());
+  }
+
+  private static long firstSeed() {
+    long first = Long.getLong("raft.seed", new Random().nextInt(1_000_000_000));
+    System.out.println("raft.seed=" + first);
+    return first;
+  }
+
+  private static void run(int clusters) {
+    long first = firstSeed();
+    Map<Probe, Integer> probes = new EnumMap<>(Probe.class);
+    for (long seed = first; seed < first + clusters; seed++) {
+      new DriverSimulation(seed).run().forEach((probe, n) -> probes.merge(probe, n, Integer::sum));
+    }
+    System.out.println(clusters + " clusters: " + probes);
+    if (clusters >= MIN_CLUSTERS_FOR_PROBES) {
+      assertThat(probes).containsKeys(Probe.values());
+    }
+  }
+}

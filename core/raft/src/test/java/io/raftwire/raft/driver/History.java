@@ -1,0 +1,118 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.driver;
+
+import io.raftwire.MemberId;
+import io.raftwire.raft.LogStorage;
+import io.raftwire.raft.driver.DriverSimulation.Probe;
+import io.raftwire.raftpb.Entry;
+import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.MessageType;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * What all members of a simulation must agree on. A write counts as acknowledged, and as read, as
+ * soon as any member has applied it. No client can know of it earlier.
+ */
+final class History {
+
+  private record Command(long index, int id) {}
+
+  private record State(int commands, ClusterMembers members) {}
+
+  private record Position(long leaderTerm, long index) {}
+
+  /** The last member that was elected. */
+  MemberId leader = MemberId.of(1);
+
+  private final DriverSimulation cluster;
+  private final List<Command> commands = new ArrayList<>();
+  private final Set<Integer> ids = new HashSet<>();
+  private final NavigableMap<Long, State> states =
+      new TreeMap<>(Map.of(0L, new State(0, ClusterMembers.EMPTY)));
+  private final Set<Long> termsWithLeader = new HashSet<>();
+  private final Map<Position, Long> entryTerms = new HashMap<>();
+
+  History(DriverSimulation cluster) {
+    this.cluster = cluster;
+  }
+
+  int size() {
+    return commands.size();
+  }
+
+  boolean hasCommandAfter(int id) {
+    return ids.stream().anyMatch(other -> other > id);
+  }
+
+  long lastIndex() {
+    return states.lastKey();
+  }
+
+  ClusterMembers members() {
+    return states.lastEntry().getValue().members();
+  }
+
+  void elected(MemberId id, long term) {
+    cluster.check(termsWithLeader.add(term), "%s is the second leader of term %s", id, term);
+    cluster.count(Probe.ELECTION, true);
+    leader = id;
+  }
+
+  void sent(Message message) {
+    if (message.getType() == MessageType.MsgApp) {
+      for (Entry entry : message.getEntriesList()) {
+        entryTerms.put(new Position(message.getTerm(), entry.getIndex()), entry.getTerm());
+      }
+    }
+  }
+
+  /** Returns whether a log has the entry that a MsgAppResp accepts, or a snapshot after it. */
+  boolean matchesLeader(LogStorage log, Message response) {
+    long index = response.getIndex();
+    Long term = entryTerms.get(new Position(response.getTerm(), index));
+    return index <= log.lastIndex()
+        && (term == null || index < log.firstIndex() || term == log.term(index));
+  }
+
+  /** Records the command that a member applies after so many others. */
+  void applied(int position, Entry entry) {
+    Command command = new Command(entry.getIndex(), DriverSimulation.idOf(entry.getData()));
+    if (position == commands.size()) {
+      cluster.check(command.index() > lastIndex(), "another member has skipped %s", command);
+      cluster.check(ids.add(command.id()), "%s is applied twice", command);
+      cluster.count(Probe.WRITE, true);
+      commands.add(command);
+    }
+    Command first = commands.get(position);
+    cluster.check(command.equals(first), "%s is applied in place of %s", command, first);
+  }
+
+  /** Records a member's state after a call of its apply stage. */
+  void reached(long index, int applied, ClusterMembers members) {
+    cluster.check(
+        applied == size() || commands.get(applied).index() > index,
+        "a command before %s is lost",
+        index);
+    ClusterMembers before = members();
+    if (index > lastIndex() && index > cluster.founders.size() && !members.equals(before)) {
+      int voters = members.voters().size();
+      cluster.count(Probe.GREW_FROM_ONE_VOTER, before.voters().size() == 1 && voters > 1);
+      cluster.count(Probe.SHRANK_TO_ONE_VOTER, before.voters().size() > 1 && voters == 1);
+      cluster.count(
+          Probe.PROMOTION, before.learners().stream().anyMatch(members.voters()::contains));
+      cluster.count(Probe.JOINT, members.isJoint());
+      cluster.count(Probe.REMOVED_LEADER, members.isRemoved(leader) && !before.isRemoved(leader));
+    }
+    State state = new State(applied, members);
+    State first = states.computeIfAbsent(index, key -> state);
+    cluster.check(state.equals(first), "at index %s, %s differs from %s", index, state, first);
+  }
+}
