@@ -9,7 +9,7 @@
   </parent>
   <artifactId>raftwire-snippets</artifactId>
   <name>Raftwire README snippets</name>
-  <description>Compiles the Java snippets of every README.md</description>
+  <description>Compiles the Java snippets of every README.md, and runs those of the guide to composing</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -75,6 +75,11 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.projectreactor</groupId>
+      <artifactId>reactor-test</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

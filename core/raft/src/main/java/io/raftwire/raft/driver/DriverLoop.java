@@ -147,11 +147,19 @@ final class DriverLoop {
     if (save.hangs() || apply.hangs()) {
       node.stepDown();
     }
+    // The algorithm repeats this proposal only after an apply, which an idle cluster never has.
+    if (members.isLeavingJoint() && isLeader() && !node.isConfChangePending()) {
+      node.proposeConfChange(ConfChangeV2.getDefaultInstance());
+    }
     updateMayLead();
     // On slow disks, each election would otherwise time out before its votes are saved.
     if (leader != 0 || !save.isBusy()) {
       node.tick();
     }
+  }
+
+  private boolean isLeader() {
+    return leader == config.id();
   }
 
   private void updateMayLead() {
@@ -278,7 +286,7 @@ final class DriverLoop {
 
   /** Starts to transfer the leadership to the best voter, if this member leads and there is one. */
   void transferLeadership(Requester<Void> requester) {
-    Optional<Long> successor = leader == config.id() ? followers.successor() : Optional.empty();
+    Optional<Long> successor = isLeader() ? followers.successor() : Optional.empty();
     if (successor.isPresent()) {
       node.transferLeadership(successor.get());
       transfers.add(new Transfer(requester, ticks + 2L * config.electionTicks()));
@@ -288,7 +296,7 @@ final class DriverLoop {
   }
 
   private boolean complete(Transfer transfer) {
-    if (leader == 0 || leader == config.id()) {
+    if (leader == 0 || isLeader()) {
       if (ticks < transfer.deadline()) {
         return false;
       }

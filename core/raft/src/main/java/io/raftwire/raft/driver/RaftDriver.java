@@ -641,8 +641,8 @@ public final class RaftDriver implements Raft {
     /**
      * Changes the algorithm's settings, such as its timeouts in ticks. The driver's defaults differ
      * from those of {@link RaftConfig}: it sends at most 256 KiB in one append and 16 MiB in
-     * flight, and it turns on {@code catchUpByPreVote}, {@code emptyProbes} and {@code
-     * earlierSnapshots}.
+     * flight, and it turns on {@code piggyback}, {@code catchUpByPreVote}, {@code emptyProbes} and
+     * {@code earlierSnapshots}.
      *
      * @param customizer must not set {@code applied}, nor turn off {@code asyncStorageWrites} or
      *     {@code stepDownOnRemoval}
@@ -699,6 +699,7 @@ public final class RaftDriver implements Raft {
               .maxInflightBytes(DriverLoop.MAX_BACKLOG_BYTES)
               .catchUpByPreVote(true)
               .emptyProbes(true)
+              .piggyback(true)
               .earlierSnapshots(true);
       customizer.accept(settings);
       RaftConfig chosen = settings.build();

@@ -75,6 +75,20 @@ class ClusterMembersTest {
   }
 
   @Test
+  void aJointChangeCompletesAlthoughALeadershipTransferFailsMeanwhile() {
+    Member leader = cluster.elect(3);
+    cluster.get(4).start();
+    cluster.get(2).partitioned = true;
+    leader.beforeApply = leader.delay(100);
+    ConfChangeV2 change =
+        ClusterChanges.joint(ClusterChanges.addVoter(FOUR, url(4)), ClusterChanges.remove(THREE));
+    leader.raft.proposeConfChange(change).block();
+    leader.raft.transferLeadership(MemberId.of(2)).block();
+    cluster.pass(3_000);
+    assertThat(leader.members().isJoint()).isFalse();
+  }
+
+  @Test
   void aMemberThatRestartsAfterTheClusterHasGrownCannotCommitAlone() {
     Member first = cluster.elect(1);
     first.snapshot().block();

@@ -7,6 +7,7 @@ import static io.raftwire.raftpb.MessageType.MsgAppResp;
 import static io.raftwire.raftpb.MessageType.MsgVote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
@@ -106,6 +107,24 @@ class RaftDriverTest {
     leader.write(100);
     cluster.pass(1_000);
     assertThat(leader.saved).extracting(write -> write.entries().size()).containsExactly(1, 99);
+  }
+
+  @Test
+  void aMergedWriteOmitsTheEntriesThatANewLeaderHasReplaced() {
+    // The response to an empty probe would wait for the write.
+    cluster.settings = config -> config.emptyProbes(false);
+    Member former = cluster.elect(3);
+    long index = former.storage.lastIndex();
+    former.partitioned = true;
+    former.saved.clear();
+    former.beforeSave = former.delay(4_500);
+    former.write(3);
+    cluster.pass(3_000);
+    former.partitioned = false;
+    cluster.pass(7_000);
+    assertThat(former.saved.get(1).entries())
+        .extracting(Entry::getIndex, Entry::getTerm)
+        .containsExactly(tuple(index + 1, 3L));
   }
 
   @Test

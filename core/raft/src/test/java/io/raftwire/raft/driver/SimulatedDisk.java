@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.driver;
 
+import io.raftwire.raft.Checkpoint;
 import io.raftwire.raft.ConfChanges;
 import io.raftwire.raft.MemoryStorage;
 import io.raftwire.raft.Ready;
@@ -12,6 +13,7 @@ import io.raftwire.raftpb.Snapshot;
 import io.raftwire.raftpb.SnapshotMetadata;
 import java.util.ArrayList;
 import java.util.List;
+import reactor.core.publisher.Mono;
 
 /** What a member's storage has after a crash. */
 final class SimulatedDisk {
@@ -40,7 +42,8 @@ final class SimulatedDisk {
     List<Ready> lost =
         unsynced.subList(cluster.random.nextInt(unsynced.size() + 1), unsynced.size());
     cluster.count(Probe.LOST_ENTRIES, lost.stream().anyMatch(write -> !write.entries().isEmpty()));
-    cluster.count(Probe.LOST_COMMIT_INDEX, lost.stream().anyMatch(write -> !write.mustSync()));
+    cluster.count(
+        Probe.LOST_COMMIT_INDEX, lost.stream().anyMatch(write -> write.hardState() != null));
     lost.clear();
     sync();
   }
@@ -59,9 +62,17 @@ final class SimulatedDisk {
     storage.applySnapshot(
         compacted == covered ? snapshot : Snapshot.newBuilder().setMetadata(start).build());
     storage.append(entries(compacted, durable.lastIndex()));
-    storage.recordSnapshot(snapshot);
+    if (compacted < covered) {
+      record(storage, snapshot);
+    }
     storage.setHardState(durable.hardState());
     return storage;
+  }
+
+  /** Records a snapshot without compacting. */
+  static void record(MemoryStorage storage, Snapshot snapshot) {
+    Checkpoint at = new Checkpoint(snapshot.getMetadata(), spared -> Mono.empty());
+    storage.createSnapshot(at, snapshot.getData()).block();
   }
 
   /** Returns the members at which a restart would arrive without a leader. */

@@ -176,7 +176,7 @@ final class SimulatedProcess {
       cluster.check(index == previous + 1, "%s saves entry %s after %s", id, index, previous);
     }
     disk.write(write);
-    Mono<Void> latency = delay(saveStallsUntil, write.mustSync() ? maxSaveMillis : 2);
+    Mono<Void> latency = delay(saveStallsUntil, maxSaveMillis);
     // A storage may show a write before it is durable.
     return (cluster.oneIn(2)
             ? storage.save(write).then(latency)
@@ -219,7 +219,7 @@ final class SimulatedProcess {
     ByteString state = ByteString.copyFromUtf8(Integer.toString(commands));
     Snapshot snapshot = Snapshot.newBuilder().setMetadata(at.metadata()).setData(state).build();
     return Mono.defer(() -> delay(0, cluster.oneOf(2, 2_000)))
-        .then(Mono.fromRunnable(() -> disk.durable.recordSnapshot(snapshot)))
+        .then(Mono.fromRunnable(() -> SimulatedDisk.record(disk.durable, snapshot)))
         .then(storage.createSnapshot(at, state));
   }
 

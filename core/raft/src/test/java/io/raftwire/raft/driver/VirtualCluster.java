@@ -97,7 +97,7 @@ final class VirtualCluster {
       RaftDriver.Builder builder =
           RaftDriver.builder(id, storage)
               .scheduler(time)
-              .config(config -> config.electionJitter(bound -> 2 * (int) id.value() % bound))
+              .config(config -> config.electionJitter(bound -> 2 * (int) id.value() - 1))
               .config(settings);
       raft = (founders.containsKey(id) ? builder.bootstrap(founders) : builder).build();
       count = 0;

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -129,7 +130,8 @@ final class Journal {
   }
 
   private static <T> Mono<T> withTimeout(Mono<?> request, Mono<T> result) {
-    return request.retryWhen(WHILE_DROPPED).then(result).timeout(TIMEOUT);
+    Mono<T> timedOut = Mono.error(() -> new TimeoutException("the outcome is unknown"));
+    return request.retryWhen(WHILE_DROPPED).then(result).timeout(TIMEOUT, timedOut);
   }
 
   /** Lets another member lead, and completes when all parts are closed. */

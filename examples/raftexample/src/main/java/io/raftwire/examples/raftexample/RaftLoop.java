@@ -85,11 +85,11 @@ final class RaftLoop {
     store.restore(snapshot.getData());
   }
 
-  // Go's members never refuse a removed one. The delay lets a leader announce the commit.
+  // Go's members never refuse a removed one. Until they know of the commit, they may need its vote.
   private Mono<Void> stopAfterRemoval() {
     return raft.members()
         .any(members -> members.isRemoved(transport.id()))
-        .delayElement(Duration.ofSeconds(1))
+        .delayElement(Duration.ofSeconds(5))
         .then(raft.stop())
         .onErrorComplete();
   }

@@ -17,6 +17,7 @@ import io.raftwire.multiplex.MultiplexTransport;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
 import io.raftwire.raft.client.RaftGroup;
+import io.raftwire.raft.driver.Committed;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.host.RaftHostBuilder;
 import io.raftwire.raft.node.Queryable;
@@ -25,11 +26,8 @@ import io.raftwire.raft.node.RaftNodeBuilder;
 import io.raftwire.raft.node.SimpleStateMachine;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.storage.DiskStorage;
-import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;
-import io.raftwire.raftpb.Snapshot;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -50,7 +48,7 @@ abstract class Fixture {
   Engine engine;
   RaftDriver raft;
   DiskStorage storage;
-  List<MemberId> initialMembers;
+  Map<MemberId, PeerUrls> founders;
   MultiplexTransport.Context hostContext;
   MemberId otherHostId;
   PeerUrls urls;
@@ -77,9 +75,7 @@ abstract class Fixture {
   EtcdCluster cluster;
   ByteString key;
 
-  void restore(ByteString state) {}
-
-  Mono<Void> apply(Snapshot snapshot, List<Entry> entries) {
+  Mono<Void> apply(Committed work) {
     return Mono.empty();
   }
 

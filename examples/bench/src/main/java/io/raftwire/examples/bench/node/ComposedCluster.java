@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
@@ -43,6 +44,8 @@ final class ComposedCluster implements Cluster {
   private static final ClusterId CLUSTER = ClusterId.of(1);
   private static final int SNAPSHOT_INTERVAL = 100_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Mono<Long> TIMED_OUT =
+      Mono.error(() -> new TimeoutException("the outcome is unknown"));
   private static final Retry WHILE_DROPPED =
       Retry.fixedDelay(Long.MAX_VALUE, Duration.ofMillis(100))
           .filter(RequestDroppedException.class::isInstance);
@@ -104,11 +107,7 @@ final class ComposedCluster implements Cluster {
                   .electionTimeout(Duration.ofSeconds(1))
                   .snapshotStore(storage.snapshotStore())
                   .build());
-      raft =
-          RaftDriver.builder(id, storage)
-              .bootstrap(founders)
-              .config(c -> c.piggyback(Boolean.getBoolean("piggy")).thrifty(false))
-              .build();
+      raft = RaftDriver.builder(id, storage).bootstrap(founders).build();
     }
 
     Mono<Void> run() {
@@ -155,12 +154,15 @@ final class ComposedCluster implements Cluster {
       return raft.propose(data)
           .retryWhen(WHILE_DROPPED)
           .then(result.asMono())
-          .timeout(TIMEOUT)
+          .timeout(TIMEOUT, TIMED_OUT)
           .doFinally(signal -> waiting.remove(key));
     }
 
     Mono<Long> read() {
-      return raft.readIndex().retryWhen(WHILE_DROPPED).map(index -> count.get()).timeout(TIMEOUT);
+      return raft.readIndex()
+          .retryWhen(WHILE_DROPPED)
+          .map(index -> count.get())
+          .timeout(TIMEOUT, TIMED_OUT);
     }
 
     boolean leads() {
