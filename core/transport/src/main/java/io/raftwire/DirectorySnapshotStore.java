@@ -143,12 +143,13 @@ public final class DirectorySnapshotStore implements SnapshotStore {
   }
 
   /**
-   * Reads the whole body of a snapshot that has a checksum. Blocks on file I/O.
+   * Reads the whole body of a snapshot that has a checksum. Unlike {@link #open}, this changes
+   * nothing in the directory. Blocks on file I/O.
    *
    * @throws IOException if the file is missing, or does not match the checksum
    */
-  public void verify(SnapshotMetadata snapshot) throws IOException {
-    Path file = file(snapshot);
+  public static void verify(Path directory, SnapshotMetadata snapshot) throws IOException {
+    Path file = new DirectorySnapshotStore(directory, TransportThreads.WORKERS).file(snapshot);
     if (!Files.exists(file) || checksum(file) != snapshot.getFileChecksum()) {
       throw new IOException("the snapshot " + file + " is damaged or missing");
     }

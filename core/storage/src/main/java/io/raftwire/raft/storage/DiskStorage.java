@@ -57,6 +57,7 @@ public final class DiskStorage implements FileBackedStorage {
 
   private static final Logger log = LoggerFactory.getLogger(DiskStorage.class);
 
+  private static final String SNAPSHOTS = "snap";
   private static final int SEGMENT_BYTES = 16 << 20;
   private static final long CACHE_BYTES = 32 << 20;
   private static final long MIN_SPARED_BYTES = 256 << 20;
@@ -116,7 +117,7 @@ public final class DiskStorage implements FileBackedStorage {
       if (directory.log().hadTornTail()) {
         log.info("{}: erased an incomplete write at the end of the log in {}", member, path);
       }
-      return new DiskStorage(directory, DirectorySnapshotStore.open(path.resolve("snap")));
+      return new DiskStorage(directory, DirectorySnapshotStore.open(path.resolve(SNAPSHOTS)));
     } catch (Throwable e) {
       DurableFiles.closeAfter(e, () -> directory.close(false));
       throw e;
@@ -124,7 +125,8 @@ public final class DiskStorage implements FileBackedStorage {
   }
 
   private static void verify(Path path, Owner expected) throws IOException {
-    Owner found = new DirectoryReader(path).owner();
+    DirectoryReader reader = new DirectoryReader(path);
+    Owner found = reader.owner();
     if (found == null) {
       // A member that ignored another program's log would forget its votes and entries.
       for (Path file : DurableFiles.list(path)) {
@@ -140,6 +142,11 @@ public final class DiskStorage implements FileBackedStorage {
         || !found.cluster().equals(expected.cluster())) {
       throw new IOException(
           "%s belongs to %s (expected: %s)".formatted(path, describe(found), describe(expected)));
+    }
+    SnapshotMetadata latest =
+        reader.log().group(DataDirectory.DEFAULT_GROUP).snapshot().orElseThrow().getMetadata();
+    if (latest.hasFileChecksum()) {
+      DirectorySnapshotStore.verify(path.resolve(SNAPSHOTS), latest);
     }
   }
 
@@ -285,7 +292,6 @@ public final class DiskStorage implements FileBackedStorage {
     if (!metadata.hasFileChecksum()) {
       return record;
     }
-    files.verify(metadata);
     files.deleteBefore(metadata.getIndex());
     if (!record.hasData()) {
       return record;
