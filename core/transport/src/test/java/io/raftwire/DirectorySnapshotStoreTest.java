@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -514,7 +515,94 @@ class DirectorySnapshotStoreTest {
     assertThatCode(() -> store.save(null, Flux.empty())).isInstanceOf(NullPointerException.class);
   }
 
+  @Test
+  void anOwnSnapshotIsNamedAfterItsIndexAndChecksum() throws IOException {
+    SnapshotMetadata created = create(0x2a, "123456789");
+
+    // The check value of CRC32C.
+    assertThat(created).isEqualTo(metadata(0x2a).toBuilder().setFileChecksum(0xe3069283).build());
+    assertThat(files()).containsExactly("000000000000002a-e3069283.snap.db");
+    assertThat(store.file(create(0x2a, "other bytes"))).hasContent("other bytes");
+    assertThat(store.file(created)).hasContent("123456789");
+  }
+
+  @Test
+  void aWriterThatFailsOrCreatesNoFileLeavesNothing() {
+    List<DirectorySnapshotStore.Writer> writers =
+        List.of(
+            file -> {},
+            file -> Files.createDirectories(file.resolve("child")),
+            file -> {
+              Files.writeString(file, "half");
+              throw new IllegalStateException("planted");
+            });
+    for (DirectorySnapshotStore.Writer writer : writers) {
+      assertThatThrownBy(() -> store.create(metadata(1), writer))
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining("cannot write a snapshot");
+      assertThat(files()).isEmpty();
+    }
+  }
+
+  @Test
+  void verifyReadsTheWholeFile() throws IOException {
+    String state = "x".repeat(200_000);
+    SnapshotMetadata created = create(1, state + "a");
+    DirectorySnapshotStore.verify(directory, created);
+
+    Files.writeString(store.file(created), state + "b");
+    assertThatThrownBy(() -> DirectorySnapshotStore.verify(directory, created))
+        .hasMessageContaining("damaged or missing");
+    Files.delete(store.file(created));
+    assertThatThrownBy(() -> DirectorySnapshotStore.verify(directory, created))
+        .hasMessageContaining("damaged or missing");
+  }
+
+  @Test
+  void deleteBeforeDeletesOnlyTheBodiesOfEarlierSnapshots() throws IOException {
+    create(4, "earlier");
+    Files.createFile(store.file(3));
+    List<Path> kept =
+        List.of(
+            store.file(create(5, "same")),
+            store.file(create(-1, "unsigned")),
+            Files.createFile(directory.resolve("tmp1.snap.db")),
+            Files.createFile(directory.resolve("0000000000000001.txt")));
+
+    store.deleteBefore(5);
+
+    assertThat(files().stream().map(directory::resolve)).containsExactlyInAnyOrderElementsOf(kept);
+  }
+
+  @Test
+  void aReceivedBodyMustMatchItsChecksum() throws IOException {
+    SnapshotMetadata sent = metadata(1).toBuilder().setFileChecksum(0xe3069283).build();
+    Message message =
+        snapshot(1).toBuilder().setSnapshot(Snapshot.newBuilder().setMetadata(sent)).build();
+
+    StepVerifier.create(store.save(message, body("1234", "56780")))
+        .expectErrorSatisfies(e -> assertThat(e).hasMessageContaining("sender's file is damaged"))
+        .verify(WAIT);
+    assertThat(files()).isEmpty();
+
+    assertThat(store.save(message, body("1234", "56789")).block(WAIT)).isEqualTo(9);
+    assertThat(store.file(sent)).hasContent("123456789");
+    DirectorySnapshotStore.verify(directory, sent);
+  }
+
   // ---- helpers
+
+  private static SnapshotMetadata metadata(long index) {
+    return snapshot(index).getSnapshot().getMetadata();
+  }
+
+  private SnapshotMetadata create(long index, String state) throws IOException {
+    return store.create(metadata(index), file -> Files.writeString(file, state));
+  }
+
+  private Flux<ByteBuf> body(String... parts) {
+    return Flux.just(parts).map(part -> buffer(part.getBytes(UTF_8), 0, part.length()));
+  }
 
   private static void runAll(Queue<Runnable> tasks) {
     do {
