@@ -21,6 +21,12 @@
       <groupId>io.raftwire</groupId>
       <artifactId>raftwire-node</artifactId>
     </dependency>
+    <!-- Only for LogStorageContract, whose user has JUnit. -->
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
       <artifactId>raftwire-transport</artifactId>

@@ -11,6 +11,7 @@ import org.jspecify.annotations.NullMarked;
 module io.raftwire.testing {
   requires transitive io.raftwire.node;
   requires static transitive org.jspecify;
+  requires static org.junit.jupiter.api;
   requires io.netty.common;
   requires org.slf4j;
 

@@ -36,6 +36,7 @@ import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.node.internal.runtime.SystemEnvironment;
 import io.raftwire.raft.storage.DiskStorage;
 import io.raftwire.simulation.Simulation;
+import io.raftwire.testing.LogStorageContract;
 import io.raftwire.testing.TestCluster;
 import java.time.Clock;
 import java.time.Duration;
@@ -278,8 +279,8 @@ class CoreArchitectureTest {
   void noSleepingBlockingOrJdkLogging() {
     noClasses()
         .that(not(resideInAPackage("io.raftwire.raftpb..")))
-        // Runs on a test's thread, where waiting is the point.
-        .and(not(belongToAnyOf(TestCluster.class)))
+        // These run on a test's thread, where waiting is the point.
+        .and(not(belongToAnyOf(TestCluster.class, LogStorageContract.class)))
         .should()
         .callMethodWhere(
             target(
