@@ -219,6 +219,7 @@ public final class RaftHttpTransport implements RaftTransport {
    * access log. A stream bypasses the server's compression; see {@link
    * RaftHttpConfig.Builder#compression}. {@linkplain #stop Stop} the transport before a graceful
    * shutdown of the server, which would otherwise wait for the peers' streams until its timeout.
+   * Before that, wait for the application's requests that need Raft.
    *
    * <p>On such a server the transport still enforces timeouts on bodies and streams, and verifies
    * the client's certificate and socket address as {@link RaftHttpConfig#tls} requires, so the

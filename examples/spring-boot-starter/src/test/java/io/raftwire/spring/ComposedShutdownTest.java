@@ -1,0 +1,299 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.spring;
+
+import static io.raftwire.spring.Fixtures.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftwire.MemberId;
+import io.raftwire.PeerUrls;
+import io.raftwire.raft.driver.RaftDriver;
+import io.raftwire.testkit.Ports;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.BeanUtils;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.test.util.ReflectionTestUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.RestController;
+import reactor.core.publisher.Mono;
+
+/**
+ * Runs the shutdown of core/raft/README.md on one of three members of that guide's service. Every
+ * timeout outlasts the test, so what completes has not waited for one, however slow the machine is.
+ */
+@Tag("long")
+@Timeout(180)
+class ComposedShutdownTest {
+
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  // Spring Boot 4 has moved this interface.
+  private static final String ROUTE_PROVIDER =
+      ClassUtils.isPresent("org.springframework.boot.reactor.netty.NettyRouteProvider", null)
+          ? "org.springframework.boot.reactor.netty.NettyRouteProvider"
+          : "org.springframework.boot.web.embedded.netty.NettyRouteProvider";
+  private static final String ROUTES =
+      """
+      import reactor.netty.http.server.HttpServerRoutes;
+
+      record PeerRoutes(Tally tally) implements %s {
+        public HttpServerRoutes apply(HttpServerRoutes routes) {
+          ((io.raftwire.http.RaftHttpTransport) tally.transport).routes().accept(routes);
+          return routes;
+        }
+      }
+      """
+          .formatted(ROUTE_PROVIDER);
+
+  @TempDir private static Path classes;
+  private static URLClassLoader listening;
+  private static URLClassLoader mounted;
+
+  @TempDir private Path data;
+  private final int webPort = Ports.free();
+  private final List<Member> members = new ArrayList<>();
+  private final List<Member> others = new ArrayList<>();
+  private final Application application = new Application();
+  private ConfigurableApplicationContext context;
+
+  @BeforeAll
+  static void compileTheGuide() throws IOException {
+    String tally = block("public class Tally");
+    tally = replace(tally, "Duration.ofSeconds(10)", "Duration.ofHours(1)");
+    tally =
+        replace(
+            tally,
+            ".electionTimeout(Duration.ofSeconds(1))",
+            ".linkTimeout(Duration.ofMinutes(10))");
+    tally =
+        replace(
+            tally,
+            "RaftDriver.builder(id, storage)",
+            "RaftDriver.builder(id, storage).config(config -> config.electionTicks(36_000))");
+    listening = compile("listening", tally);
+    mounted = compile("mounted", replace(tally, ".listenUrls(url)", ""));
+  }
+
+  @AfterAll
+  static void closeLoaders() throws IOException {
+    listening.close();
+    mounted.close();
+  }
+
+  @AfterEach
+  void stop() {
+    application.proceed.complete(null);
+    members.forEach(member -> member.raft().stop().block());
+    members.forEach(member -> member.running().block());
+    if (context != null) {
+      context.close();
+    }
+  }
+
+  @ParameterizedTest(name = "{0}, member {1}")
+  @CsvSource({"OwnPort, 1", "OwnPort, 2", "SharedPort, 1", "SharedPort, 2"})
+  void noRequestFailsAndTheOthersGoOn(String bean, int id) throws Exception {
+    start(bean, id);
+    CompletableFuture<HttpResponse<String>> inFlight = sendRequest();
+    CompletableFuture<Void> closed = beginShutdown();
+
+    assertThat(others.get(0).add(1).block()).isEqualTo(1);
+    assertThat(others.get(1).add(1).block()).isEqualTo(2);
+    application.proceed.complete(null);
+    assertThat(inFlight.get().statusCode()).isEqualTo(200);
+    assertThat(inFlight.get().body()).isEqualTo("12");
+    closed.get();
+
+    assertThat(application.member.running().toFuture()).isCompleted();
+    for (Member other : others) {
+      eventually().until(() -> other.leader() != 0 && other.leader() != id);
+    }
+    assertThat(others.get(0).add(1).block()).isEqualTo(13);
+    assertThat(others.get(1).add(1).block()).isEqualTo(14);
+  }
+
+  @Test
+  void aMemberThatStopsBeforeItsRequestsFailsThem() throws Exception {
+    start("OwnPort", 1);
+    context.addApplicationListener(
+        event -> {
+          if (event instanceof ContextClosedEvent) {
+            application.member.raft().stop().block();
+          }
+        });
+    CompletableFuture<HttpResponse<String>> inFlight = sendRequest();
+    CompletableFuture<Void> closed = beginShutdown();
+
+    application.proceed.complete(null);
+    assertThat(inFlight.get().statusCode()).isEqualTo(500);
+    closed.get();
+  }
+
+  /** Starts three members, one of them in Spring, and lets member 1 lead. */
+  private void start(String bean, int inSpring) throws Exception {
+    boolean shared = bean.equals("SharedPort");
+    ClassLoader loader = shared ? mounted : listening;
+    Map<MemberId, PeerUrls> founders = new HashMap<>();
+    for (int id = 1; id <= 3; id++) {
+      int port = shared && id == inSpring ? webPort : Ports.free();
+      founders.put(MemberId.of(id), PeerUrls.of("http://127.0.0.1:" + port));
+    }
+    for (int id = 1; id <= 3; id++) {
+      Class<?> type = (id == inSpring ? loader : listening).loadClass("Tally");
+      Object[] arguments = {
+        MemberId.of(id), founders.get(MemberId.of(id)), founders, data.resolve("member-" + id)
+      };
+      members.add(
+          new Member(BeanUtils.instantiateClass(type.getDeclaredConstructors()[0], arguments)));
+    }
+    others.addAll(members);
+    application.member = others.remove(inSpring - 1);
+    others.forEach(other -> other.running().subscribe());
+
+    SpringApplication spring = new SpringApplication(Defaults.class, loader.loadClass(bean));
+    if (shared) {
+      spring.addPrimarySources(List.of(loader.loadClass("PeerRoutes")));
+    }
+    spring.addInitializers(
+        created -> {
+          created.getBeanFactory().registerSingleton("tally", application.member.tally());
+          created.getBeanFactory().registerSingleton("application", application);
+        });
+    context =
+        spring.run(
+            "--server.port=" + webPort,
+            "--server.shutdown=graceful",
+            "--spring.lifecycle.timeout-per-shutdown-phase=1h");
+
+    eventually()
+        .until(
+            () -> {
+              members.get(0).raft().campaign().block(); // A leader ignores this.
+              return members.stream().allMatch(member -> member.leader() == 1);
+            });
+    members.forEach(member -> member.add(0).block());
+  }
+
+  /** Returns once the handler has the request. */
+  private CompletableFuture<HttpResponse<String>> sendRequest() throws Exception {
+    var response = HTTP.sendAsync(get("/add"), BodyHandlers.ofString());
+    application.received.get();
+    return response;
+  }
+
+  /** Returns once the application refuses new requests. */
+  private CompletableFuture<Void> beginShutdown() throws InterruptedException {
+    assertThat(refusesRequests()).isFalse();
+    var closed = CompletableFuture.runAsync(context::close, task -> new Thread(task).start());
+    eventually().until(this::refusesRequests);
+    return closed;
+  }
+
+  private boolean refusesRequests() throws InterruptedException {
+    try {
+      return HTTP.send(get("/other"), BodyHandlers.discarding()).statusCode() == 503;
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
+  private HttpRequest get(String path) {
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + webPort + path)).build();
+  }
+
+  private static URLClassLoader compile(String name, String tally) throws IOException {
+    Path directory = Files.createDirectory(classes.resolve(name));
+    String shutdown = replace(block("class SharedPort"), "TimeUnit.SECONDS", "TimeUnit.HOURS");
+    String[] arguments = {
+      "-proc:none",
+      "-cp",
+      System.getProperty("java.class.path"),
+      Files.writeString(directory.resolve("Tally.java"), tally).toString(),
+      Files.writeString(directory.resolve("Shutdown.java"), shutdown).toString(),
+      Files.writeString(directory.resolve("PeerRoutes.java"), ROUTES).toString()
+    };
+    assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
+    return new URLClassLoader(
+        new URL[] {directory.toUri().toURL()}, ComposedShutdownTest.class.getClassLoader());
+  }
+
+  private static String block(String containing) throws IOException {
+    return Pattern.compile("(?ms)^```java\\R(.*?)^```")
+        .matcher(Files.readString(Path.of("../../core/raft/README.md")))
+        .results()
+        .map(block -> block.group(1))
+        .filter(code -> code.contains(containing))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static String replace(String code, String part, String replacement) {
+    assertThat(code).containsOnlyOnce(part);
+    return code.replace(part, replacement);
+  }
+
+  /** An instance of the guide's class. */
+  private record Member(Object tally) {
+    RaftDriver raft() {
+      return (RaftDriver) ReflectionTestUtils.getField(tally, "raft");
+    }
+
+    Mono<?> running() {
+      return (Mono<?>) ReflectionTestUtils.getField(tally, "running");
+    }
+
+    Mono<Long> add(long amount) {
+      return ReflectionTestUtils.invokeMethod(tally, "add", amount);
+    }
+
+    long leader() {
+      return raft().status().block().softState().leader();
+    }
+  }
+
+  @EnableAutoConfiguration
+  static class Defaults {}
+
+  @RestController
+  static class Application {
+    final CompletableFuture<Void> received = new CompletableFuture<>();
+    final CompletableFuture<Void> proceed = new CompletableFuture<>();
+    private Member member;
+
+    @GetMapping("/add")
+    Mono<Long> proposeLater() {
+      received.complete(null);
+      return Mono.fromFuture(proceed).then(member.add(10));
+    }
+  }
+}
