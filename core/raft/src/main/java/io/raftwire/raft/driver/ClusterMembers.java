@@ -146,7 +146,7 @@ public final class ClusterMembers {
     removed.forEach(transport::removePeer);
     urls.forEach(
         (id, known) -> {
-          boolean current = id.equals(transport.id()) || known.equals(peers.get(id));
+          boolean current = id.equals(transport.id()) || Objects.equals(known, peers.get(id));
           if (!current && !transport.addPeer(id, known)) {
             transport.updatePeer(id, known);
           }
