@@ -195,6 +195,7 @@ final class DriverLoop {
   }
 
   private void dispatch(Ready ready) {
+    ClusterMembers before = members;
     List<Message> afterSave = new ArrayList<>(0);
     for (Message message : ready.messages()) {
       // A candidate that forgot its term in a crash could win that term twice.
@@ -226,6 +227,12 @@ final class DriverLoop {
       }
       commits.add(entry, members);
     }
+    ClusterMembers after = members;
+    if (!after.equals(before)) {
+      // A removed member stops when this one refuses it. If a crash then lost the commit index,
+      // this one could wait for that member's vote for ever.
+      writes.sync(() -> output.publish(after));
+    }
     ready.readStates().forEach(reads::confirm);
     if (ready.softState() != null) {
       changeRole(ready.softState());
@@ -250,26 +257,18 @@ final class DriverLoop {
         () -> {
           log.info("{}: received the leader's snapshot at index {}", id, snapshotIndex);
           commits.add(snapshot, restored);
-          output.publish(restored);
         });
   }
 
   private void changeMembers(Entry entry) {
-    ConfChangeV2 change;
-    ClusterMembers changed;
     try {
-      change = ConfChanges.decode(entry);
-      changed = members.apply(change);
+      ConfChangeV2 change = ConfChanges.decode(entry);
+      members = members.apply(change);
+      node.applyConfChange(change);
     } catch (IllegalArgumentException e) {
       // A failure would stop every member at this entry, and again after each restart.
       log.warn("{}: skipped the invalid entry {}: {}", id, entry.getIndex(), e.getMessage());
-      return;
     }
-    node.applyConfChange(change);
-    members = changed;
-    // A removed member stops when this one refuses it. If a crash then lost the commit index, this
-    // one could wait for that member's vote for ever.
-    writes.sync(() -> output.publish(changed));
   }
 
   private void changeRole(SoftState state) {

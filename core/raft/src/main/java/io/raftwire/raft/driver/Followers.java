@@ -121,9 +121,9 @@ final class Followers {
     if (!lastResponses.containsKey(id)) {
       return Long.MAX_VALUE;
     }
-    // A follower that has just received a snapshot is probed after it, and has no match yet.
-    Attempt last = attempts.get(id);
-    return Math.max(progress.match(), last == null ? 0 : last.index());
+    // A follower that has just received a snapshot is probed after it, but has its former match.
+    boolean compacted = progress.match() < config.storage().firstIndex() - 1;
+    return compacted ? progress.next() - 1 : progress.match();
   }
 
   /** Returns the responding voter with the longest log, if there is one. */

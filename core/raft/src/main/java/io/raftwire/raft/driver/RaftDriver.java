@@ -540,8 +540,10 @@ public final class RaftDriver implements Raft {
     }
     DriverStoppedException error = new DriverStoppedException(cause);
     stopped = error;
-    if (cause == null || cause instanceof MemberRemovedException) {
-      log.info("{}: {}", id, error.getMessage());
+    if (cause == null) {
+      log.info("{}: the Raft driver has stopped", id);
+    } else if (cause instanceof MemberRemovedException) {
+      log.info("{}: the Raft driver has stopped, because this member was removed", id);
     } else {
       log.error("{}: the Raft driver has failed", id, cause);
     }
@@ -559,7 +561,7 @@ public final class RaftDriver implements Raft {
 
     @Override
     public void publish(ClusterMembers next) {
-      if (stopped != null || next.equals(members)) {
+      if (stopped != null) {
         return;
       }
       members = next;

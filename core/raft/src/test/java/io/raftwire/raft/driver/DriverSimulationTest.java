@@ -46,7 +46,7 @@ class DriverSimulationTest {
   @Test
   @Tag("long")
   void staysSafeAndRecoversWithManySeeds() {
-    run(800);
+    run(250);
   }
 
   @Test

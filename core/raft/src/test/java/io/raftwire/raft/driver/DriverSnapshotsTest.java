@@ -101,6 +101,7 @@ class DriverSnapshotsTest {
     member.partitioned = false;
     leader.write(1_400);
     assertThat(leader.sent(MsgSnap)).isEqualTo(4);
+    assertThat(leader.storage.firstIndex()).isGreaterThan(1_600);
     cluster.pass(300_000);
     assertThat(leader.sent(MsgSnap)).isBetween(10L, 15L);
     assertThat(log.warnings).singleElement().asString().startsWith("1: member 3 has not installed");

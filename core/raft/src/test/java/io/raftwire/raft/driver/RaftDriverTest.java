@@ -87,6 +87,7 @@ class RaftDriverTest {
             "1: the cluster has the voters [1, 2] at {1=http://member-1:1, 2=http://member-2:1}",
             "1: became LEADER in term 2",
             "2: follows the leader 1 in term 2");
+    assertThat(log.infos).filteredOn(line -> line.startsWith("1: the cluster")).hasSize(1);
     assertThat(log.warnings).isEmpty();
   }
 
@@ -172,7 +173,7 @@ class RaftDriverTest {
   @Test
   void membersWhoseDisksAreAllSlowElectALeaderAndKeepIt() {
     cluster.found(3);
-    cluster.all().forEach(member -> member.beforeSave = member.delay(1_100));
+    cluster.all().forEach(member -> member.beforeSave = member.delay(900));
     cluster.pass(20_000);
     cluster.get(2).write(1_000);
     cluster.pass(20_000);

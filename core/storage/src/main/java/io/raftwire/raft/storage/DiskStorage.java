@@ -45,8 +45,9 @@ import reactor.core.publisher.Mono;
  * directory of snapshots, for a composed service (etcd: {@code wal}, {@code snap} and {@code
  * MemoryStorage}, as {@code contrib/raftexample} combines them).
  *
- * <p>The latest 10,000 entries are cached, up to 32 MiB. Earlier ones are read from the disk, on the caller's
- * thread. Call {@link #createSnapshot(Checkpoint, Writer)} regularly to bound the log's files.
+ * <p>The latest 10,000 entries are cached, up to 32 MiB. Earlier ones are read from the disk, on
+ * the caller's thread. Call {@link #createSnapshot(Checkpoint, Writer)} regularly to bound the
+ * log's files.
  *
  * <p>All methods may be called from any thread, and none waits for a write. Each {@code Mono} is
  * cold. A write runs on a worker thread of Raftwire, and a cancellation never interrupts it. A

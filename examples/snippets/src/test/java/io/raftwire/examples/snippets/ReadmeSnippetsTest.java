@@ -122,10 +122,10 @@ class ReadmeSnippetsTest {
       if (name.equals("examples/spring-boot-starter/README.md")) {
         continue; // Its blocks are whole files that need Spring, and its ReadmeTest compiles them.
       }
+      if (name.equals("core/raft/README.md")) {
+        continue; // ComposingGuideTest runs its blocks, which build on each other.
+      }
       for (Matcher block = BLOCK.matcher(text); block.find(); ) {
-        if (block.group(1).contains("import org.springframework.")) {
-          continue; // The starter's ComposedShutdownTest has Spring, and runs this block.
-        }
         String code = block.group(2).replaceAll("(?m)^ *…$", "");
         code = code.replaceAll("(?m)^(?=(public )?(final |abstract )?class )", "static ");
         // The wrapper adds no line, so that the compiler reports the README's line numbers.

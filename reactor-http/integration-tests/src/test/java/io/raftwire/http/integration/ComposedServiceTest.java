@@ -55,7 +55,7 @@ import reactor.util.retry.Retry;
 
 /** Drivers with a {@link DiskStorage}, over HTTP. The state is the latest command. */
 @Tag("long")
-@Timeout(600)
+@Timeout(180)
 class ComposedServiceTest {
 
   private static final ClusterId CLUSTER = ClusterId.of(1);

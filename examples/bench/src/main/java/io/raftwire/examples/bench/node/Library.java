@@ -56,11 +56,18 @@ enum Library {
   }
 
   String clientClass() {
-    return Library.class.getPackageName() + "." + adapter + "Client";
+    return adapterClass("Client");
   }
 
   String hostClass() {
-    return Library.class.getPackageName() + "." + adapter + "Host";
+    return adapterClass("Host");
+  }
+
+  private String adapterClass(String kind) {
+    if (this == COMPOSED) {
+      throw new IllegalArgumentException("--contenders: composed (expected: only with node)");
+    }
+    return Library.class.getPackageName() + "." + adapter + kind;
   }
 
   /** Builds its Go program, or checks that Maven has built its classes. */
