@@ -71,21 +71,27 @@ public final class TransportThreads {
    * caller, and gets no context from those that schedule its tasks.
    */
   public static Scheduler contextFree(String name) {
-    return new ContextFreeScheduler(singleThread(ContextFreeScheduler.threads(name)));
+    return onOneThread(task -> new Thread(null, task, name, 0, false));
   }
 
   /** Like {@link #contextFree}, but {@code block()} fails on the thread instead of deadlocking. */
   public static Scheduler nonBlocking(String name) {
-    ClassLoader loader = Thread.currentThread().getContextClassLoader();
-    return new ContextFreeScheduler(singleThread(task -> new MarkedThread(task, name, loader)));
+    return onOneThread(task -> new NonBlockingThread(task, name));
   }
 
-  private static final class MarkedThread extends Thread implements NonBlocking {
-    MarkedThread(Runnable task, String name, ClassLoader loader) {
-      super(null, task, name, 0, /* inheritThreadLocals= */ false);
-      setContextClassLoader(loader);
-      setDaemon(true);
-    }
+  /** Like {@link #contextFree}, for a thread that only writes a log; see {@link #isWriter}. */
+  public static Scheduler writer(String name) {
+    return onOneThread(task -> new WriterThread(task, name));
+  }
+
+  /** Returns whether the current thread exists to wait for the disk, and is never interrupted. */
+  public static boolean isWriter() {
+    return Thread.currentThread() instanceof WriterThread;
+  }
+
+  private static Scheduler onOneThread(ThreadFactory threads) {
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    return new ContextFreeScheduler(singleThread(task -> daemon(threads.newThread(task), loader)));
   }
 
   private static ScheduledThreadPoolExecutor singleThread(ThreadFactory threads) {
@@ -103,8 +109,24 @@ public final class TransportThreads {
    */
   public static Thread newThread(Runnable task, String name) {
     Thread thread = new Thread(null, task, name, 0, false);
-    thread.setContextClassLoader(TransportThreads.class.getClassLoader());
+    return daemon(thread, TransportThreads.class.getClassLoader());
+  }
+
+  private static Thread daemon(Thread thread, ClassLoader loader) {
+    thread.setContextClassLoader(loader);
     thread.setDaemon(true);
     return thread;
+  }
+
+  private static final class NonBlockingThread extends Thread implements NonBlocking {
+    NonBlockingThread(Runnable task, String name) {
+      super(null, task, name, 0, false);
+    }
+  }
+
+  private static final class WriterThread extends Thread {
+    WriterThread(Runnable task, String name) {
+      super(null, task, name, 0, false);
+    }
   }
 }

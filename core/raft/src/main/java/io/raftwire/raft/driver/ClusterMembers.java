@@ -153,6 +153,11 @@ public final class ClusterMembers {
         });
   }
 
+  /** Returns these members with other URLs for some of them. */
+  ClusterMembers withUrls(Map<MemberId, PeerUrls> others) {
+    return with(configuration, others, Set.of());
+  }
+
   /** Returns whether the leader is about to leave a joint configuration. */
   boolean isLeavingJoint() {
     return configuration.autoLeave();

@@ -49,8 +49,8 @@ final class DriverLoop {
 
   private static final Logger log = LoggerFactory.getLogger(RaftDriver.class);
 
-  /** The limit of the entries that are appended but not applied. */
-  static final long MAX_BACKLOG_BYTES = 16 << 20;
+  // The limit of the entries that are appended but not applied.
+  private static final long MAX_BACKLOG_BYTES = 16 << 20;
 
   final RawNode node;
   final ProposalQueue proposals;
@@ -72,6 +72,7 @@ final class DriverLoop {
   private long leader;
   private long snapshotIndex;
   private long ticks;
+  private long pausedTicks;
 
   DriverLoop(
       RaftConfig config, Stage<Ready> save, Stage<Committed> apply, Executor tasks, Output output) {
@@ -152,8 +153,14 @@ final class DriverLoop {
       node.proposeConfChange(ConfChangeV2.getDefaultInstance());
     }
     updateMayLead();
-    // On slow disks, each election would otherwise time out before its votes are saved.
-    if (leader != 0 || !save.isBusy()) {
+    // On slow disks, each election would time out before its votes are saved. So the timer pauses
+    // during this member's write, and as long again for those of the others.
+    if (leader == 0 && save.isBusy()) {
+      pausedTicks = save.hangs() ? 0 : pausedTicks + 1;
+    } else if (leader == 0 && pausedTicks > 0) {
+      pausedTicks--;
+    } else {
+      pausedTicks = 0;
       node.tick();
     }
   }
@@ -251,6 +258,7 @@ final class DriverLoop {
 
   private void install(Snapshot snapshot) {
     snapshotIndex = snapshot.getMetadata().getIndex();
+    logSize.truncate(snapshotIndex);
     ClusterMembers restored = members.restore(snapshot.getMetadata());
     members = restored;
     writes.sync(

@@ -19,12 +19,17 @@ final class LogSize {
   private long merged;
 
   void append(List<Entry> entries) {
-    totals.tailMap(entries.get(0).getIndex(), true).clear();
+    truncate(entries.get(0).getIndex() - 1);
     long total = totalAt(Long.MAX_VALUE);
     for (Entry entry : entries) {
       total += entry.getData().size() + ENTRY_OVERHEAD;
     }
     totals.put(entries.get(entries.size() - 1).getIndex(), total);
+  }
+
+  /** Discards the appends that end after an index. */
+  void truncate(long index) {
+    totals.tailMap(index, false).clear();
   }
 
   /** Returns the bytes of the entries after an index, rounded up to whole appends. */

@@ -97,6 +97,7 @@ public final class RaftDriver implements Raft {
   private final RaftConfig config;
   private final Scheduler scheduler;
   private final long tickNanos;
+  private final Map<MemberId, PeerUrls> peerUrls;
   private final TaskQueue tasks;
   private final Executor results;
   private final Stage<Ready> save;
@@ -119,6 +120,7 @@ public final class RaftDriver implements Raft {
     Optional<Snapshot> stored =
         builder.storage.snapshot().filter(snapshot -> snapshot.getMetadata().getIndex() != 0);
     config = builder.config(stored.map(snapshot -> snapshot.getMetadata().getIndex()).orElse(0L));
+    peerUrls = builder.peerUrls;
     tickNanos = builder.tickInterval.toNanos();
     scheduler = builder.scheduler("raft", TransportThreads::contextFree);
     tasks = new TaskQueue(scheduler, this::flush, this::terminate);
@@ -127,18 +129,15 @@ public final class RaftDriver implements Raft {
             builder.scheduler("results", TransportThreads::nonBlocking),
             () -> {},
             cause -> log.error("{}: a result could not be signalled", id, cause));
-    save = stage("save", builder);
-    apply = stage("apply", builder);
+    Scheduler saver = builder.scheduler("save", TransportThreads::writer);
+    save = new Stage<>("save", config, saver, tasks, this::terminate);
+    Scheduler applier = builder.scheduler("apply", TransportThreads::contextFree);
+    apply = new Stage<>("apply", config, applier, tasks, this::terminate);
     loop = new DriverLoop(config, save, apply, tasks, new LoopOutput());
     stored.ifPresent(loop::replay);
     if (!builder.founders.isEmpty() && builder.storage.lastIndex() == 0) {
       loop.node.bootstrap(builder.founders);
     }
-  }
-
-  private <W> Stage<W> stage(String name, Builder builder) {
-    Scheduler thread = builder.scheduler(name, TransportThreads::contextFree);
-    return new Stage<>(name, config, thread, tasks, this::terminate);
   }
 
   /**
@@ -174,7 +173,7 @@ public final class RaftDriver implements Raft {
     RaftBinding binding = RaftBinding.bind(this, transport, INBOUND_CONCURRENCY);
     bindings.add(binding);
     this.transport = transport;
-    tasks.execute(() -> members.updatePeers(transport));
+    tasks.execute(() -> members.withUrls(peerUrls).updatePeers(transport));
     return binding;
   }
 
@@ -535,18 +534,17 @@ public final class RaftDriver implements Raft {
   }
 
   private void terminate(@Nullable Throwable cause) {
+    boolean removed = cause instanceof MemberRemovedException;
+    if (cause != null && !removed) {
+      log.error("{}: the Raft driver has failed", id, cause);
+    } else if (stopped == null) {
+      log.info("{}: the Raft driver has stopped{}", id, removed ? " after its removal" : "");
+    }
     if (stopped != null) {
       return;
     }
     DriverStoppedException error = new DriverStoppedException(cause);
     stopped = error;
-    if (cause == null) {
-      log.info("{}: the Raft driver has stopped", id);
-    } else if (cause instanceof MemberRemovedException) {
-      log.info("{}: the Raft driver has stopped, because this member was removed", id);
-    } else {
-      log.error("{}: the Raft driver has failed", id, cause);
-    }
     bindings.dispose();
     messages.tryEmitComplete();
     loop.fail(error);
@@ -568,7 +566,7 @@ public final class RaftDriver implements Raft {
       log.info("{}: the cluster has {}", id, next);
       RaftTransport bound = transport;
       if (bound != null) {
-        next.updatePeers(bound);
+        next.withUrls(peerUrls).updatePeers(bound);
       }
       results.execute(() -> memberUpdates.tryEmitNext(next));
     }
@@ -597,6 +595,7 @@ public final class RaftDriver implements Raft {
     private Duration tickInterval = Duration.ofMillis(100);
     private @Nullable Scheduler scheduler;
     private List<ConfChange> founders = List.of();
+    private Map<MemberId, PeerUrls> peerUrls = Map.of();
 
     private Builder(MemberId id, LogStorage storage) {
       this.id = id;
@@ -641,10 +640,19 @@ public final class RaftDriver implements Raft {
     }
 
     /**
+     * Makes the bound transport dial members at these URLs instead of the stored ones. Use it if a
+     * majority has moved, so that no {@link ClusterChanges#update} could commit. Default: none.
+     */
+    public Builder peerUrls(Map<MemberId, PeerUrls> urls) {
+      peerUrls = Map.copyOf(urls);
+      return this;
+    }
+
+    /**
      * Changes the algorithm's settings, such as its timeouts in ticks. The driver's defaults differ
-     * from those of {@link RaftConfig}: it sends at most 256 KiB in one append and 16 MiB in
-     * flight, and it turns on {@code piggyback}, {@code catchUpByPreVote}, {@code emptyProbes} and
-     * {@code earlierSnapshots}.
+     * from those of {@link RaftConfig}: it sends at most 256 KiB in one append and 4 MiB in flight,
+     * and it turns on {@code piggyback}, {@code catchUpByPreVote}, {@code emptyProbes} and {@code
+     * earlierSnapshots}.
      *
      * @param customizer must not set {@code applied}, nor turn off {@code asyncStorageWrites} or
      *     {@code stepDownOnRemoval}
@@ -698,7 +706,7 @@ public final class RaftDriver implements Raft {
               .asyncStorageWrites(true)
               .stepDownOnRemoval(true)
               .maxMessageBytes(256 << 10)
-              .maxInflightBytes(DriverLoop.MAX_BACKLOG_BYTES)
+              .maxInflightBytes(4 << 20)
               .catchUpByPreVote(true)
               .emptyProbes(true)
               .piggyback(true)

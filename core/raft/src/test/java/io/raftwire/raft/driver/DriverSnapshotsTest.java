@@ -7,6 +7,7 @@ import static io.raftwire.raft.driver.VirtualCluster.url;
 import static io.raftwire.raftpb.MessageType.MsgSnap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.raft.driver.VirtualCluster.Member;
 import io.raftwire.raftpb.Message;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
@@ -90,6 +92,20 @@ class DriverSnapshotsTest {
     var seen = member.raft.readIndex().map(index -> member.count).toFuture();
     cluster.pass(3_000);
     assertThat(seen).isCompletedWithValue(300L);
+  }
+
+  @Test
+  void theBacklogThatASnapshotDiscardsHoldsUpNoProposal() {
+    Member former = cluster.elect(3);
+    former.partitioned = true;
+    former.raft.propose(DATA).block();
+    former.raft.propose(ByteString.copyFrom(new byte[16 << 20])).block();
+    cluster.pass(3_000);
+    cluster.get(2).snapshot().block();
+    former.partitioned = false;
+    cluster.pass(1_000);
+    assertThat(former.restores).isOne();
+    assertThat(former.raft.propose(DATA).toFuture()).isCompleted();
   }
 
   @Test

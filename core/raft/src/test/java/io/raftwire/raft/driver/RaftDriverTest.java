@@ -170,11 +170,12 @@ class RaftDriverTest {
     assertThat(log.warnings).isEmpty();
   }
 
-  @Test
-  void membersWhoseDisksAreAllSlowElectALeaderAndKeepIt() {
+  @ParameterizedTest
+  @ValueSource(ints = {900, 1_500, 2_500, 4_500})
+  void membersWhoseDisksAreAllSlowElectALeaderAndKeepIt(int millis) {
     cluster.found(3);
-    cluster.all().forEach(member -> member.beforeSave = member.delay(900));
-    cluster.pass(20_000);
+    cluster.all().forEach(member -> member.beforeSave = member.delay(millis));
+    cluster.pass(30_000);
     cluster.get(2).write(1_000);
     cluster.pass(20_000);
     assertAllCount(1_000);
@@ -243,6 +244,16 @@ class RaftDriverTest {
     cluster.pass(2_000);
     assertThat(leader.running).isCompleted();
     assertThat(leader.count).isOne();
+  }
+
+  @Test
+  void theErrorOfACallThatOutlastsTheStopIsLogged() {
+    Member leader = cluster.elect(1);
+    leader.beforeSave = leader.delay(2_000).then(Mono.error(new IOException("broken")));
+    leader.write(1);
+    leader.stop();
+    cluster.pass(2_000);
+    assertThat(log.warnings).containsExactly("1: the Raft driver has failed");
   }
 
   @Test
@@ -412,7 +423,7 @@ class RaftDriverTest {
         .hasMessageStartingWith("applied: 7");
     RaftDriver.Builder large = RaftDriver.builder(leader.id, new MemoryStorage());
     assertThatThrownBy(
-            () -> large.config(c -> c.maxMessageBytes(8 << 20)).build().bind(new MemoryTransport()))
+            () -> large.config(c -> c.maxMessageBytes(8 << 20).maxInflightBytes(8 << 20)).build().bind(new MemoryTransport()))
         .hasMessageStartingWith("maxMessageBytes of the transport: 16777216");
     leader.write(1);
     assertAllCount(1);

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.MonoSink;
 
 /**
  * A {@link LogStorage} that survives crashes and power losses: the node's write-ahead log and a
@@ -162,20 +163,23 @@ public final class DiskStorage implements FileBackedStorage {
 
   /**
    * Saves the snapshot, the entries and the hard state of a {@link Ready}, with an fsync if Raft
-   * requires one. Subscribe to one at a time.
+   * requires one. Subscribe to one at a time. A driver's save stage writes on its own thread.
    *
    * @return completes when the messages of the {@code Ready} may be sent
    */
   public Mono<Void> save(Ready ready) {
     requireNonNull(ready, "ready");
-    return onWorker(
+    Step step =
         () -> {
           Snapshot received = ready.snapshot();
           write(ready, received == null ? null : store(received));
           if (received != null) {
             files.deleteBefore(received.getMetadata().getIndex());
           }
-        });
+        };
+    // A second change of the thread would cost a driver an eighth of its rate.
+    return Mono.defer(
+        () -> TransportThreads.isWriter() ? Mono.create(sink -> run(step, sink)) : onWorker(step));
   }
 
   private void write(Ready ready, @Nullable Snapshot record) throws IOException {
@@ -207,7 +211,8 @@ public final class DiskStorage implements FileBackedStorage {
    *     state if that includes its applied index, by which the application skips commands.
    * @return completes when the snapshot is durable. It keeps the present snapshot unless the
    *     checkpoint is later. Fails with an {@link IOException} if the writer fails, which leaves
-   *     the storage as it was.
+   *     the storage as it was. A failure is also logged. After a cancellation, a writer that has
+   *     begun runs on.
    */
   public Mono<Void> createSnapshot(Checkpoint at, Writer writer) {
     requireNonNull(writer, "writer");
@@ -242,7 +247,8 @@ public final class DiskStorage implements FileBackedStorage {
               }
             })
         .then(Mono.defer(() -> at.compactable(Math.max(MIN_SPARED_BYTES, snapshotBytes))))
-        .flatMap(index -> onWorker(() -> compact(index)));
+        .flatMap(index -> onWorker(() -> compact(index)))
+        .doOnError(cause -> log.warn("the snapshot at index {} has failed", at.index(), cause));
   }
 
   private void compact(long index) throws IOException {
@@ -374,18 +380,17 @@ public final class DiskStorage implements FileBackedStorage {
 
   // Reactor's own schedulers interrupt a cancelled task, which would close the log's file.
   private static Mono<Void> onWorker(Step step) {
-    return Mono.create(
-        sink ->
-            TransportThreads.WORKERS.schedule(
-                () -> {
-                  try {
-                    step.run();
-                  } catch (Throwable e) {
-                    // Mono.fromCallable would not signal an OutOfMemoryError or a LinkageError.
-                    sink.error(e);
-                    return;
-                  }
-                  sink.success();
-                }));
+    return Mono.create(sink -> TransportThreads.WORKERS.schedule(() -> run(step, sink)));
+  }
+
+  // Mono.fromCallable would not signal an OutOfMemoryError or a LinkageError.
+  private static void run(Step step, MonoSink<Void> sink) {
+    try {
+      step.run();
+    } catch (Throwable e) {
+      sink.error(e);
+      return;
+    }
+    sink.success();
   }
 }

@@ -74,7 +74,7 @@ final class Journal {
             raft.saveWith(storage::save),
             raft.applyWith(work -> Mono.fromCallable(() -> apply(work)))
                 .onBackpressureLatest()
-                .concatMap(snapshot -> snapshot, 0));
+                .concatMap(snapshot -> snapshot.onErrorComplete(), 0));
     running =
         Flux.concatDelayError(transport.start().then(stages), transport.stop(), storage.close())
             .then()
@@ -83,12 +83,12 @@ final class Journal {
 
   /** Applies what the file lacks, and returns the next snapshot if one is due. */
   private @Nullable Mono<Void> apply(Committed work) throws IOException {
+    work.snapshotFile().ifPresent(file -> snapshotLength = file.toFile().length());
     if (work.index() <= lines.applied) {
       return null;
     }
     if (work.snapshotFile().isPresent()) {
       lines.restore(work.snapshotFile().get(), work.index());
-      snapshotLength = lines.length;
       return null;
     }
     List<Entry> commands =

@@ -77,7 +77,7 @@ final class RaftLoop {
   }
 
   private Mono<Void> saveSnapshot(DueSnapshot due) {
-    return due.data().flatMap(data -> storage.createSnapshot(due.at(), data));
+    return due.data().flatMap(data -> storage.createSnapshot(due.at(), data).onErrorComplete());
   }
 
   private void restore(Snapshot snapshot) {

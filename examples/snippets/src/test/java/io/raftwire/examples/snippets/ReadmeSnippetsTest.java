@@ -60,6 +60,7 @@ class ReadmeSnippetsTest {
               "io.raftwire.multiplex.*",
               "io.raftwire.raft.catalog.*",
               "io.raftwire.raft.client.*",
+              "io.raftwire.raft.driver.*",
               "io.raftwire.raft.node.*",
               "io.raftwire.raft.host.*",
               "io.raftwire.raft.admin.*",

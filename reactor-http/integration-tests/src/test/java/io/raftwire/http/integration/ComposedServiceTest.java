@@ -66,6 +66,7 @@ class ComposedServiceTest {
           .filter(e -> e instanceof RequestDroppedException || e instanceof TimeoutException);
 
   private final Map<MemberId, PeerUrls> founders = new HashMap<>();
+  private final Map<MemberId, PeerUrls> moved = new HashMap<>();
   private final List<Member> members = new ArrayList<>();
   private final List<String> warnings = new CopyOnWriteArrayList<>();
   private final Logger logger = (Logger) LoggerFactory.getLogger("io.raftwire");
@@ -107,7 +108,7 @@ class ComposedServiceTest {
       http.accept(config.snapshotStore(storage.snapshotStore()).maxMessageBytes(1 << 20));
       transport = RaftHttpTransport.create(config.build());
       transport.removedMembers(removed);
-      RaftDriver.Builder driver = RaftDriver.builder(id, storage);
+      RaftDriver.Builder driver = RaftDriver.builder(id, storage).peerUrls(moved);
       raft = (founders.containsKey(id) ? driver.bootstrap(founders) : driver).build();
       Mono<Void> stages =
           Mono.when(
@@ -223,6 +224,18 @@ class ComposedServiceTest {
       member.start();
     }
     assertThat(three.start().read()).isEqualTo("moved");
+  }
+
+  @Test
+  void allMembersCanMoveWhileTheyAreDown() {
+    one.snapshot(true, "first");
+    for (Member member : members) {
+      member.stop();
+      member.url = PeerUrls.of(Ports.freeUrl());
+      moved.put(member.id, member.url);
+    }
+    members.forEach(Member::start);
+    members.forEach(member -> assertThat(member.read()).isEqualTo("first"));
   }
 
   @Test
