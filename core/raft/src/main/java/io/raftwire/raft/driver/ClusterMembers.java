@@ -153,6 +153,11 @@ public final class ClusterMembers {
         });
   }
 
+  /** Returns whether an id is a voter or a learner. */
+  boolean contains(long id) {
+    return configuration.contains(id);
+  }
+
   /** Returns these members with other URLs for some of them. */
   ClusterMembers withUrls(Map<MemberId, PeerUrls> others) {
     return with(configuration, others, Set.of());
@@ -173,7 +178,7 @@ public final class ClusterMembers {
     Map<MemberId, PeerUrls> proposed = ClusterChanges.urls(change);
     for (ConfChangeSingle single : change.getChangesList()) {
       MemberId id = MemberId.of(single.getNodeId());
-      boolean member = configuration.contains(id.value());
+      boolean member = contains(id.value());
       if (single.getType() == ConfChangeRemoveNode) {
         require(member || isRemoved(id), id, "a member");
       } else if (single.getType() == ConfChangeUpdateNode) {
@@ -231,8 +236,9 @@ public final class ClusterMembers {
 
   @Override
   public String toString() {
-    return (isJoint() ? "the joint voters " : "the voters ")
-        + voters()
+    return "the voters "
+        + (isJoint() ? ids(configuration.voters().outgoing()) + " changing to " : "")
+        + ids(configuration.voters().incoming())
         + (learners().isEmpty() ? "" : " and the learners " + learners())
         + (urls.isEmpty() ? "" : " at " + urls);
   }

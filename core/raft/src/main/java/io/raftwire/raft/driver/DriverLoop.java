@@ -177,7 +177,8 @@ final class DriverLoop {
   void flush() {
     updateMayLead();
     dispatchAll();
-    reads.send(node, leader != 0);
+    // The algorithm would discard the response of a leader that it does not know as a member yet.
+    reads.send(node, members.contains(leader));
     do {
       dispatchAll();
     } while (!isFull() && proposals.admit(members, leader != 0));

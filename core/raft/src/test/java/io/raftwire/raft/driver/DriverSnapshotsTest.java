@@ -15,7 +15,6 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
@@ -138,6 +137,20 @@ class DriverSnapshotsTest {
     assertThat(added.count).isEqualTo(10);
     assertThat(added.members()).isEqualTo(leader.members());
     assertThat(leader.sent(MsgSnap)).isOne();
+  }
+
+  @Test
+  void aNewMemberDropsAReadUntilItKnowsThatItsLeaderIsAMember() {
+    Member leader = cluster.elect(3);
+    leader.snapshot().block();
+    leader.raft.proposeConfChange(ClusterChanges.addLearner(MemberId.of(4), url(4))).block();
+    Member added = cluster.get(4).start();
+    added.transfer = added.delay(2_000);
+    cluster.pass(1_000);
+    assertThat(added.status().softState().leader()).isOne();
+    assertThat(added.raft.readIndex().toFuture()).isCompletedExceptionally();
+    cluster.pass(2_000);
+    assertThat(added.raft.readIndex().toFuture()).isCompleted();
   }
 
   @Test

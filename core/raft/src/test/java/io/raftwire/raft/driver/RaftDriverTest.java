@@ -423,7 +423,11 @@ class RaftDriverTest {
         .hasMessageStartingWith("applied: 7");
     RaftDriver.Builder large = RaftDriver.builder(leader.id, new MemoryStorage());
     assertThatThrownBy(
-            () -> large.config(c -> c.maxMessageBytes(8 << 20).maxInflightBytes(8 << 20)).build().bind(new MemoryTransport()))
+            () ->
+                large
+                    .config(c -> c.maxMessageBytes(8 << 20).maxInflightBytes(8 << 20))
+                    .build()
+                    .bind(new MemoryTransport()))
         .hasMessageStartingWith("maxMessageBytes of the transport: 16777216");
     leader.write(1);
     assertAllCount(1);

@@ -142,7 +142,9 @@ final class ComposedCluster implements Cluster {
     }
 
     private Mono<Void> saveSnapshot(DueSnapshot due) {
-      return storage.createSnapshot(due.at(), file -> Files.writeString(file, "" + due.count()));
+      return storage
+          .createSnapshot(due.at(), file -> Files.writeString(file, "" + due.count()))
+          .onErrorComplete();
     }
 
     Mono<Long> write(byte[] command) {

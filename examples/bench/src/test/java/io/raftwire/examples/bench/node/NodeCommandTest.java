@@ -27,7 +27,7 @@ class NodeCommandTest {
       exit =
           new CommandLine(new NodeCommand())
               .execute(
-                  "--contenders=raftwire",
+                  "--contenders=raftwire,composed",
                   "--in-flight=16",
                   "--rounds=1",
                   "--seconds=1",
@@ -40,6 +40,7 @@ class NodeCommandTest {
 
     assertThat(exit).isZero();
     assertThat(output.toString(UTF_8)).containsPattern("\\| 16 \\| raftwire \\| [1-9][0-9,]* \\|");
+    assertThat(output.toString(UTF_8)).containsPattern("\\| 16 \\| composed \\| [1-9][0-9,]* \\|");
     assertThat(directory).isEmptyDirectory();
   }
 }
