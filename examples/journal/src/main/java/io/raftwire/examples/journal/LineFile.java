@@ -36,10 +36,11 @@ final class LineFile {
 
   /** After a crash, lines that the header does not count are applied and written again. */
   void append(InputStream lines, long index) throws IOException {
-    long added = lines.transferTo(Channels.newOutputStream(file.position(HEADER_BYTES + length)));
+    long next = length;
+    next += lines.transferTo(Channels.newOutputStream(file.position(HEADER_BYTES + length)));
     file.force(false);
-    file.write(ByteBuffer.allocate(HEADER_BYTES).putLong(index).putLong(length + added).flip(), 0);
-    length = length + added;
+    file.write(ByteBuffer.allocate(HEADER_BYTES).putLong(index).putLong(next).flip(), 0);
+    length = next;
     applied = index;
   }
 
