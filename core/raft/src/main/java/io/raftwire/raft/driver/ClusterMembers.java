@@ -187,7 +187,7 @@ public final class ClusterMembers {
         // The two highest ids are those of RawNode's local threads.
         require(id.value() > 0 || id.value() < -2, id, "an id that is not reserved");
         require(!isRemoved(id), id, "an id that was never removed");
-        // A mistyped id would otherwise cut off a running member.
+        // A mistyped id would otherwise disconnect a running member.
         PeerUrls known = urls.get(id);
         require(
             known == null || known.equals(proposed.getOrDefault(id, known)),

@@ -75,7 +75,7 @@ final class DriverSimulation {
   private final long seed;
   private final Queue<Event> events =
       new PriorityQueue<>(Comparator.comparingLong(Event::time).thenComparingLong(Event::sequence));
-  private final Set<Link> cut = new HashSet<>();
+  private final Set<Link> broken = new HashSet<>();
   private final Map<Probe, Integer> probes = new EnumMap<>(Probe.class);
   private final int lossPercent;
   private final int maxDelayMillis;
@@ -116,7 +116,7 @@ final class DriverSimulation {
 
   private void recover() {
     healed = true;
-    cut.clear();
+    broken.clear();
     processes.values().forEach(SimulatedProcess::start);
     int earlier = proposals;
     runUntil(
@@ -201,8 +201,8 @@ final class DriverSimulation {
         }
       }
     }
-    cut.addAll(links);
-    after(millis, () -> cut.removeAll(links));
+    broken.addAll(links);
+    after(millis, () -> broken.removeAll(links));
   }
 
   private void changeMembers() {
@@ -299,7 +299,7 @@ final class DriverSimulation {
   }
 
   private boolean connect(SimulatedProcess from, SimulatedProcess to) {
-    if (from.equals(to) || !to.isUp() || cut.contains(new Link(from.id, to.id))) {
+    if (from.equals(to) || !to.isUp() || broken.contains(new Link(from.id, to.id))) {
       return false;
     }
     boolean refused = to.driver.isIdRemoved(from.id);

@@ -203,6 +203,16 @@ class RaftDriverTest {
   }
 
   @Test
+  void aPauseOfAllMembersCountsAsOneTick() {
+    Member leader = cluster.elect(3);
+    leader.sent.clear();
+    cluster.pauseAll(30_000);
+    assertThat(leader.sent).hasSizeLessThanOrEqualTo(2);
+    cluster.pass(5_000);
+    assertThat(leader.status().term()).isEqualTo(2);
+  }
+
+  @Test
   void aStageWithoutASubscriberIsReported() {
     MemoryStorage storage = new MemoryStorage();
     RaftDriver.builder(MemberId.of(1), storage)

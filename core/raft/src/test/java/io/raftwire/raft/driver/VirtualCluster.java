@@ -22,8 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
 import reactor.test.scheduler.VirtualTimeScheduler;
 
 /** Members that are composed as in the guide, in virtual time. Their state counts the commands. */
@@ -36,6 +39,51 @@ final class VirtualCluster {
 
   private final Map<MemberId, PeerUrls> founders = new TreeMap<>();
   private final Map<Long, Member> members = new TreeMap<>();
+
+  private final List<Runnable> overdue = new ArrayList<>();
+  private boolean paused;
+
+  // The timers that become due during a pause all fire after it, as on a real executor.
+  private final Scheduler threads =
+      new Scheduler() {
+        @Override
+        public Disposable schedule(Runnable task) {
+          return time.schedule(task);
+        }
+
+        @Override
+        public Disposable schedule(Runnable task, long delay, TimeUnit unit) {
+          return time.schedule(() -> due(task), delay, unit);
+        }
+
+        @Override
+        public Disposable schedulePeriodically(
+            Runnable task, long delay, long period, TimeUnit unit) {
+          return time.schedulePeriodically(() -> due(task), delay, period, unit);
+        }
+
+        @Override
+        public Worker createWorker() {
+          throw new UnsupportedOperationException();
+        }
+      };
+
+  private void due(Runnable task) {
+    if (paused) {
+      overdue.add(task);
+    } else {
+      task.run();
+    }
+  }
+
+  /** Lets time pass while no member runs. */
+  void pauseAll(long millis) {
+    paused = true;
+    pass(millis);
+    paused = false;
+    overdue.forEach(time::schedule);
+    overdue.clear();
+  }
 
   static PeerUrls url(long id) {
     return PeerUrls.of("http://member-" + id + ":1");
@@ -96,7 +144,7 @@ final class VirtualCluster {
     Member start() {
       RaftDriver.Builder builder =
           RaftDriver.builder(id, storage)
-              .scheduler(time)
+              .scheduler(threads)
               .config(config -> config.electionJitter(bound -> 2 * (int) id.value() - 1))
               .config(settings);
       raft = (founders.containsKey(id) ? builder.bootstrap(founders) : builder).build();
