@@ -110,11 +110,26 @@ final class DriverLoop {
     if (type == MsgSnap && !isRestorable(message.getSnapshot())) {
       return false;
     }
+    if (type == MsgApp) {
+      checkSameHistory(message);
+    }
     StepResult result = node.step(message);
     if ((type == MsgAppResp || type == MsgHeartbeatResp) && result == StepResult.OK) {
       followers.responded(message.getFrom());
     }
     return result != StepResult.INVALID_MESSAGE;
+  }
+
+  // Such a member would reject the leader's appends for ever, in a tight loop.
+  private void checkSameHistory(Message append) {
+    long index = append.getIndex();
+    if (Long.compareUnsigned(index, commits.applied()) <= 0
+        && node.termAt(index).orElse(append.getLogTerm()) != append.getLogTerm()
+        && Long.compareUnsigned(append.getTerm(), node.status().term()) >= 0) {
+      throw new IllegalStateException(
+          "the applied entry %s differs from the leader's, so this member was bootstrapped with other founders. Remove it, and add a new one without bootstrap"
+              .formatted(index));
+    }
   }
 
   // The algorithm does not read the URLs, and a fault in them would terminate the driver later.

@@ -5,6 +5,7 @@ package io.raftwire.raft.driver;
 import static io.raftwire.raft.driver.VirtualCluster.DATA;
 import static io.raftwire.raft.driver.VirtualCluster.url;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.ConfChanges;
@@ -101,6 +102,17 @@ class ClusterMembersTest {
     cluster.pass(10_000);
     assertThat(first.leads()).isFalse();
     assertThat(first.members().voters()).isEqualTo(ids(1, 2, 3));
+  }
+
+  @Test
+  void aNewMemberThatListsItselfAmongTheFoundersFailsWithTheRemedy() {
+    Member leader = cluster.elect(3);
+    change(leader, ClusterChanges.addLearner(FOUR, url(4)));
+    cluster.founders.put(FOUR, url(4));
+    Member added = cluster.get(4).start();
+    cluster.pass(1_000);
+    assertThatThrownBy(() -> added.running.getNow(null)).hasMessageContaining("other founders");
+    assertThat(leader.leads()).isTrue();
   }
 
   @Test

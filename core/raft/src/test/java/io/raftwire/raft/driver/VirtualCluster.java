@@ -37,7 +37,7 @@ final class VirtualCluster {
   final VirtualTimeScheduler time = VirtualTimeScheduler.create();
   Consumer<RaftConfig.Builder> settings = config -> {};
 
-  private final Map<MemberId, PeerUrls> founders = new TreeMap<>();
+  final Map<MemberId, PeerUrls> founders = new TreeMap<>();
   private final Map<Long, Member> members = new TreeMap<>();
 
   private final List<Runnable> overdue = new ArrayList<>();

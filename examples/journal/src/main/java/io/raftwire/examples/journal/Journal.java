@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
@@ -36,7 +37,6 @@ import reactor.util.retry.Retry;
 /** One member of a replicated journal. A command is a request id, followed by a line. */
 final class Journal {
 
-  private static final ClusterId CLUSTER = ClusterId.of(1);
   private static final int ID_BYTES = 36;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -57,11 +57,13 @@ final class Journal {
 
   Journal(MemberId id, PeerUrls url, Map<MemberId, PeerUrls> founders, Path directory)
       throws IOException {
-    storage = requireNonNull(DiskStorage.open(directory.resolve("raft"), id, CLUSTER).block());
+    // As in etcd, a member that was given other founders belongs to another cluster.
+    ClusterId cluster = ClusterId.of(new TreeSet<>(founders.keySet()).toString().hashCode());
+    storage = requireNonNull(DiskStorage.open(directory.resolve("raft"), id, cluster).block());
     lines = new LineFile(directory.resolve("lines"));
     RaftTransport transport =
         RaftHttpTransport.create(
-            RaftHttpConfig.builder(id, CLUSTER)
+            RaftHttpConfig.builder(id, cluster)
                 .listenUrls(url)
                 .electionTimeout(Duration.ofSeconds(1))
                 .snapshotStore(storage.snapshotStore())
@@ -76,7 +78,8 @@ final class Journal {
                 .onBackpressureLatest()
                 .concatMap(snapshot -> snapshot.onErrorComplete(), 0));
     running =
-        Flux.concatDelayError(transport.start().then(stages), transport.stop(), storage.close())
+        Flux.concatDelayError(
+                transport.start().then(stages), raft.stop(), transport.stop(), storage.close())
             .then()
             .cache();
   }
