@@ -10,6 +10,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.testkit.Ports;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -212,16 +213,19 @@ class ComposedShutdownTest {
   }
 
   /** Returns once the application refuses new requests. */
-  private CompletableFuture<Void> beginShutdown() throws InterruptedException {
+  private CompletableFuture<Void> beginShutdown() {
     assertThat(refusesRequests()).isFalse();
     var closed = CompletableFuture.runAsync(context::close, task -> new Thread(task).start());
     eventually().until(this::refusesRequests);
     return closed;
   }
 
-  private boolean refusesRequests() throws InterruptedException {
+  private boolean refusesRequests() {
     try {
-      return HTTP.send(get("/other"), BodyHandlers.discarding()).statusCode() == 503;
+      // A graceful shutdown goes on serving a connection that is kept alive.
+      var connection = (HttpURLConnection) get("/other").uri().toURL().openConnection();
+      connection.setRequestProperty("Connection", "close");
+      return connection.getResponseCode() == 503;
     } catch (IOException e) {
       return true;
     }
