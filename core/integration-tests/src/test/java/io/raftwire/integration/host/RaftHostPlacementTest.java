@@ -403,6 +403,8 @@ class RaftHostPlacementTest extends HostFixture {
     awaitReady(4);
     get(host(1).createGroup(0, on(1, 2, 3)));
     awaitPlaced(0, 1, 2, 3);
+    // A founder is ready before it has published its version, which counts as 0 until then.
+    await(() -> node(1, 0).status().members().minApplicationVersion() == 2);
 
     assertFails(host(1).admin().moveReplica(0, id(3), id(4)))
         .isInstanceOf(IllegalArgumentException.class)
