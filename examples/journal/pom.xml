@@ -26,6 +26,10 @@
       <artifactId>raftwire-reactor-http</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-metrics</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>

@@ -9,10 +9,12 @@
   </parent>
   <artifactId>raftwire-metrics</artifactId>
   <name>Raftwire Metrics</name>
-  <description>Micrometer meters for a Raftwire transport, with a dashboard and alert rules</description>
+  <description>Micrometer meters for a Raftwire transport and a Raft driver, with a dashboard and alert rules</description>
 
   <properties>
     <release.skip>false</release.skip>
+    <!-- The API names types of the driver, which is optional and so cannot be required transitively. -->
+    <lint.exclusions>,-exports</lint.exclusions>
   </properties>
 
   <dependencies>
@@ -26,6 +28,12 @@
           <artifactId>netty-buffer</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <!-- The user of a transport alone does not need the algorithm. -->
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-raft</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>

@@ -12,6 +12,7 @@ module io.raftwire.metrics {
   requires transitive micrometer.observation;
   requires transitive reactor.netty.http;
   requires static transitive org.jspecify;
+  requires static io.raftwire.raft;
   requires io.netty.codec;
   requires io.netty.codec.http;
   requires io.netty.common;
@@ -21,7 +22,10 @@ module io.raftwire.metrics {
   exports io.raftwire.metrics;
   exports io.raftwire.metrics.dashboard;
   exports io.raftwire.metrics.docs;
+  exports io.raftwire.metrics.driver;
   exports io.raftwire.metrics.internal to
+      io.raftwire.metrics.node;
+  exports io.raftwire.metrics.internal.member to
       io.raftwire.metrics.node;
   exports io.raftwire.metrics.report to
       io.raftwire.metrics.node;

@@ -1,7 +1,7 @@
 # Copyright 2026 The Raftwire Authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# Prometheus alert rules for the meters of MeterNames.RAFTWIRE, NodeMeter and HostMeter.
+# Prometheus alert rules for the meters of MeterNames.RAFTWIRE, MemberMeter, NodeMeter and HostMeter.
 # The annotation "runbook" is a path in Raftwire's repository.
 groups:
   - name: raftwire

@@ -142,13 +142,16 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
     }
     Link link =
         new Link(
-            clock::monotonicTime, way -> key instanceof MemberId id && partitioned.test(id, way));
+            peer,
+            event -> reports.record(local, event),
+            clock::monotonicTime,
+            way -> key instanceof MemberId id && partitioned.test(id, way));
     return new RaftwirePeerRecorder(
         names.contains(MeterNames.RAFTWIRE) ? meters : unpublished,
         names.contains(MeterNames.ETCD) ? new EtcdPeerRecorder(meters) : new PeerRecorder() {},
         new RequestObserver(observations, peer),
         link,
-        (urls, remote) -> reports.add(local, peer, link, urls, remote),
+        (urls, remote) -> reports.add(local, link, urls, remote),
         () -> {
           peers.remove(key, meters);
           meters.close();

@@ -19,6 +19,8 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
 /**
@@ -37,9 +39,9 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   private final PeerRecorder etcd;
   private final RequestObserver requests;
   private final Link link;
-  private final BiFunction<Supplier<PeerUrls>, Mono<String>, Runnable> show;
+  private final BiFunction<Supplier<PeerUrls>, Mono<String>, Disposable> show;
   private final Runnable onClose;
-  private volatile Runnable hide = () -> {};
+  private final Disposable.Swap shown = Disposables.swap();
   // The number of open streams by channel and direction. Guarded by this.
   private final Map<List<?>, Integer> streams = new HashMap<>();
   // Guarded by this.
@@ -50,7 +52,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
       PeerRecorder etcd,
       RequestObserver requests,
       Link link,
-      BiFunction<Supplier<PeerUrls>, Mono<String>, Runnable> show,
+      BiFunction<Supplier<PeerUrls>, Mono<String>, Disposable> show,
       Runnable onClose) {
     this.link = link;
     this.show = show;
@@ -67,12 +69,12 @@ final class RaftwirePeerRecorder implements PeerRecorder {
 
   @Override
   public void reachableAt(Supplier<PeerUrls> urls, Mono<String> report) {
-    hide = show.apply(urls, report);
+    shown.update(show.apply(urls, report));
   }
 
   @Override
   public void close() {
-    hide.run();
+    shown.dispose();
     onClose.run();
   }
 
@@ -236,6 +238,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
 
   @Override
   public void snapshotProgress(Direction direction, long bytes) {
+    link.traffic(direction).snapshotProgress(bytes);
     meters.gaugeValue(RaftwireMeter.SNAPSHOT_PROGRESS, direction.label()).addAndGet(bytes);
     count(RaftwireMeter.SNAPSHOT_BYTES, bytes, direction.label());
   }
@@ -244,6 +247,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   public void snapshotEnded(
       Direction direction, long bytes, Duration duration, LinkFailure.@Nullable Reason failure) {
     etcd.snapshotEnded(direction, bytes, duration, failure);
+    link.snapshotEnded(direction, bytes, failure != null);
     meters.gaugeValue(RaftwireMeter.SNAPSHOT_PROGRESS, direction.label()).addAndGet(-bytes);
     meters.gaugeValue(RaftwireMeter.SNAPSHOT_INFLIGHT, direction.label()).decrementAndGet();
     if (failure == null) {

@@ -16,6 +16,8 @@ public enum RaftwireTag implements KeyName {
   CLASS("class"),
   /** The cause. See {@link io.raftwire.DropReason} and {@link io.raftwire.LinkFailure.Reason}. */
   REASON("reason"),
+  /** The stage of a driver: {@code save} or {@code apply}. */
+  STAGE("stage"),
   /** {@code heap} or {@code direct}. */
   MEMORY("memory"),
   /** {@code peer} for a transport, or the name passed to {@link CertificateExpiryMetrics}. */

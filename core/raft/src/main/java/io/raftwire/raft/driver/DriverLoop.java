@@ -17,6 +17,7 @@ import io.raftwire.raft.RawNode;
 import io.raftwire.raft.Ready;
 import io.raftwire.raft.SoftState;
 import io.raftwire.raft.StepResult;
+import io.raftwire.raft.driver.DriverStatus.Condition;
 import io.raftwire.raftpb.ConfChangeV2;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;
@@ -24,8 +25,11 @@ import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.Snapshot;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,12 +71,14 @@ final class DriverLoop {
   private final ApplyQueue commits;
   private final LogSize logSize = new LogSize();
   private final List<Transfer> transfers = new ArrayList<>();
+  private final Set<MemberId> senders = new HashSet<>();
 
   private ClusterMembers members = ClusterMembers.EMPTY;
   private long leader;
   private long snapshotIndex;
   private long ticks;
   private long pausedTicks;
+  private long leaderContactTick;
 
   DriverLoop(
       RaftConfig config, Stage<Ready> save, Stage<Committed> apply, Executor tasks, Output output) {
@@ -102,6 +108,7 @@ final class DriverLoop {
    * @return false if the message is invalid
    */
   boolean step(Message message) {
+    senders.add(MemberId.of(message.getFrom()));
     // Heartbeats share the inbound flux, so nothing can wait there. The leader sends these again.
     MessageType type = message.getType();
     if ((type == MsgApp && isOverloaded()) || (type == MsgSnap && isRestoring())) {
@@ -115,7 +122,7 @@ final class DriverLoop {
     }
     StepResult result = node.step(message);
     if ((type == MsgAppResp || type == MsgHeartbeatResp) && result == StepResult.OK) {
-      followers.responded(message.getFrom());
+      followers.responded(message);
     }
     return result != StepResult.INVALID_MESSAGE;
   }
@@ -342,6 +349,34 @@ final class DriverLoop {
         status.leadTransferee(),
         status.members(),
         status.progress());
+  }
+
+  /** Returns the status for a recorder, and starts the next period of its senders. */
+  DriverStatus report(boolean stopped) {
+    if (isLeader() || senders.contains(MemberId.of(leader))) {
+      leaderContactTick = ticks;
+    }
+    RaftStatus status = status();
+    DriverStatus report =
+        new DriverStatus(
+            status,
+            stopped ? Condition.STOPPED : condition(),
+            logSize.bytesAfter(commits.applied()),
+            stopped ? Map.of() : followers.lags(status),
+            senders);
+    senders.clear();
+    return report;
+  }
+
+  private Condition condition() {
+    if (save.hangs() || apply.hangs()) {
+      return save.hangs() ? Condition.SAVE_STAGE_HANGS : Condition.APPLY_STAGE_HANGS;
+    }
+    // A learner never campaigns, so it would remember a dead leader for ever.
+    if (leader == 0 || ticks - leaderContactTick > 2L * config.electionTicks()) {
+      return Condition.NO_LEADER;
+    }
+    return isRestoring() ? Condition.RESTORING : Condition.READY;
   }
 
   /** Fails the requests that wait. */

@@ -5,6 +5,7 @@ package io.raftwire.raft.driver;
 import io.raftwire.MemberId;
 import io.raftwire.raft.PeerProgress;
 import io.raftwire.raft.RaftConfig;
+import io.raftwire.raft.RaftStatus;
 import io.raftwire.raft.RawNode;
 import io.raftwire.raftpb.Message;
 import java.util.Comparator;
@@ -31,6 +32,8 @@ final class Followers {
   private final LogSize logSize;
   private final Map<Long, Long> lastResponses = new HashMap<>();
   private final Map<Long, Attempt> attempts = new HashMap<>();
+  // The last index that each follower may have, by its latest rejection of an append.
+  private final Map<Long, Long> rejectHints = new HashMap<>();
   private long now;
 
   Followers(RawNode node, RaftConfig config, LogSize logSize) {
@@ -44,8 +47,11 @@ final class Followers {
     lastResponses.values().removeIf(tick -> now - tick > 2L * config.electionTicks());
   }
 
-  void responded(long id) {
-    lastResponses.put(id, now);
+  void responded(Message response) {
+    lastResponses.put(response.getFrom(), now);
+    if (response.getReject() && response.getTerm() == node.status().term()) {
+      rejectHints.put(response.getFrom(), response.getRejectHint());
+    }
   }
 
   void unreachable(long id) {
@@ -85,9 +91,27 @@ final class Followers {
         });
   }
 
-  /** Forgets the attempts, since a new leader starts without knowing any follower's log. */
+  /** Forgets the followers' logs, which may have changed under another leader. */
   void leaderChanged() {
     attempts.clear();
+    rejectHints.clear();
+  }
+
+  /** See {@link DriverStatus#lags}. */
+  Map<MemberId, Long> lags(RaftStatus status) {
+    Map<MemberId, Long> lags = new HashMap<>();
+    status
+        .progress()
+        .forEach(
+            (id, progress) -> {
+              // A new leader starts at match index 0, even for a member that has all entries.
+              Long has =
+                  progress.match() > 0 ? Long.valueOf(progress.match()) : rejectHints.get(id);
+              if (has != null) {
+                lags.put(MemberId.of(id), Math.max(0, status.commit() - has));
+              }
+            });
+    return lags;
   }
 
   /** Lowers an index so that a compaction spares the entries that the followers are to get next. */

@@ -14,12 +14,14 @@ import io.raftwire.RaftBinding;
 import io.raftwire.RaftTransport;
 import io.raftwire.SendOutcome;
 import io.raftwire.internal.LogLimiter;
+import io.raftwire.internal.RecorderGuard;
 import io.raftwire.internal.TransportThreads;
 import io.raftwire.raft.LogStorage;
 import io.raftwire.raft.RaftConfig;
 import io.raftwire.raft.RaftStatus;
 import io.raftwire.raft.RawNode;
 import io.raftwire.raft.Ready;
+import io.raftwire.raft.driver.DriverRecorder.StageName;
 import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.ConfChangeType;
 import io.raftwire.raftpb.ConfChangeV2;
@@ -98,6 +100,7 @@ public final class RaftDriver implements Raft {
   private final Scheduler scheduler;
   private final long tickNanos;
   private final Map<MemberId, PeerUrls> peerUrls;
+  private final DriverRecorder recorder;
   private final TaskQueue tasks;
   private final Executor results;
   private final Stage<Ready> save;
@@ -121,6 +124,9 @@ public final class RaftDriver implements Raft {
         builder.storage.snapshot().filter(snapshot -> snapshot.getMetadata().getIndex() != 0);
     config = builder.config(stored.map(snapshot -> snapshot.getMetadata().getIndex()).orElse(0L));
     peerUrls = builder.peerUrls;
+    recorder =
+        RecorderGuard.of(
+            DriverRecorder.class, builder.recorder, DriverRecorder.NONE, id.toString());
     tickNanos = builder.tickInterval.toNanos();
     scheduler = builder.scheduler("raft", TransportThreads::contextFree);
     tasks = new TaskQueue(scheduler, this::flush, this::terminate);
@@ -130,9 +136,9 @@ public final class RaftDriver implements Raft {
             () -> {},
             cause -> log.error("{}: a result could not be signalled", id, cause));
     Scheduler saver = builder.scheduler("save", TransportThreads::writer);
-    save = new Stage<>("save", config, saver, tasks, this::terminate);
+    save = new Stage<>(StageName.SAVE, recorder, config, saver, tasks, this::terminate);
     Scheduler applier = builder.scheduler("apply", TransportThreads::contextFree);
-    apply = new Stage<>("apply", config, applier, tasks, this::terminate);
+    apply = new Stage<>(StageName.APPLY, recorder, config, applier, tasks, this::terminate);
     loop = new DriverLoop(config, save, apply, tasks, new LoopOutput());
     stored.ifPresent(loop::replay);
     if (!builder.founders.isEmpty() && builder.storage.lastIndex() == 0) {
@@ -509,6 +515,7 @@ public final class RaftDriver implements Raft {
     save.tick();
     apply.tick();
     if (stopped == null) {
+      recorder.status(loop.report(false));
       loop.tick();
     }
   }
@@ -549,6 +556,7 @@ public final class RaftDriver implements Raft {
     messages.tryEmitComplete();
     loop.fail(error);
     results.execute(() -> memberUpdates.tryEmitError(error));
+    recorder.status(loop.report(true));
   }
 
   private final class LoopOutput implements DriverLoop.Output {
@@ -596,6 +604,7 @@ public final class RaftDriver implements Raft {
     private @Nullable Scheduler scheduler;
     private List<ConfChange> founders = List.of();
     private Map<MemberId, PeerUrls> peerUrls = Map.of();
+    private DriverRecorder recorder = DriverRecorder.NONE;
 
     private Builder(MemberId id, LogStorage storage) {
       this.id = id;
@@ -673,6 +682,15 @@ public final class RaftDriver implements Raft {
         throw new IllegalArgumentException("tickInterval: " + interval + " (expected: positive)");
       }
       tickInterval = interval;
+      return this;
+    }
+
+    /**
+     * Sets the recorder of the driver's metrics, such as a {@code RaftDriverMetrics}. The transport
+     * has a recorder of its own. Default: none.
+     */
+    public Builder recorder(DriverRecorder recorder) {
+      this.recorder = requireNonNull(recorder, "recorder");
       return this;
     }
 

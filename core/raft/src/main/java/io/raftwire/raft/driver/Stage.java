@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.RaftConfig;
+import io.raftwire.raft.driver.DriverRecorder.StageName;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -37,7 +38,8 @@ final class Stage<W> {
 
   private static final int MAX_STALL_ELECTION_TIMEOUTS = 5;
 
-  private final String name;
+  private final StageName name;
+  private final DriverRecorder recorder;
   private final RaftConfig config;
   private final Scheduler scheduler;
   private final Executor tasks;
@@ -56,12 +58,14 @@ final class Stage<W> {
    * @param terminate gets the function's error, or null after a cancellation, as a task
    */
   Stage(
-      String name,
+      StageName name,
+      DriverRecorder recorder,
       RaftConfig config,
       Scheduler scheduler,
       Executor tasks,
       Consumer<@Nullable Throwable> terminate) {
     this.name = name;
+    this.recorder = recorder;
     this.config = config;
     this.scheduler = scheduler;
     this.tasks = tasks;
@@ -110,6 +114,7 @@ final class Stage<W> {
             return; // The application may have closed its state after the cancellation.
           }
           Consumer<Throwable> onError = cause -> finish(() -> terminate.accept(cause));
+          recorder.callStarted(name);
           caller = Thread.currentThread();
           try {
             Mono<?> result = function.apply(job.work());
@@ -125,6 +130,7 @@ final class Stage<W> {
   }
 
   private void finish(Runnable then) {
+    recorder.callEnded(name);
     tasks.execute(
         () -> {
           busy = false;
@@ -180,6 +186,6 @@ final class Stage<W> {
 
   @Override
   public String toString() {
-    return "the " + name + " stage";
+    return "the " + name.label() + " stage";
   }
 }

@@ -5,12 +5,15 @@ package io.raftwire.examples.journal;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.metrics.MicrometerRecorder;
+import io.raftwire.metrics.driver.RaftDriverMetrics;
 import io.raftwire.raft.driver.ClusterMembers;
 import io.raftwire.raft.driver.Committed;
 import io.raftwire.raft.driver.RaftDriver;
@@ -55,7 +58,12 @@ final class Journal {
   private final Map<ByteString, Sinks.One<Long>> waiting = new ConcurrentHashMap<>();
   private long snapshotLength;
 
-  Journal(MemberId id, PeerUrls url, Map<MemberId, PeerUrls> founders, Path directory)
+  Journal(
+      MemberId id,
+      PeerUrls url,
+      Map<MemberId, PeerUrls> founders,
+      Path directory,
+      MeterRegistry registry)
       throws IOException {
     // As in etcd, a member that was given other founders belongs to another cluster.
     ClusterId cluster = ClusterId.of(new TreeSet<>(founders.keySet()).toString().hashCode());
@@ -67,8 +75,10 @@ final class Journal {
                 .listenUrls(url)
                 .electionTimeout(Duration.ofSeconds(1))
                 .snapshotStore(storage.snapshotStore())
+                .recorder(MicrometerRecorder.builder(registry).build())
                 .build());
-    RaftDriver.Builder driver = RaftDriver.builder(id, storage);
+    RaftDriver.Builder driver =
+        RaftDriver.builder(id, storage).recorder(new RaftDriverMetrics(registry));
     raft = (founders.containsKey(id) ? driver.bootstrap(founders) : driver).build();
     Mono<Void> stages =
         Mono.when(

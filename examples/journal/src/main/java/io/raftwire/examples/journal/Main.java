@@ -4,11 +4,14 @@ package io.raftwire.examples.journal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
+import io.raftwire.metrics.dashboard.RaftwireDashboard;
 import io.raftwire.raft.driver.ClusterChanges;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,13 +39,21 @@ public final class Main {
       founders.put(MemberId.of(founders.size() + 1), PeerUrls.of(url));
     }
     MemberId id = MemberId.parse(args[0]);
-    Journal journal = new Journal(id, PeerUrls.of(args[1]), founders, Path.of("journal-" + id));
+    MeterRegistry registry = new SimpleMeterRegistry();
+    Journal journal =
+        new Journal(id, PeerUrls.of(args[1]), founders, Path.of("journal-" + id), registry);
+    RaftwireDashboard dashboard = RaftwireDashboard.of(registry);
     DisposableServer server =
         HttpServer.create()
             .host("127.0.0.1")
             .port(Integer.parseInt(args[2]))
             .channelGroup(new DefaultChannelGroup(GlobalEventExecutor.INSTANCE))
-            .handle((request, response) -> handle(journal, request, response))
+            .route(
+                routes -> {
+                  dashboard.mount(routes, "/dashboard");
+                  routes.route(
+                      any -> true, (request, response) -> handle(journal, request, response));
+                })
             .bindNow();
     // The requests in flight still need Raft, so the server shuts down first.
     Mono<Void> shutdown =

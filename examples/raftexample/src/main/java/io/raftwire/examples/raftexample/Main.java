@@ -16,6 +16,7 @@ import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.metrics.dashboard.RaftwireDashboard;
+import io.raftwire.metrics.driver.RaftDriverMetrics;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.storage.DiskStorage;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ public final class Main {
     DiskStorage storage = requireNonNull(DiskStorage.open(directory, member.id(), CLUSTER).block());
     MeterRegistry registry = new SimpleMeterRegistry();
     RaftHttpTransport transport = transport(member, registry);
-    RaftDriver raft = driver(member, storage);
+    RaftDriver raft = driver(member, storage, registry);
     KeyValueStore store = new KeyValueStore();
     RaftLoop loop = new RaftLoop(raft, storage, transport, store);
 
@@ -82,8 +83,9 @@ public final class Main {
     return transport;
   }
 
-  private static RaftDriver driver(Arguments member, DiskStorage storage) {
-    RaftDriver.Builder driver = RaftDriver.builder(member.id(), storage);
+  private static RaftDriver driver(Arguments member, DiskStorage storage, MeterRegistry registry) {
+    RaftDriver.Builder driver =
+        RaftDriver.builder(member.id(), storage).recorder(new RaftDriverMetrics(registry));
     // Go's first entries have no URLs, so those of the founders come from the arguments.
     return (member.joins() ? driver : driver.bootstrap(member.cluster())).build();
   }

@@ -8,6 +8,8 @@ import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.TransportRecorder;
 import io.raftwire.metrics.internal.MeterSet;
+import io.raftwire.metrics.report.Reports;
+import io.raftwire.metrics.report.TimelineEvent;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.NodeStatus;
@@ -35,6 +37,7 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
       Common health,
       NodeEventMeters events,
       PeerLeaders leaders,
+      Reports reports,
       LongAdder committed,
       LongAdder applied) {}
 
@@ -133,6 +136,9 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
   @Override
   public synchronized void status(NodeStatus now) {
     long peerBefore = leadingPeer();
+    if (now.isLeader() && !isLeader()) {
+      host.reports().record(TimelineEvent.groupElected());
+    }
     super.status(now);
     if (!isLeader()) {
       lags = NO_LAGS;

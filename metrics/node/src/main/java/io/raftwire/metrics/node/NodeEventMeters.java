@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
+import io.raftwire.metrics.MemberMeter;
 import io.raftwire.metrics.internal.Buckets;
 import io.raftwire.metrics.internal.SharedMeters;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
@@ -38,16 +39,13 @@ final class NodeEventMeters {
               .tag("event", event.name().toLowerCase(Locale.ROOT))
               .register(registry));
     }
-    this.leaderChanges =
-        Counter.builder("etcd.server.leader.changes.seen")
-            .description("Leader changes seen by this member")
-            .register(registry);
+    SharedMeters shared = new SharedMeters(registry);
+    this.leaderChanges = (Counter) shared.counter(MemberMeter.LEADER_CHANGES, Tags.empty()).meter;
     this.failedProposals =
         Counter.builder("etcd.server.proposals.failed")
             .description("Failed proposals of this member")
             .register(registry);
-    this.proposals =
-        (Timer) new SharedMeters(registry).timer(NodeMeter.PROPOSAL_DURATION, Tags.empty()).meter;
+    this.proposals = (Timer) shared.timer(NodeMeter.PROPOSAL_DURATION, Tags.empty()).meter;
     this.fsyncs =
         Timer.builder("etcd.disk.wal.fsync.duration")
             .description("Latency of write-ahead log fsyncs")

@@ -106,6 +106,7 @@ public final class RaftHostMetrics implements HostRecorder {
             new ReplicaHealth.Common(clock, meters, () -> groups.values().stream()),
             new NodeEventMeters(registry),
             new PeerLeaders(meters),
+            reports,
             meters.count(HostMeter.COMMITTED),
             meters.count(HostMeter.APPLIED));
     meters.gauge(HostMeter.GROUPS, groups::size);

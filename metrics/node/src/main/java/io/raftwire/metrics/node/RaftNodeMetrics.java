@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.metrics.node;
 
-import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -10,25 +9,29 @@ import io.micrometer.observation.ObservationRegistry;
 import io.raftwire.MemberId;
 import io.raftwire.TransportRecorder;
 import io.raftwire.group.ClientRecorder;
+import io.raftwire.metrics.MemberMeter;
 import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.metrics.RaftwireObservation;
 import io.raftwire.metrics.internal.MeterSet;
 import io.raftwire.metrics.internal.SharedMeters;
+import io.raftwire.metrics.internal.member.MemberGauges;
+import io.raftwire.metrics.internal.member.MemberGauges.Member;
 import io.raftwire.metrics.report.Reports;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.ClusterStatus;
+import io.raftwire.raft.node.ClusterStatus.MemberRole;
+import io.raftwire.raft.node.ClusterStatus.MemberStatus;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import io.raftwire.raft.node.spi.RequestTracer;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,9 +40,9 @@ import org.jspecify.annotations.Nullable;
  * etcd_server_has_leader}, {@code _is_leader}, {@code _leader_changes_seen_total}, {@code
  * _proposals_committed_total}, {@code _proposals_applied_total}, {@code _proposals_pending}, {@code
  * _proposals_failed_total}, and {@code etcd_disk_wal_fsync_duration_seconds}. {@code
- * raftwire_node_events_total} counts each {@link NodeRecorder.Event}, and {@link NodeMeter} lists
- * the other meters. A registry can hold the meters of only one node. {@link RaftwireMetrics#of}
- * also sets up the transport's meters.
+ * raftwire_node_events_total} counts each {@link NodeRecorder.Event}, and {@link MemberMeter} and
+ * {@link NodeMeter} list the other meters. A registry can hold the meters of only one node. {@link
+ * RaftwireMetrics#of} also sets up the transport's meters.
  */
 public final class RaftNodeMetrics implements NodeRecorder {
 
@@ -51,7 +54,6 @@ public final class RaftNodeMetrics implements NodeRecorder {
   private final ReplicaHealth health;
   private final MemberGauges members;
   private final Reports reports;
-  private final MeterSet meters;
 
   private volatile @Nullable NodeStatus status;
   private volatile int pending;
@@ -82,19 +84,15 @@ public final class RaftNodeMetrics implements NodeRecorder {
     this.events = new NodeEventMeters(registry);
     SharedMeters shared = new SharedMeters(registry);
     this.clients = new ClientPortRecorder(shared, observations);
-    this.meters = new MeterSet(shared, Tags.empty(), Map.of());
+    MeterSet meters = new MeterSet(shared, Tags.empty(), Map.of());
     this.common = new ReplicaHealth.Common(registry.config().clock(), meters, this::replica);
     this.health = new ReplicaHealth(common);
-    this.members = new MemberGauges(shared, registry.config().clock(), () -> status);
+    this.members = new MemberGauges(registry);
     this.reports = Reports.of(registry);
     reports.detail(
         "condition",
         () -> Optional.ofNullable(status).map(now -> now.condition().label()).orElse("starting"));
     common.hasReplicas(true);
-    gauge(registry, "has.leader", "Whether a leader is known", now -> now.leader().isPresent());
-    gauge(registry, "is.leader", "Whether this member is the leader", NodeStatus::isLeader);
-    counter(registry, "committed", "Commit index of the log", s -> s.commitIndex());
-    counter(registry, "applied", "Index of the last applied entry", s -> s.appliedIndex());
     Gauge.builder("etcd.server.proposals.pending", this, node -> node.pending)
         .description("Proposals of this member that are not committed yet")
         .register(registry);
@@ -102,25 +100,6 @@ public final class RaftNodeMetrics implements NodeRecorder {
 
   private Stream<ReplicaHealth> replica() {
     return Stream.of(health);
-  }
-
-  private void gauge(
-      MeterRegistry registry, String name, String help, Predicate<NodeStatus> condition) {
-    Gauge.builder("etcd.server." + name, this, node -> node.value(s -> condition.test(s) ? 1 : 0))
-        .description(help)
-        .register(registry);
-  }
-
-  private void counter(
-      MeterRegistry registry, String name, String help, ToDoubleFunction<NodeStatus> value) {
-    FunctionCounter.builder("etcd.server.proposals." + name, this, node -> node.value(value))
-        .description(help)
-        .register(registry);
-  }
-
-  private double value(ToDoubleFunction<NodeStatus> value) {
-    NodeStatus now = status;
-    return now == null ? 0 : value.applyAsDouble(now);
   }
 
   @Override
@@ -147,13 +126,14 @@ public final class RaftNodeMetrics implements NodeRecorder {
   @Override
   public synchronized void status(NodeStatus now) {
     health.status(now);
-    NodeStatus before = status;
     status = now;
-    if (before == null) {
-      meters.gauge(NodeMeter.TERM, () -> (long) value(s -> s.term()));
-    } else if (before.isLeader() && !now.isLeader()) {
-      members.leadershipLost();
-    }
+    members.update(
+        new MemberGauges.State(
+            now.term(),
+            now.leader().orElse(null),
+            now.isLeader(),
+            now.commitIndex(),
+            now.appliedIndex()));
   }
 
   @Override
@@ -190,7 +170,13 @@ public final class RaftNodeMetrics implements NodeRecorder {
 
   @Override
   public void cluster(MemberId local, Supplier<ClusterStatus> view) {
-    members.update(local, view.get());
+    Map<MemberId, Member> all = new HashMap<>();
+    view.get().members().forEach((id, member) -> all.put(id, toMember(member)));
+    members.update(local, all);
+  }
+
+  private static Member toMember(MemberStatus member) {
+    return new Member(member.role() != MemberRole.LEARNER, member.lag(), member.lastContact());
   }
 
   @Override

@@ -3,6 +3,8 @@
 package io.raftwire.metrics.node;
 
 import io.micrometer.core.instrument.Clock;
+import io.raftwire.metrics.MemberMeter;
+import io.raftwire.metrics.docs.DocumentedMeter;
 import io.raftwire.metrics.internal.MeterSet;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.spi.NodeRecorder;
@@ -15,8 +17,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * The values of the health gauges in {@link NodeMeter} for one replica. Its Raft thread writes
- * them. {@link GroupRecorder} extends it, which saves an object per group.
+ * The values of the health gauges for one replica. Its Raft thread writes them. {@link
+ * GroupRecorder} extends it, which saves an object per group.
  */
 class ReplicaHealth implements NodeRecorder {
 
@@ -36,8 +38,8 @@ class ReplicaHealth implements NodeRecorder {
     /** Registers the gauges that need a replica. Without one, a stopped host would look ready. */
     void hasReplicas(boolean any) {
       LongSupplier ready = () -> all.get().allMatch(ReplicaHealth::isReady) ? 1 : 0;
-      meters.gaugeIfKnown(NodeMeter.READY, any ? ready : null);
-      gauge(NodeMeter.UNREADY_TIME, any, r -> r.ready ? 0 : r.since(r.unreadySince));
+      meters.gaugeIfKnown(MemberMeter.READY, any ? ready : null);
+      gauge(MemberMeter.UNREADY_TIME, any, r -> r.ready ? 0 : r.since(r.unreadySince));
       gauge(NodeMeter.SNAPSHOT_AGE, any, r -> r.since(r.snapshotAt));
     }
 
@@ -66,10 +68,10 @@ class ReplicaHealth implements NodeRecorder {
 
     private synchronized void addLeaders(int change) {
       leaders += change;
-      gauge(NodeMeter.FOLLOWER_LAG, leaders > 0, r -> Math.max(0, r.followerLag));
+      gauge(MemberMeter.FOLLOWER_LAG, leaders > 0, r -> Math.max(0, r.followerLag));
     }
 
-    private void gauge(NodeMeter meter, boolean known, ToLongFunction<ReplicaHealth> value) {
+    private void gauge(DocumentedMeter meter, boolean known, ToLongFunction<ReplicaHealth> value) {
       meters.gaugeIfKnown(meter, known ? () -> all.get().mapToLong(value).max().orElse(0) : null);
     }
   }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftwire.metrics.Documented;
+import io.raftwire.metrics.MemberMeter;
 import io.raftwire.metrics.RaftwireMeter;
 import io.raftwire.metrics.docs.DocumentedMeter;
 import java.awt.Rectangle;
@@ -104,7 +105,10 @@ class GrafanaDashboardTest {
     assertThat(String.join("\n", dashboard.findValuesAsText("expr")))
         .contains(
             Stream.<DocumentedMeter[]>of(
-                    RaftwireMeter.values(), NodeMeter.values(), HostMeter.values())
+                    RaftwireMeter.values(),
+                    MemberMeter.values(),
+                    NodeMeter.values(),
+                    HostMeter.values())
                 .flatMap(Stream::of)
                 .map(Documented::prometheusName)
                 // Only groups that the user has selected have these.

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftwire.PeerChannel;
 import io.raftwire.metrics.Documented;
 import io.raftwire.metrics.EtcdMeter;
+import io.raftwire.metrics.MemberMeter;
 import io.raftwire.metrics.RaftwireMeter;
 import io.raftwire.metrics.docs.DocumentedMeter;
 import java.io.IOException;
@@ -47,6 +48,7 @@ class MetersTableTest {
                 .map(one -> code(one.label()))
                 .collect(Collectors.joining(", ")))
         .append(".\nAll clients share the `peer` `unknown`.\n");
+    section(text, "Driver and node", MemberMeter.values());
     section(text, "Node, and in part a host", NodeMeter.values());
     section(text, "Host with many groups", HostMeter.values());
     text.append("\n## etcd naming scheme\n\n");

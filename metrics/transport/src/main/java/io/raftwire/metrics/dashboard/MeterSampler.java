@@ -31,42 +31,46 @@ import java.util.stream.Stream;
  */
 final class MeterSampler {
 
-  /** Bounds the history at 10 MB, or 15 MB if meters keep changing. A peer has about 35 series. */
-  static final int MAX_SERIES = 4000;
+  /** Bounds the history at 15 MB, or 23 MB if meters keep changing. A peer has about 55 series. */
+  static final int MAX_SERIES = 6000;
 
-  /** The meters whose changes are listed in the timeline. */
+  /** The meters whose changes are listed in the timeline, beside the events in the reports. */
   private static final Set<String> TIMELINE =
       Set.of(
-          "raftwire.peer.active",
-          "raftwire.peer.partitioned",
-          "raftwire.member.leader",
           "raftwire.member.voter",
-          "raftwire.node.term",
           "raftwire.node.events",
           "raftwire.host.failed.groups",
           "raftwire.host.stopped.groups",
-          "raftwire.host.at.risk.groups",
-          "etcd.server.leader.changes.seen");
+          "raftwire.host.at.risk.groups");
 
   private static final Set<String> OTHERS =
       Set.of(
           "raftwire.sent.wire.bytes",
           "raftwire.compression.saved.bytes",
           "raftwire.sent.messages",
+          "raftwire.sent.bytes",
           "raftwire.received.wire.bytes",
           "raftwire.received.messages",
+          "raftwire.received.bytes",
+          "raftwire.snapshot.bytes",
           "raftwire.dropped.messages",
           "raftwire.queue.bytes",
           "raftwire.queue.messages",
           "raftwire.queue.time",
+          "raftwire.peer.active",
           "raftwire.peer.rtt",
           "raftwire.client.requests",
           "raftwire.client.used",
           "raftwire.client.limit",
           "raftwire.member.local",
+          "raftwire.member.leader",
           "raftwire.member.lag",
           "raftwire.member.last.contact",
+          "raftwire.driver.stage.duration",
+          "raftwire.driver.stage.active",
+          "raftwire.driver.backlog",
           "raftwire.node.ready",
+          "raftwire.node.term",
           "raftwire.node.log.size",
           "raftwire.node.proposal.duration",
           "raftwire.host.groups",
@@ -83,7 +87,7 @@ final class MeterSampler {
 
   /** Other events can occur every second, and would displace the rest of the timeline. */
   private static final String TIMELINE_EVENTS =
-      "snapshot_.*|stalled|leadership_transfer|members_changed";
+      "snapshot_(taken|installed|failed)|stalled|leadership_transfer|members_changed";
 
   /**
    * One value of a meter. A timer has two, whose names end with {@code .count} and {@code .sum}.

@@ -30,20 +30,22 @@ import reactor.netty.http.server.HttpServerResponse;
 import reactor.netty.http.server.HttpServerRoutes;
 
 /**
- * A live page that shows the Raftwire meters of a registry: those of a transport, a node or a host.
+ * A live page that shows the Raftwire meters of a registry: those of a transport, a driver, a node
+ * or a host.
  *
  * <pre>{@code
  * URI page = RaftwireDashboard.of(registry).serve(9100);
  * }</pre>
  *
- * <p>The dashboard reads the registry once a second and keeps five minutes of at most 4,000 series,
+ * <p>The dashboard reads the registry once a second and keeps five minutes of at most 6,000 series,
  * which is about 100 peers. A browser polls responses that are rendered at most once per sample and
  * shared by all browsers. The page is read-only and has no authentication; it shows meters, their
  * tags and the members' URLs, never commands or state.
  *
  * <p>While a page is open, the dashboard also requests a report from each peer once a second, over
- * the transport's connections. So the page of any member shows the whole cluster. A report from
- * another cluster is dropped.
+ * the transport's connections. So the page of any member shows the whole cluster. A report has its
+ * member's recent events, so the timeline also has those from before the page was opened. A report
+ * from another cluster is dropped.
  *
  * <p>A connected link is {@code silent} if it joins the leader and a follower, and no message has
  * arrived for 3 s. A partition that a {@code FaultyTransport} injects is shown as {@code cut} or

@@ -6,10 +6,13 @@ import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerRecorder.Direction;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -25,10 +28,16 @@ public final class Link {
   // Covers two of the peer's probes, with the default settings.
   private static final long CONTACT_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  final String peer;
+  private final Consumer<TimelineEvent> events;
   private final LongSupplier nanoTime;
   private final Predicate<Direction> partitioned;
   // Each lane is watched separately, because heartbeats would otherwise hide stalled appends.
   private final Map<PeerChannel, WatchedLane> lanes = new ConcurrentHashMap<>();
+
+  private final Map<Direction, LinkTraffic> traffic =
+      new EnumMap<>(
+          Map.of(Direction.SEND, new LinkTraffic(), Direction.RECEIVE, new LinkTraffic()));
 
   // Guarded by this.
   private long sent;
@@ -43,8 +52,16 @@ public final class Link {
   private @Nullable Duration roundTrip;
   private long minRoundTripNanos = Long.MAX_VALUE / 2;
   private boolean delaysProbes;
+  // As of the last check. It is null until the first stream, so that a start is no event.
+  private @Nullable Boolean wasUp;
 
-  public Link(LongSupplier nanoTime, Predicate<Direction> partitioned) {
+  public Link(
+      String peer,
+      Consumer<TimelineEvent> events,
+      LongSupplier nanoTime,
+      Predicate<Direction> partitioned) {
+    this.peer = peer;
+    this.events = events;
     this.nanoTime = nanoTime;
     this.partitioned = partitioned;
   }
@@ -61,6 +78,17 @@ public final class Link {
     }
   }
 
+  /** Returns the messages and snapshots of one direction. */
+  public LinkTraffic traffic(Direction direction) {
+    return Objects.requireNonNull(traffic.get(direction));
+  }
+
+  /** See {@link PeerRecorder#snapshotEnded}. */
+  public void snapshotEnded(Direction direction, long bytes, boolean failed) {
+    traffic(direction).snapshotEnded();
+    events.accept(TimelineEvent.snapshot(peer, direction, bytes, failed));
+  }
+
   /** Adds to the bytes that compression has saved. */
   public synchronized void saved(long bytes) {
     saved += bytes;
@@ -72,6 +100,7 @@ public final class Link {
       acceptedStreams += change;
     } else {
       dialledStreams += change;
+      wasUp = Objects.requireNonNullElse(wasUp, true);
       contactAt = null;
     }
   }
@@ -118,10 +147,31 @@ public final class Link {
     return partitioned.test(Direction.SEND) || partitioned.test(Direction.RECEIVE);
   }
 
-  Map<String, Object> describe() {
-    // Read without this lock, which a lane may need while it holds its own.
+  /** Emits an event if the link was cut or restored since the last call, or if it is saturated. */
+  void check() {
+    checkStalls();
+    boolean partition = isPartitioned();
+    synchronized (this) {
+      boolean up = dialledStreams > 0 && !partition;
+      if (wasUp != null && wasUp != up) {
+        events.accept(new TimelineEvent(TimelineEvent.Kind.LINK, up ? "restored" : "cut", peer, 0));
+      }
+      wasUp = wasUp == null ? null : Boolean.valueOf(up);
+      if (up && state().equals("saturated")) {
+        events.accept(new TimelineEvent(TimelineEvent.Kind.SATURATION, "saturated", peer, 0));
+      }
+    }
+  }
+
+  // Reads the lanes without this lock, which a lane may need while it holds its own.
+  private void checkStalls() {
     lanes.values().forEach(watched -> checkStall(watched, watched.lane.messages() > 0));
+  }
+
+  Map<String, Object> describe() {
+    checkStalls();
     Map<String, Object> json = figures();
+    traffic.forEach((direction, one) -> one.describe(direction.label() + ".", json));
     json.put("dropsSent", partitioned.test(Direction.SEND));
     json.put("dropsReceived", partitioned.test(Direction.RECEIVE));
     return json;

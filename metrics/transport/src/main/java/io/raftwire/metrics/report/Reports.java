@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
+import io.raftwire.internal.TransportThreads;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,23 +23,33 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
 /**
- * The report of the member that records in a registry, and the latest ones of its peers. Nothing is
- * computed or requested unless a dashboard asks. Thread-safe. A report looks like this:
+ * The report of the member that records in a registry, and the latest ones of its peers. Only the
+ * events are collected all the time. Nothing else is computed or requested unless a dashboard asks.
+ * Thread-safe. A report looks like this:
  *
  * <pre>
  * {"id": "1", "time": 81234, "condition": "ready",
  *  "gauges": {"member.lag/2": 5.0, "node.disk.free": 1.0E10},
  *  "links": {"2": {"urls": "http://b:2380", "state": "connected", "rtt": 0.0004,
  *                  "sent": 9000, "received": 4000, "saved": 0,
- *                  "dropsSent": false, "dropsReceived": false}}}
+ *                  "send.append": 7000, "receive.proposal": 3000,
+ *                  "send.progress": 1000, "send.size": 5000,
+ *                  "dropsSent": false, "dropsReceived": false}},
+ *  "events": [{"name": "elected", "peer": "2", "time": 70100, "until": 70100,
+ *              "count": 1, "amount": 5}]}
  * </pre>
  *
  * The time is in milliseconds of a monotonic clock, and the byte counts are totals without the
  * reports themselves. An unknown value is absent. A link drops messages during an injected
- * partition. A link between hosts that carries no messages has {@code "blocked": true}.
+ * partition. A link between hosts that carries no messages has {@code "blocked": true}. A link has
+ * the message bytes of each direction and class, and the progress and size of the snapshots that
+ * are in transit. The events are those of the last hour, and at most 40 of each {@link
+ * TimelineEvent.Kind}.
  *
  * <p>A host also names its {@code cluster}, because clusters of hosts may share the transport's id.
  * Its {@code stopped} and {@code atRisk} have the {@code count} and the {@code first} ids of such
@@ -69,6 +80,8 @@ public final class Reports {
   private final MeterRegistry registry;
   private final Map<String, Supplier<?>> details = new ConcurrentHashMap<>();
   private final Set<Peer> peers = ConcurrentHashMap.newKeySet();
+  private final Map<MemberId, EventLog> transportEvents = new ConcurrentHashMap<>();
+  private final EventLog raftEvents = new EventLog();
   private volatile @Nullable MemberId shown;
 
   private Reports(MeterRegistry registry) {
@@ -93,27 +106,52 @@ public final class Reports {
     shown = local;
   }
 
+  /** Sets that member unless a transport has done so, since a transport may have no recorder. */
+  public void showIfAbsent(MemberId local) {
+    if (shown == null) {
+      shown = local;
+    }
+  }
+
+  /** Records an event of the driver, node or host. A registry has at most one of those. */
+  public void record(TimelineEvent event) {
+    raftEvents.add(event, millis());
+  }
+
+  /** Records an event of a member's transport. */
+  public void record(MemberId local, TimelineEvent event) {
+    eventsOf(local).add(event, millis());
+  }
+
+  private EventLog eventsOf(MemberId local) {
+    return transportEvents.computeIfAbsent(local, id -> new EventLog());
+  }
+
   /** Adds a value that no meter has to the report. The supplier may be called on any thread. */
   public void detail(String name, Supplier<?> value) {
     details.put(name, value);
   }
 
-  /** Adds a peer, and returns what removes it. */
-  public Runnable add(
-      MemberId local, String id, Link link, Supplier<PeerUrls> urls, Mono<String> report) {
-    Peer peer = new Peer(local, id, link, urls, report);
+  /** Adds a peer, and checks its link for events once a second until the result is disposed. */
+  public Disposable add(MemberId local, Link link, Supplier<PeerUrls> urls, Mono<String> report) {
+    Peer peer = new Peer(local, link, urls, report);
     peers.add(peer);
-    return () -> peers.remove(peer);
+    return Disposables.composite(
+        () -> peers.remove(peer),
+        TransportThreads.TIMER.schedulePeriodically(link::check, 1, 1, TimeUnit.SECONDS));
   }
 
   /** Returns the report of a local member. It reads gauges, which may block. */
   public String report(MemberId local) {
     Map<String, Object> links = new TreeMap<>();
-    peersOf(local).forEach(peer -> links.put(peer.id, peer.describe()));
+    peersOf(local).forEach(peer -> links.put(peer.link.peer, peer.describe()));
     Map<String, Object> report =
         new TreeMap<>(Map.of("id", local, "time", millis(), "gauges", Map.of(), "links", links));
-    // If members share the registry, its gauges and the details may be those of another one.
+    List<Map<String, Object>> events = new ArrayList<>(eventsOf(local).describe(millis()));
+    report.put("events", events);
+    // If members share the registry, the rest may be that of another one.
     if (peers.stream().allMatch(peer -> peer.local.equals(local))) {
+      events.addAll(raftEvents.describe(millis()));
       report.put("gauges", gauges());
       details.forEach((name, value) -> report.put(name, value.get()));
     }
@@ -121,9 +159,9 @@ public final class Reports {
   }
 
   /**
-   * Returns this member's report and the latest of each peer, with their ages in milliseconds, and
-   * requests the next ones. So a peer that does not respond delays no other. A report is a string,
-   * because that of a peer may be malformed.
+   * Returns this member's report and the latest of each peer, with their ages and the wall times of
+   * their arrivals in milliseconds, and requests the next ones. So a peer that does not respond
+   * delays no other. A report is a string, because that of a peer may be malformed.
    */
   public String cluster() {
     MemberId local = shown;
@@ -133,16 +171,21 @@ public final class Reports {
     }
     List<Map<String, Object>> all = new ArrayList<>();
     if (local != null) {
-      all.add(Map.of("id", local, "age", 0, "report", report(local)));
+      all.add(entry(local.toString(), 0, report(local)));
       for (Peer peer : peersOf(local)) {
         Received last = peer.last;
         if (last != null) {
-          all.add(Map.of("id", peer.id, "age", millis() - last.time(), "report", last.report()));
+          all.add(entry(peer.link.peer, millis() - last.time(), last.report()));
         }
         peer.refresh();
       }
     }
     return JsonText.write(all);
+  }
+
+  private Map<String, Object> entry(String id, long age, String report) {
+    long arrival = registry.config().clock().wallTime() - age;
+    return Map.of("id", id, "age", age, "arrival", arrival, "report", report);
   }
 
   /** A dashboard may be given one part of the composite registry in which the member records. */
@@ -192,16 +235,14 @@ public final class Reports {
 
   private final class Peer {
     private final MemberId local;
-    private final String id;
     private final Link link;
     private final Supplier<PeerUrls> urls;
     private final Mono<String> report;
     private final AtomicBoolean requested = new AtomicBoolean();
     private volatile @Nullable Received last;
 
-    Peer(MemberId local, String id, Link link, Supplier<PeerUrls> urls, Mono<String> report) {
+    Peer(MemberId local, Link link, Supplier<PeerUrls> urls, Mono<String> report) {
       this.local = local;
-      this.id = id;
       this.link = link;
       this.urls = urls;
       this.report = report;

@@ -51,7 +51,7 @@ class SampleHistoryTest {
   void missedSamplesAreUnknown() throws IOException {
     MeterRegistry registry = new SimpleMeterRegistry();
     MeterSampler sampler = new MeterSampler(registry);
-    registry.counter("etcd.server.leader.changes.seen").increment();
+    registry.counter("raftwire.node.events", "event", "stalled").increment();
     sample(sampler);
     millis += 900;
     sample(sampler);
@@ -99,10 +99,10 @@ class SampleHistoryTest {
   void samplesChangesAndSeriesAreBounded() throws IOException {
     MeterRegistry registry = new SimpleMeterRegistry();
     MeterSampler sampler = new MeterSampler(registry);
-    AtomicInteger term = new AtomicInteger();
-    registry.gauge("raftwire.node.term", term);
+    AtomicInteger failed = new AtomicInteger();
+    registry.gauge("raftwire.host.failed.groups", failed);
     Counter frequent = registry.counter("raftwire.node.events", "event", "lease_read");
-    while (term.incrementAndGet() <= 400) {
+    while (failed.incrementAndGet() <= 400) {
       frequent.increment();
       sample(sampler);
     }
@@ -112,7 +112,7 @@ class SampleHistoryTest {
         .hasSize(SampleHistory.CHANGES)
         .last()
         .hasToString(
-            "{\"name\":\"raftwire.node.term\",\"tags\":{},\"time\":400000,\"from\":399,\"to\":400}");
+            "{\"name\":\"raftwire.host.failed.groups\",\"tags\":{},\"time\":400000,\"from\":399,\"to\":400}");
     assertThat(json(5).path("changes")).hasSize(5);
 
     for (int peer = 0; peer < MeterSampler.MAX_SERIES; peer++) {

@@ -8,12 +8,16 @@ import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerRecorder.Direction;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LinkTest {
 
   private long nanos;
-  private final Link link = new Link(() -> nanos, direction -> false);
+  private boolean partitioned;
+  private final List<TimelineEvent> events = new ArrayList<>();
+  private final Link link = new Link("2", events::add, () -> nanos, direction -> partitioned);
 
   @Test
   void theRefusalsOfAProxyAreNoConnectionFromThePeer() {

@@ -1,0 +1,78 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.driver;
+
+import io.raftwire.MemberId;
+import io.raftwire.raft.RaftStatus;
+import java.util.Map;
+import java.util.Set;
+
+/** What a {@link RaftDriver} reports to its {@link DriverRecorder} at one tick. Immutable. */
+public final class DriverStatus {
+
+  /** Whether a member is ready. If there are several reasons why it is not, the first counts. */
+  public enum Condition {
+    /** The driver has terminated. */
+    STOPPED,
+    /** The save stage has not proceeded for five election timeouts. */
+    SAVE_STAGE_HANGS,
+    /** The apply stage has not proceeded for five election timeouts. */
+    APPLY_STAGE_HANGS,
+    /** No leader is known, or it has sent nothing for two election timeouts. */
+    NO_LEADER,
+    /** The application has yet to restore a snapshot. */
+    RESTORING,
+    /** This member leads or follows a leader, and its stages proceed. */
+    READY
+  }
+
+  private final RaftStatus raft;
+  private final Condition condition;
+  private final long backlogBytes;
+  private final Map<MemberId, Long> lags;
+  private final Set<MemberId> senders;
+
+  DriverStatus(
+      RaftStatus raft,
+      Condition condition,
+      long backlogBytes,
+      Map<MemberId, Long> lags,
+      Set<MemberId> senders) {
+    this.raft = raft;
+    this.condition = condition;
+    this.backlogBytes = backlogBytes;
+    this.lags = Map.copyOf(lags);
+    this.senders = Set.copyOf(senders);
+  }
+
+  /** Returns the algorithm's status, as {@link RaftDriver#status} does. */
+  public RaftStatus raft() {
+    return raft;
+  }
+
+  /** Returns whether this member is ready, or why it is not. */
+  public Condition condition() {
+    return condition;
+  }
+
+  /**
+   * Returns the size of the entries that were appended since the start and are not applied yet,
+   * with 128 bytes of overhead for each. Proposals wait while it is 16 MiB or more.
+   */
+  public long backlogBytes() {
+    return backlogBytes;
+  }
+
+  /**
+   * Returns the number of committed entries that each member's log lacks. It is empty unless this
+   * member leads, and omits a member that has not responded to an append of this term.
+   */
+  public Map<MemberId, Long> lags() {
+    return lags;
+  }
+
+  /** Returns the members from which a message has arrived since the previous status. */
+  public Set<MemberId> senders() {
+    return senders;
+  }
+}

@@ -1,0 +1,165 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.metrics.driver;
+
+import io.micrometer.core.instrument.Clock;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.raftwire.MemberId;
+import io.raftwire.metrics.MemberMeter;
+import io.raftwire.metrics.internal.MeterSet;
+import io.raftwire.metrics.internal.SharedMeters;
+import io.raftwire.metrics.internal.member.MemberGauges;
+import io.raftwire.metrics.internal.member.MemberGauges.Member;
+import io.raftwire.metrics.internal.member.MemberGauges.State;
+import io.raftwire.metrics.report.Reports;
+import io.raftwire.raft.RaftStatus;
+import io.raftwire.raft.driver.DriverRecorder;
+import io.raftwire.raft.driver.DriverStatus;
+import io.raftwire.raft.driver.DriverStatus.Condition;
+import io.raftwire.raftpb.ConfState;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes the {@link MemberMeter}s of a {@code RaftDriver}, under the names that the dashboards
+ * and the alert rules use for a node.
+ *
+ * <pre>{@code
+ * RaftDriver.builder(id, storage).recorder(new RaftDriverMetrics(registry))
+ * }</pre>
+ *
+ * <p>The gauges are at most one tick old, also while a stage hangs. After the driver has
+ * terminated, they show a member that is not ready and knows no leader.
+ *
+ * <p>A registry holds the meters of one driver. Pass the same instance to a driver that replaces a
+ * stopped one, or {@link #close} it first. Thread-safe.
+ */
+public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
+
+  private final Clock clock;
+  private final MeterSet meters;
+  private final MemberGauges gauges;
+  private final Reports reports;
+  // These times are from the registry's monotonic clock.
+  private final Map<StageName, Long> callStarts = new ConcurrentHashMap<>();
+  private final Map<MemberId, Long> contacts = new HashMap<>(); // Guarded by this.
+  private volatile long unreadySince;
+  private volatile @Nullable Condition condition;
+  private boolean closed; // Guarded by this.
+
+  /** Registers the driver's meters in the given registry. */
+  public RaftDriverMetrics(MeterRegistry registry) {
+    clock = registry.config().clock();
+    meters = new MeterSet(new SharedMeters(registry), Tags.empty(), Map.of());
+    gauges = new MemberGauges(registry);
+    reports = Reports.of(registry);
+    unreadySince = clock.monotonicTime();
+    reports.detail("condition", () -> label(condition));
+    meters.gauge(MemberMeter.READY, () -> isReady() ? 1 : 0);
+    meters.gauge(MemberMeter.UNREADY_TIME, () -> isReady() ? 0 : nanosSince(unreadySince));
+    meters.counter(MemberMeter.LEADER_CHANGES);
+    for (StageName stage : StageName.values()) {
+      meters.timer(MemberMeter.STAGE_DURATION, stage.label());
+      meters.gauge(
+          MemberMeter.STAGE_ACTIVE, () -> nanosSince(callStarts.get(stage)), stage.label());
+    }
+  }
+
+  private static String label(@Nullable Condition now) {
+    return now == null ? "starting" : now.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+
+  private boolean isReady() {
+    return condition == Condition.READY;
+  }
+
+  private long nanosSince(@Nullable Long time) {
+    return time == null ? 0 : clock.monotonicTime() - time;
+  }
+
+  @Override
+  public synchronized void status(DriverStatus status) {
+    if (closed) {
+      return;
+    }
+    if (isReady()) {
+      unreadySince = clock.monotonicTime();
+    }
+    condition = status.condition();
+    RaftStatus raft = status.raft();
+    boolean stopped = status.condition() == Condition.STOPPED;
+    long leaderId = raft.softState().leader();
+    MemberId leader = stopped || leaderId == 0 ? null : MemberId.of(leaderId);
+    MemberId local = MemberId.of(raft.id());
+    State state =
+        new State(raft.term(), leader, local.equals(leader), raft.commit(), raft.applied());
+    if (gauges.update(state)) {
+      meters.counter(MemberMeter.LEADER_CHANGES).increment();
+    }
+    contacts.put(local, clock.monotonicTime());
+    status.senders().forEach(sender -> contacts.put(sender, clock.monotonicTime()));
+    Map<MemberId, Member> members = members(status);
+    contacts.keySet().retainAll(members.keySet());
+    gauges.update(local, members);
+    Optional<Long> maxLag =
+        status.lags().entrySet().stream()
+            .filter(lag -> !lag.getKey().equals(local))
+            .map(Map.Entry::getValue)
+            .max(Long::compare);
+    meters.gaugeIfKnown(MemberMeter.FOLLOWER_LAG, maxLag.isPresent() ? maxLag::get : null);
+    meters.gaugeIfKnown(MemberMeter.BACKLOG, stopped ? null : status::backlogBytes);
+    if (stopped) {
+      callStarts.clear(); // The driver cancels a call that hangs, which then never ends.
+    }
+  }
+
+  private Map<MemberId, Member> members(DriverStatus status) {
+    ConfState all = status.raft().members();
+    Map<MemberId, Member> members = new HashMap<>();
+    all.getLearnersList().forEach(id -> members.put(MemberId.of(id), member(id, false, status)));
+    Stream.concat(all.getVotersList().stream(), all.getVotersOutgoingList().stream())
+        .forEach(id -> members.put(MemberId.of(id), member(id, true, status)));
+    return members;
+  }
+
+  private Member member(long id, boolean voter, DriverStatus status) {
+    Long lag = status.lags().get(MemberId.of(id));
+    return new Member(
+        voter,
+        lag == null ? OptionalLong.empty() : OptionalLong.of(lag),
+        Optional.ofNullable(contacts.get(MemberId.of(id)))
+            .map(time -> Duration.ofNanos(nanosSince(time))));
+  }
+
+  @Override
+  public void callStarted(StageName stage) {
+    callStarts.put(stage, clock.monotonicTime());
+  }
+
+  @Override
+  public void callEnded(StageName stage) {
+    Long start = callStarts.remove(stage);
+    if (start != null) {
+      meters
+          .timer(MemberMeter.STAGE_DURATION, stage.label())
+          .record(nanosSince(start), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  /** Removes all meters of this recorder. Idempotent. */
+  @Override
+  public synchronized void close() {
+    closed = true;
+    meters.close();
+    gauges.close();
+  }
+}

@@ -1,0 +1,116 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.metrics.internal.member;
+
+import io.micrometer.core.instrument.Clock;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.raftwire.MemberId;
+import io.raftwire.metrics.MemberMeter;
+import io.raftwire.metrics.RaftwireTag;
+import io.raftwire.metrics.internal.MeterSet;
+import io.raftwire.metrics.internal.SharedMeters;
+import io.raftwire.metrics.report.Reports;
+import io.raftwire.metrics.report.TimelineEvent;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes a member's view of its cluster: the {@link MemberMeter}s of the leader, the indexes and
+ * the members, and the elections in its report. Thread-safe.
+ */
+public final class MemberGauges implements AutoCloseable {
+
+  /** A member's own state. The leader is null if none is known. */
+  public record State(
+      long term, @Nullable MemberId leader, boolean leads, long committed, long applied) {}
+
+  /** What this member knows of one member, which may be itself. */
+  public record Member(boolean voter, OptionalLong lag, Optional<Duration> lastContact) {}
+
+  private final SharedMeters registry;
+  private final Clock clock;
+  private final Reports reports;
+  private final MeterSet own;
+  private volatile State state = new State(0, null, false, 0, 0);
+
+  // Guarded by this.
+  private final Map<MemberId, MeterSet> members = new HashMap<>();
+  private long leaderTerm; // The last term whose leader was known, or 0.
+
+  public MemberGauges(MeterRegistry registry) {
+    this.registry = new SharedMeters(registry);
+    this.clock = registry.config().clock();
+    this.reports = Reports.of(registry);
+    this.own = new MeterSet(this.registry, Tags.empty(), Map.of());
+    own.gauge(MemberMeter.HAS_LEADER, () -> state.leader() == null ? 0 : 1);
+    own.gauge(MemberMeter.IS_LEADER, () -> state.leads() ? 1 : 0);
+    own.gauge(MemberMeter.COMMITTED, () -> state.committed());
+    own.gauge(MemberMeter.APPLIED, () -> state.applied());
+  }
+
+  /** Records the state, and returns whether the leader has changed to a known one. */
+  public synchronized boolean update(State now) {
+    State before = state;
+    state = now;
+    own.gaugeIfKnown(MemberMeter.TERM, now::term);
+    if (now.term() == before.term() && Objects.equals(now.leader(), before.leader())) {
+      return false;
+    }
+    // A node that has stopped records a last state, but no further members.
+    members.values().forEach(meters -> meters.gaugeIfKnown(MemberMeter.LAG, null));
+    if (now.leader() != null) {
+      // A member that starts, or returns from a partition, also finds a leader.
+      boolean elected = now.leads() || (leaderTerm != 0 && leaderTerm != now.term());
+      reports.record(
+          elected
+              ? TimelineEvent.elected(now.leader(), now.term())
+              : TimelineEvent.leaderFound(now.leader(), now.term()));
+      leaderTerm = now.term();
+    } else if (before.leader() != null) {
+      reports.record(TimelineEvent.leaderLost(before.leader()));
+    }
+    return now.leader() != null;
+  }
+
+  /** Records the members, and removes the gauges of former ones. */
+  public synchronized void update(MemberId self, Map<MemberId, Member> all) {
+    reports.showIfAbsent(self);
+    Set<MemberId> removed = new HashSet<>(members.keySet());
+    removed.removeAll(all.keySet());
+    removed.forEach(id -> Objects.requireNonNull(members.remove(id)).close());
+    all.forEach((id, member) -> update(id, id.equals(self), member));
+  }
+
+  private void update(MemberId id, boolean isLocal, Member member) {
+    MeterSet meters = members.computeIfAbsent(id, this::register);
+    OptionalLong lag = member.lag();
+    long contact = clock.monotonicTime() - member.lastContact().orElse(Duration.ZERO).toNanos();
+    LongSupplier age = () -> isLocal ? 0 : clock.monotonicTime() - contact;
+    meters.gaugeIfKnown(MemberMeter.LOCAL, () -> isLocal ? 1 : 0);
+    meters.gaugeIfKnown(MemberMeter.VOTER, () -> member.voter() ? 1 : 0);
+    meters.gaugeIfKnown(MemberMeter.LAG, lag.isPresent() ? lag::getAsLong : null);
+    meters.gaugeIfKnown(MemberMeter.LAST_CONTACT, member.lastContact().isEmpty() ? null : age);
+  }
+
+  private MeterSet register(MemberId id) {
+    MeterSet meters = new MeterSet(registry, Tags.empty(), Map.of(RaftwireTag.PEER, id.toString()));
+    meters.gauge(MemberMeter.LEADER, () -> id.equals(state.leader()) ? 1 : 0);
+    return meters;
+  }
+
+  /** Removes all gauges. */
+  @Override
+  public synchronized void close() {
+    own.close();
+    members.values().forEach(MeterSet::close);
+  }
+}
