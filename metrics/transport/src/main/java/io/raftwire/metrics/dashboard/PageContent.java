@@ -26,6 +26,7 @@ final class PageContent {
           "chart.js",
           "cluster.js",
           "dom.js",
+          "glossary.js",
           "graph.js",
           "meters.js",
           "timeline.js",

@@ -2,7 +2,7 @@
 // A time chart on uPlot. Its legend shows the values under the pointer or the arrow keys, and otherwise the latest.
 
 import uPlot from './uplot.js';
-import {bytes, bytesPerSecond, clock, make, rows, set} from './dom.js';
+import {bytes, bytesPerSecond, clock, count, make, rows, set} from './dom.js';
 
 const COLORS = 8;
 const RECENT_SAMPLES = 5;
@@ -37,7 +37,7 @@ export class Chart {
     this.#box.addEventListener('blur', () => this.#plot?.setCursor({left: -10, top: -10}));
   }
 
-  /** Draws lines of {label, values, color}; the times are in seconds, and the color is a number. */
+  /** Draws lines of {label, title, values, color}; the times are in seconds, and the color is a number. */
   show(times, span, lines) {
     // If there are more lines than colors, the largest are drawn.
     const weight = line => line.values.reduce((sum, value) => sum + value, 0);
@@ -77,7 +77,7 @@ export class Chart {
       hooks: {setCursor: [() => this.#describe()]},
       scales: {
         x: {range: () => this.#range},
-        y: {range: (plot, min, max) => [0, Math.max(binary ? 8 : 0, max * 1.1) || 1]},
+        y: {range: (plot, min, max) => [0, Math.max(binary || this.#format === count ? 8 : 0, max * 1.1) || 1]},
       },
       axes: [
         {...axis, size: 24, space: 90, grid: {show: false}, values: (plot, ticks) => ticks.map(tick => tick > this.#range[1] - 25 * (this.#range[1] - this.#range[0]) / plot.width ? '' : time(tick))},
@@ -96,7 +96,7 @@ export class Chart {
     const index = this.#plot?.cursor.idx ?? null;
     set(this.#time, index !== null ? clock(1000 * this.#plot.data[0][index]) : this.omitted ? `the largest ${COLORS} of ${COLORS + this.omitted}` : this.#stacked && this.#lines.length > 1 ? 'stacked' : '');
     const items = this.#lines.length ? this.#lines : [{label: 'Nothing was recorded in this period.'}];
-    rows(this.#legend, items, line => line.label, line => make('li', {}, line.label + (line.values ? ': ' : ''), make('b')), (item, {color, values}) => {
+    rows(this.#legend, items, line => line.label, line => make('li', {title: line.title ?? ''}, line.label + (line.values ? ': ' : ''), make('b')), (item, {color, values}) => {
       if (!values) return;
       item.className = 'key';
       item.style.setProperty('--color', `var(${color})`);

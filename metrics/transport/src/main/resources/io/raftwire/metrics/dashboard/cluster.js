@@ -1,21 +1,18 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
 //
-// cluster.json is a list of {id, age, report}; the first is this member's. Reports.java describes a report.
+// cluster.json is a list of {id, age, arrival, report}; the first is this member's. Reports.java describes a report.
 
 import {bytes, bytesPerSecond, count, make, rows, seconds, set} from './dom.js';
+import {CLASSES} from './glossary.js';
 
 const FRESH_MILLIS = 4000;
 const RATE_SAMPLES = 4;
 const MAX_LINKS = 128;
-const MAX_CHANGES = 100;
+const MAX_EVENTS = 200;
+const MAX_CLASSES = 3;
 const MIN_COLUMN_PIXELS = 76;
 const FLOWING = ['connected', 'saturated'];
-// A peer's gauges, as far as a link in its report shows them.
-const LINK_GAUGES = {
-  'raftwire.peer.active': link => FLOWING.includes(link.state) ? 1 : 0,
-  'raftwire.peer.partitioned': link => link.dropsSent || link.dropsReceived ? 1 : 0,
-};
 const EXPLANATIONS = {
   'connected': 'The sender is connected to the receiver.',
   'saturated': 'The load delays messages by 100 ms or more.',
@@ -30,42 +27,53 @@ const EXPLANATIONS = {
 export class Cluster {
   #recent = new Map();
   #ages = new Map();
-  #links = new Map();
-  #run;
-  /** The changes of the peers' links since the page was opened, in the format of meters.js. */
-  changes = [];
+  #events = new Map();
+  #lags = new Map();
 
   update(list) {
     this.#ages = new Map();
     const own = clusterOf(parse(list[0]?.report));
-    for (const {id, age, report} of list) {
+    for (const {id, age, arrival, report} of list) {
       const parsed = parse(report);
       // Another member, or a host of another cluster with the same id, may have taken over the URL.
       if (parsed?.id !== id || own && (clusterOf(parsed) ?? own) !== own) continue;
       const kept = (this.#recent.get(id) ?? []).filter(old => old.time < parsed.time && parsed.time - old.time <= RATE_SAMPLES * 1000);
       this.#recent.set(id, [...kept, parsed]);
       this.#ages.set(id, age);
+      this.#noteEvents(parsed, arrival);
     }
     this.local = list[0]?.id;
     this.reports = [...this.#ages.keys()].map(id => this.report(id)).filter(Boolean);
     this.ids = [...new Set(this.reports.flatMap(report => [report.id, ...Object.keys(report.links)]))];
   }
 
-  /** Compares the peers' links with their previous reports, and adds the changes at the time of the latest sample. */
-  noteChanges({run, times}) {
-    // After a restart of the process, the earlier times would have the wrong origin.
-    if (run !== this.#run) this.changes = [];
-    this.#run = run;
-    for (const {id, links} of this.reports.filter(report => report.id !== this.local)) {
-      for (const [peer, before] of Object.entries(this.#links.get(id) ?? {})) {
-        for (const [name, read] of Object.entries(LINK_GAUGES)) {
-          const [from, to] = [before, links[peer] ?? before].map(read);
-          if (from !== to) this.changes.push({name, tags: {peer, reporter: id}, time: times.at(-1), from, to});
-        }
-      }
-      this.#links.set(id, links);
+  /** Keeps each member's events, also beyond its restart. A peer's events are untrusted, and it cannot displace those of others. */
+  #noteEvents(report, arrival) {
+    const known = this.#events.get(report.id) ?? new Map();
+    for (const event of Array.isArray(report.events) ? report.events.slice(0, MAX_EVENTS) : []) {
+      const {name, peer, time, until, count, amount} = event ?? {};
+      const age = report.time - time;
+      if (!matches(name, /^[a-z-]{1,32}$/) || !matches(peer, /^([0-9a-f]{0,16}|unknown)$/) || ![time, until, count, amount].every(Number.isFinite) || !(age >= 0 && age < arrival)) continue;
+      // The members' clocks may differ, so the age counts. The first result stays, or the row would jitter.
+      const key = `${name} ${peer} ${time}`;
+      known.set(key, {name, peer, count, amount, reporter: report.id, duration: until - time, time: known.get(key)?.time ?? arrival - age});
     }
-    this.changes = this.changes.slice(-MAX_CHANGES);
+    this.#events.set(report.id, new Map([...known].sort((a, b) => a[1].time - b[1].time).slice(-MAX_EVENTS)));
+  }
+
+  /** Returns the {name, reporter, peer, time, duration, count, amount} events of all members, with this member's wall time. */
+  events() {
+    return [...this.#events.values()].flatMap(known => [...known.values()]);
+  }
+
+  /** Remembers the reported lags at the latest samples, since only a leader has their history. A poll may skip one sample. */
+  noteLags({times}) {
+    const now = new Map(this.ids.map(id => [id, this.lag(id)]));
+    this.#lags = new Map(times.map((time, i) => [time, this.#lags.get(time) ?? (i < times.length - 2 ? undefined : now)]));
+  }
+
+  lagAt(id, time) {
+    return this.#lags.get(time)?.get(id) ?? null;
   }
 
   /** Returns a member's report, unless it is too old to be shown as current. */
@@ -103,7 +111,7 @@ export class Cluster {
     return !this.report(id) && this.reports.length > 1 && this.reports.every(report => (report.links[id]?.state ?? 'cut') === 'cut');
   }
 
-  /** Returns {state, rate, rtt, saved} of what one member sends to another, as reported by either. */
+  /** Returns {state, rate, rtt, saved, classes} of what one member sends to another, as reported by either. */
   link(from, to) {
     const [own, other] = [this.report(from)?.links[to], this.report(to)?.links[from]];
     if (this.isDown(from) || this.isDown(to)) return {state: 'down'};
@@ -111,9 +119,9 @@ export class Cluster {
     if (own ? own.blocked && FLOWING.includes(own.state) : other?.blocked && other.state !== 'cut') return {state: 'blocked'};
     if (own) {
       const state = own.state === 'cut' && other && other.state !== 'cut' && other.state !== 'one-way' ? 'one-way' : own.state;
-      return {state, rate: this.#rate(from, to, 'sent'), rtt: own.rtt, saved: own.saved};
+      return {state, rate: this.#rate(from, to, 'sent'), rtt: own.rtt, saved: own.saved, classes: this.#classes(from, to, 'send')};
     }
-    return other ? {state: other.state === 'cut' ? 'cut' : 'connected', rate: this.#rate(to, from, 'received'), rtt: other.rtt} : {state: 'unknown'};
+    return other ? {state: other.state === 'cut' ? 'cut' : 'connected', rate: this.#rate(to, from, 'received'), rtt: other.rtt, classes: this.#classes(to, from, 'receive')} : {state: 'unknown'};
   }
 
   /** Returns the state of a direction in which no messages flow between this member and a peer, if there is one. */
@@ -121,16 +129,30 @@ export class Cluster {
     return [this.link(this.local, peer), this.link(peer, this.local)].map(link => link.state).find(state => state !== 'unknown' && !FLOWING.includes(state));
   }
 
+  /** Returns the {from, to, progress, size} snapshots in transit. A receiver may not know the size. */
+  snapshots() {
+    const transfer = (from, to, link, direction) => Number.isFinite(link?.[direction + '.progress']) && {from, to, progress: link[direction + '.progress'], size: Number(link[direction + '.size'])};
+    return this.reports.flatMap(({id, links}) => Object.entries(links).flatMap(([peer, link]) =>
+      [transfer(id, peer, link, 'send'), !this.report(peer) && transfer(peer, id, link, 'receive')])).filter(Boolean);
+  }
+
+  #classes(id, peer, direction) {
+    return [...CLASSES.keys()].map(name => ({name, total: this.report(id).links[peer][`${direction}.${name}`]})).filter(({total}) => total > 0)
+      .map(one => ({...one, rate: this.#rate(id, peer, `${direction}.${one.name}`)}));
+  }
+
   #rate(id, peer, name) {
     const known = this.#recent.get(id).filter(report => report.links[peer]);
     const [first, last] = [known[0], known.at(-1)];
-    const increase = last.links[peer][name] - first.links[peer][name];
+    const increase = last.links[peer][name] - (first.links[peer][name] ?? 0);
     return last.time > first.time && increase >= 0 ? 1000 * increase / (last.time - first.time) : null;
   }
 }
 
 /** Only a host names its cluster, and it names 0 while it waits for one. */
 const clusterOf = report => report?.cluster === '0' ? undefined : report?.cluster;
+
+const matches = (text, pattern) => typeof text === 'string' && pattern.test(text);
 
 function parse(text) {
   try {
@@ -139,7 +161,7 @@ function parse(text) {
     const plain = value => Object.values(value).every(field => typeof field !== 'object');
     const links = Object.values(report.links);
     const texts = [report.condition ?? '', ...[report.stopped, report.atRisk].flatMap(groups => groups ? [groups.count, ...groups.first.slice(), ...(groups.failures ?? []).slice()] : [])];
-    return links.length <= MAX_LINKS && [report.gauges, report.zones ?? {}, texts, ...links].every(plain) ? report : null;
+    return Number.isFinite(report.time) && links.length <= MAX_LINKS && [report.gauges, report.zones ?? {}, texts, ...links].every(plain) ? report : null;
   } catch {
     return null;
   }
@@ -180,16 +202,23 @@ export function moveRows({cluster, titleOf}) {
   }));
 }
 
-/** The matrix of who sends how much to whom. If its columns do not fit, each sender's cells wrap and name their receivers. */
+/** Returns what a link carries: its main class now, or in the view by class, the largest totals. */
+function contents(classes, split) {
+  return split === 'class'
+    ? classes.sort((a, b) => b.total - a.total).slice(0, MAX_CLASSES).map(({name, total}) => ({name, text: `${name}: ${bytes(total)} in total`}))
+    : classes.filter(({rate}) => rate > 0).sort((a, b) => b.rate - a.rate).slice(0, 1).map(({name}) => ({name, text: `mostly ${name}`}));
+}
+
+/** The matrix of who sends what to whom. If its columns do not fit, each sender's cells wrap and name their receivers. */
 export function matrix() {
   const [head, body] = [make('tr'), make('tbody')];
   const element = make('div', {}, make('table', {id: 'matrix'}, make('thead', {}, head), body));
   return {
     element,
-    show({cluster, clusterIds, titleOf}) {
+    show({cluster, clusterIds, titleOf, split}) {
       rows(head, ['', ...clusterIds], id => id, () => make('th', {scope: 'col'}), (cell, id) => set(cell, id ? `to ${titleOf(id)}` : ''));
       rows(body, clusterIds, id => id, () => make('tr'), (row, from) => rows(row, ['', ...clusterIds], to => to,
-        to => to ? make('td', {}, make('b'), make('span')) : make('th', {scope: 'row'}),
+        to => to ? make('td', {}, make('b'), make('span'), make('div')) : make('th', {scope: 'row'}),
         (cell, to) => {
           if (!to) return set(cell, `from ${titleOf(from)}`);
           if (to === from) return;
@@ -200,7 +229,8 @@ export function matrix() {
           cell.dataset.to = `to ${titleOf(to)}`;
           cell.title = EXPLANATIONS[state] ?? '';
           set(cell.firstChild, flows ? bytesPerSecond(link.rate) : state);
-          set(cell.lastChild, !flows ? '' : [state === 'saturated' && state, seconds(link.rtt), link.saved > 0 && `${bytes(link.saved)} saved`].filter(Boolean).join(', '));
+          set(cell.children[1], !flows ? '' : [state === 'saturated' && state, seconds(link.rtt), link.saved > 0 && `${bytes(link.saved)} saved`].filter(Boolean).join(', '));
+          rows(cell.lastChild, contents(flows ? link.classes : [], split), ({name}) => name, ({name}) => make('span', {title: CLASSES.get(name)}), (line, {text}) => set(line, text));
         }));
       element.classList.toggle('wrapped', element.clientWidth < MIN_COLUMN_PIXELS * (clusterIds.length + 1));
     },

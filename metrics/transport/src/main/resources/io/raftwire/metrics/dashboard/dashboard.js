@@ -4,6 +4,7 @@
 import {Chart} from './chart.js';
 import {busiestRows, Cluster, matrix, memberRows, moveRows} from './cluster.js';
 import {bytes, bytesPerSecond, clock, count, make, perSecond, rows, seconds, set} from './dom.js';
+import {CHANNELS, CLASSES} from './glossary.js';
 import {graph} from './graph.js';
 import {merge, Meters} from './meters.js';
 import {events} from './timeline.js';
@@ -16,7 +17,9 @@ const SAVED = 'raftwire.compression.saved.bytes';
 const DROPPED = 'raftwire.dropped.messages';
 const REQUESTS = 'raftwire.client.requests';
 const COMMITTED = 'etcd.server.proposals.committed';
-const CHANNELS = ['msgapp', 'message', 'pipeline', 'snapshot', 'probe', 'control', 'forward', 'client'];
+const BACKLOG = 'raftwire.driver.backlog';
+// As in the alert RaftwireMessagesDropped.
+const HARMFUL = {reason: reason => !['superseded', 'removed', 'unknown-group'].includes(reason)};
 // The polling of dashboards would be most of an idle member's traffic, and would hide a partition.
 const POLLING = 'report';
 const SERVICE = {channel: channel => channel !== POLLING};
@@ -65,11 +68,12 @@ function chart(title, format, lines, options) {
   return {element: drawn.element, show: view => drawn.show(view.times, view.span, lines(view))};
 }
 
-/** `read` returns rows of {key, cells, state, kind}. `decorate` may add to a row. */
+/** `read` returns rows of {key, cells, state, kind}. `decorate` may add to a row. A column is hidden until it has had a value. */
 function table(id, headings, empty, read, decorate = () => {}) {
   const body = make('tbody');
   const whole = make('table', {id}, make('thead', {}, make('tr', {}, ...headings.map(text => make('th', {scope: 'col'}, text)))), body);
   const none = make('p', {class: 'muted'}, empty);
+  const used = new Set();
   return {
     element: make('div', {class: 'scroll', tabindex: 0}, whole, none),
     show(view) {
@@ -81,6 +85,8 @@ function table(id, headings, empty, read, decorate = () => {}) {
         if (item.state) row.dataset.state = item.state;
         decorate(row, item);
       });
+      items.forEach(({cells}) => cells.forEach((text, i) => text && text !== '–' && used.add(i)));
+      for (const row of whole.rows) [...row.cells].forEach((cell, i) => cell.hidden = !used.has(i));
     },
   };
 }
@@ -139,17 +145,32 @@ function viewOf(data, cluster, settings, extension) {
     meters, cluster, nameOf, titleOf, members, local, leader, links, stateOf, isHost, byPeer,
     clusterIds: [...cluster.ids].sort(byName),
     isNode: !isHost && meters.now('raftwire.node.ready') !== null,
+    isDriver: meters.now('raftwire.driver.stage.active') !== null,
     split: settings.split,
     times: data.times.map(time => (data.origin + time) / 1000),
     span: Math.min(settings.span, Math.max(30, elapsed)),
   };
 }
 
-/** Returns one line per peer or per channel, as the user has chosen. */
+/** Returns one line per peer, or else per channel. Only the traffic has classes. */
 function split(view, read) {
   return view.split === 'peer'
     ? view.links.map(({label, color, filter}) => ({label, color, values: read(filter)}))
-    : CHANNELS.map((channel, color) => ({label: channel, color, values: read({channel})})).filter(recorded);
+    : [...CHANNELS].map(([channel, title], color) => ({label: channel, title, color, values: read({channel})})).filter(line => line.label !== POLLING && recorded(line));
+}
+
+/** Returns the rates that add up to those of the meter SENT or RECEIVED, split as the user has chosen. */
+function trafficLines(view, wire) {
+  const {meters} = view;
+  if (view.split !== 'class') return split(view, filter => meters.rates(wire, {...SERVICE, ...filter})).filter(recorded);
+  // The message bytes of a snapshot are counted only when its transfer completes.
+  const rates = name => name === 'snapshot'
+    ? meters.rates('raftwire.snapshot.bytes', {direction: wire === SENT ? 'send' : 'receive'})
+    : meters.rates(wire.replace('wire.', ''), {class: name});
+  const lines = [...CLASSES].map(([label, title], color) => ({label, title, color, values: rates(label)}));
+  const classes = lines.filter(line => line.values.some(rate => rate > 0));
+  const rest = meters.rates(wire, SERVICE).map((rate, i) => rate && Math.max(0, classes.reduce((left, line) => left - line.values[i], rate)));
+  return [...classes, {...lines.at(-1), color: 7, values: rest}].filter(recorded);
 }
 
 const recorded = line => line.values.some(value => value !== null);
@@ -164,7 +185,14 @@ function traffic() {
     detail: `${bytes(meters.now(name, SERVICE))} in total` + (name === SENT && meters.now(SAVED) > 0 ? `, ${bytes(meters.now(SAVED))} saved` : ''),
     exact: `${count(meters.now(name, SERVICE))} bytes in total`,
   });
-  const rates = name => view => split(view, filter => view.meters.rates(name, {...SERVICE, ...filter})).filter(recorded);
+  const parts = view => {
+    const both = [SENT, RECEIVED].map(wire => trafficLines(view, wire));
+    return [...view.split === 'class' ? CLASSES : CHANNELS].flatMap(([name, explanation]) => {
+      const lines = both.map(all => all.find(line => line.label === name));
+      return lines.some(Boolean) ? [{key: name, cells: [name, ...lines.map(line => bytesPerSecond(line ? view.meters.current(line.values) : 0)), explanation]}] : [];
+    });
+  };
+  const compresses = ({meters, cluster}) => meters.now(SAVED) > 0 || cluster.reports.some(({links}) => Object.values(links).some(link => link.saved > 0));
   return section('Traffic', undefined,
     note('polling', `The figures, charts and matrix leave out the dashboard's own polling. The table of links includes it, as the channel “${POLLING}”.`),
     grid('tiles',
@@ -187,7 +215,7 @@ function traffic() {
         // A transport registers this counter at its first drop.
         const none = meters.now(DROPPED) === null && meters.now(SENT) !== null;
         const [rate, all] = none ? [0, 0] : [meters.rate(DROPPED), meters.now(DROPPED)];
-        return {value: perSecond(rate), detail: `${count(all)} in total`, tone: rate > 0 && 'warn'};
+        return {value: perSecond(rate), detail: `${count(all)} in total`, tone: meters.rate(DROPPED, HARMFUL) > 0 && 'warn'};
       }),
       tile('peers', 'Peers connected', ({links}) => {
         const peers = links.filter(link => link.state !== 'not a peer');
@@ -199,8 +227,11 @@ function traffic() {
         };
       })),
     grid('halves',
-      chart('Bytes sent', bytesPerSecond, rates(SENT), {height: 180, stacked: true}),
-      chart('Bytes received', bytesPerSecond, rates(RECEIVED), {height: 180, stacked: true})));
+      chart('Bytes sent', bytesPerSecond, view => trafficLines(view, SENT), {height: 180, stacked: true}),
+      chart('Bytes received', bytesPerSecond, view => trafficLines(view, RECEIVED), {height: 180, stacked: true})),
+    only(view => view.split !== 'peer', card('What the bytes are',
+      table('parts', ['Name', 'Sent', 'Received', 'Meaning'], 'Nothing was recorded.', parts),
+      only(view => view.split === 'class' && compresses(view), note('compression', 'The classes are sizes before compression, so their sum may exceed the bytes on the wire.')))));
 }
 
 function clients() {
@@ -247,10 +278,16 @@ function clusterSection() {
         : `${count(running)} running, ${count(next)} planned next` + (running + next > first.length ? `; the first ${first.length} are shown.` : '.'));
     },
   };
-  return section('Cluster', ({cluster}) => cluster.ids.length > 1,
-    grid('halves',
+  const lags = ({meters, cluster, clusterIds, titleOf}) => clusterIds.map((peer, color) => ({
+    label: titleOf(peer),
+    color,
+    values: meters.values('raftwire.member.lag', {peer}).map((lag, i) => lag ?? cluster.lagAt(peer, meters.data.times[i])),
+  })).filter(recorded);
+  return section('Cluster', undefined,
+    only(({cluster}) => cluster.ids.length > 1, grid('halves',
       card('Members', table('members', ['Member', 'State', 'Address', 'Role', 'Lag', 'Free disk'], '', memberRows)),
-      card('Bytes sent, and round-trip times', matrix())),
+      card('Bytes sent, and round-trip times', matrix()))),
+    grid('halves', timeline(), only(view => view.isNode || view.isHost || lags(view).length, chart('Lag in entries', count, lags, {height: 180, sparse: true}))),
     only(view => view.isHost, grid('halves',
       card('Busiest groups of all hosts', table('busiest', ['Group', 'Host', 'Sent'], 'All groups are idle.', busiestRows)),
       card('Stopped groups, and groups at risk',
@@ -286,40 +323,54 @@ function linksTable(extension) {
       bytesPerSecond(meters.rate(SENT, tags)), bytesPerSecond(meters.rate(RECEIVED, tags)),
       bytes(meters.now(SENT, tags)), bytes(meters.now(RECEIVED, tags)), bytes(meters.now('raftwire.queue.bytes', tags))];
     const key = `${filter.source} ${filter.peer}`;
-    const channels = [...CHANNELS, POLLING].map(channel => ({...filter, channel})).filter(tags => meters.now(SENT, tags) + meters.now(RECEIVED, tags) + meters.now('raftwire.queue.bytes', tags) > 0);
+    const channels = [...CHANNELS.keys()].map(channel => ({...filter, channel})).filter(tags => meters.now(SENT, tags) + meters.now(RECEIVED, tags) + meters.now('raftwire.queue.bytes', tags) > 0);
     return [
       {key, kind: 'peer', peer: filter.peer, state, cells: [label, state, ...numbers(filter), seconds(meters.now('raftwire.peer.rtt', filter))]},
       ...channels.map(tags => ({key: `${key} ${tags.channel}`, kind: 'channel', cells: [tags.channel, '', ...numbers(tags), '']})),
     ];
-  }), (row, {peer}) => {
-    if (!peer) return;
-    row.cells[0].title = peer;
-    extension.decorateLink?.(row, peer);
+  }), (row, {peer, cells}) => {
+    row.cells[0].title = peer ?? CHANNELS.get(cells[0]) ?? '';
+    if (peer) extension.decorateLink?.(row, peer);
   }));
 }
 
 function timeline() {
+  const transfers = make('ul', {id: 'snapshots'});
   const list = make('ol', {id: 'timeline', class: 'scroll', tabindex: 0, 'aria-label': 'Events, newest first'});
   return card('Timeline', {
+    element: transfers,
+    show({cluster, nameOf}) {
+      rows(transfers, cluster.snapshots(), ({from, to}) => `${from} ${to}`, () => make('li', {}, make('label', {}, make('span'), make('progress'))), (row, {from, to, progress, size}) => {
+        set(row.querySelector('span'), `Snapshot from ${nameOf(from)} to ${nameOf(to)}: ${bytes(progress)} ${size > 0 ? `of ${bytes(size)}` : 'so far'}`);
+        if (size > 0) row.querySelector('progress').setAttribute('value', progress / size);
+      });
+    },
+  }, {
     element: list,
-    show({meters, cluster, nameOf, isHost}) {
-      // The reports are those of only one of several sources.
-      const all = events(meters, meters.sources.length ? [] : cluster.changes, nameOf, isHost);
+    show(view) {
+      const all = events(view);
       rows(list, all.length ? all : [{text: 'Nothing has happened yet.', tone: 'none'}], event => event.time + event.text,
-        ({time, text, tone}) => make('li', {'data-tone': tone}, ...time ? [make('time', {}, clock(meters.data.origin + time))] : [], text), () => {});
+        ({time, text, tone}) => make('li', {'data-tone': tone}, ...time ? [make('time', {}, clock(time))] : [], text), () => {});
     },
   });
 }
 
 function raftCharts() {
   const mean = name => ({meters}) => [{label: 'mean', values: meters.means(name)}].filter(recorded);
+  // A call that hangs has no duration yet, so its age is shown.
+  const stages = ({meters}) => ['save', 'apply'].map(stage => {
+    const ages = meters.values('raftwire.driver.stage.active', {stage});
+    return {label: stage, values: meters.means('raftwire.driver.stage.duration', {stage}).map((duration, i) => duration ?? (ages[i] || null))};
+  });
   return grid('thirds',
     chart('Proposals', perSecond, ({meters, isHost}) => [
       {label: 'committed entries', values: isHost ? meters.rates(COMMITTED) : meters.advance(COMMITTED)},
       {label: 'local', color: 2, values: meters.rates('raftwire.node.proposal.duration.count')},
-      {label: 'failed', color: 4, values: meters.rates('etcd.server.proposals.failed')}]),
-    chart('Proposal latency', seconds, mean('raftwire.node.proposal.duration'), {sparse: true}),
-    chart('Fsync time', seconds, mean('etcd.disk.wal.fsync.duration'), {sparse: true}));
+      {label: 'failed', color: 4, values: meters.rates('etcd.server.proposals.failed')}].filter(recorded)),
+    only(view => !view.isDriver, chart('Proposal latency', seconds, mean('raftwire.node.proposal.duration'), {sparse: true})),
+    only(view => !view.isDriver, chart('Fsync time', seconds, mean('etcd.disk.wal.fsync.duration'), {sparse: true})),
+    only(view => view.isDriver, chart('Duration of the stages', seconds, stages, {sparse: true})),
+    only(view => view.isDriver, chart('Backlog', bytes, ({meters}) => [{label: 'not applied yet', values: meters.values(BACKLOG)}])));
 }
 
 const pending = () => tile('pending', 'Pending proposals', ({meters}) => ({
@@ -330,16 +381,14 @@ const pending = () => tile('pending', 'Pending proposals', ({meters}) => ({
 function node(extension) {
   return section('Raft', view => view.isNode,
     grid('narrow-wide', card('Links of this member', membersGraph()), linksTable(extension)),
-    grid('halves',
-      grid('quarters',
-        tile('leader', 'Leader', ({meters, leader, nameOf}) => ({value: leader ? nameOf(leader) : 'none', detail: `term ${count(meters.now('raftwire.node.term'))}`, tone: !leader && 'bad'})),
-        tile('commit', 'Committed entries', ({meters}) => {
-          const committed = meters.now(COMMITTED);
-          return {value: count(committed), detail: `${count(Math.max(0, committed - meters.now('etcd.server.proposals.applied')))} not applied yet`};
-        }),
-        pending(),
-        tile('log', 'Write-ahead log', ({meters}) => ({value: bytes(meters.now('raftwire.node.log.size')), detail: 'on disk'}))),
-      timeline()),
+    grid('fitted',
+      tile('leader', 'Leader', ({meters, leader, nameOf}) => ({value: leader ? nameOf(leader) : 'none', detail: `term ${count(meters.now('raftwire.node.term'))}`, tone: !leader && 'bad'})),
+      tile('commit', 'Committed entries', ({meters}) => {
+        const committed = meters.now(COMMITTED);
+        return {value: count(committed), detail: `${count(Math.max(0, committed - meters.now('etcd.server.proposals.applied')))} not applied yet`};
+      }),
+      only(view => !view.isDriver, pending()),
+      only(view => !view.isDriver, tile('log', 'Write-ahead log', ({meters}) => ({value: bytes(meters.now('raftwire.node.log.size')), detail: 'on disk'})))),
     raftCharts());
 }
 
@@ -373,7 +422,7 @@ function host(extension) {
       busiest('Busiest groups: sent', 'send'),
       busiest('Busiest groups: received', 'receive')),
     raftCharts(),
-    grid('wide-narrow', linksTable(extension), timeline()));
+    linksTable(extension));
 }
 
 function queues() {
@@ -392,7 +441,7 @@ function queues() {
           meters.groups([DROPPED], ['reason', 'peer', 'class']).sort(byPeer).map(tags => ({
             key: JSON.stringify(tags),
             cells: [tags.reason, nameOf(tags.peer), tags.class, perSecond(meters.rate(DROPPED, tags)), count(meters.now(DROPPED, tags))],
-          })))])));
+          })), (row, {cells}) => row.cells[2].title = CLASSES.get(cells[2]) ?? '')])));
 }
 
 // ---- the page -----------------------------------------------------------------------------------------------------
@@ -418,7 +467,7 @@ export function start(extension = {}) {
     make('img', {src: url('icon.svg'), alt: '', width: 28, height: 28}),
     make('h1', {}, title + ' ', name), role,
     make('div', {class: 'controls'}, source,
-      choice('split', 'Lines', [['peer', 'By peer'], ['channel', 'By channel']], select('split')),
+      choice('split', 'Lines', [['peer', 'By peer'], ['channel', 'By channel'], ['class', 'By class']], select('split')),
       choice('span', 'Period', [[300, '5 min'], [60, '1 min']], select('span'))),
     live));
 
@@ -426,7 +475,7 @@ export function start(extension = {}) {
   const root = make('div', {id: 'dashboard'});
   document.querySelector('main').prepend(notice, root);
   const layouts = {
-    transport: () => [traffic(), clients(), clusterSection(), queues(), section('Peers', undefined, grid('wide-narrow', linksTable(extension), timeline()))],
+    transport: () => [traffic(), clients(), clusterSection(), queues(), section('Peers', undefined, linksTable(extension))],
     node: () => [traffic(), clients(), clusterSection(), node(extension), queues()],
     host: () => [traffic(), clients(), clusterSection(), host(extension), queues()],
   };
@@ -464,7 +513,7 @@ export function start(extension = {}) {
     const last = data?.times.length ? ` The data is from ${clock(data.origin + data.times.at(-1))}.` : '';
     const text = state === 'lost' ? `The process does not respond; this page keeps trying.${last}`
       : state === 'stale' ? `The process has stopped sampling its meters.${last}`
-      : !data.series.size ? 'The registry has no Raftwire meters yet. Give the transport, node or host a recorder for this registry.'
+      : !data.series.size ? 'The registry has no Raftwire meters yet. Give the transport, driver, node or host a recorder for this registry.'
       : data.omitted ? `${count(data.omitted)} series exceed the dashboard's limit, so the totals are too low.`
       : data.stepwise ? 'This registry reports counters once per step, so rates are late and totals are estimates. For live values, combine it with a SimpleMeterRegistry in a CompositeMeterRegistry.'
       : '';
@@ -486,7 +535,7 @@ export function start(extension = {}) {
     const reports = await load('cluster.json');
     data = data && merge(data, await load('recent.json')) || merge(null, await load('history.json'));
     cluster.update(reports);
-    cluster.noteChanges(data);
+    cluster.noteLags(data);
     if (data.times.at(-1) !== before) freshAt = performance.now();
   }
 

@@ -12,7 +12,7 @@
 
 const SAMPLES = 301;
 const CHANGES = 200;
-const OWN_TAGS = ['peer', 'channel', 'direction', 'class', 'reason', 'rank', 'event'];
+const OWN_TAGS = ['peer', 'channel', 'direction', 'class', 'reason', 'rank', 'event', 'stage'];
 
 /** Adds a response to the earlier data. Returns null if the two do not overlap, so that the history is needed. */
 export function merge(old, next) {
@@ -104,7 +104,10 @@ export class Meters {
 
   /** Returns the current rate, averaged over three samples so that the number is readable. */
   rate(name, filter) {
-    const rates = this.rates(name, filter);
+    return this.current(this.rates(name, filter));
+  }
+
+  current(rates) {
     const latest = (this.data.stepwise ? rates : rates.slice(-3)).filter(rate => rate !== null).slice(-3);
     return latest.length ? latest.reduce(add) / latest.length : null;
   }

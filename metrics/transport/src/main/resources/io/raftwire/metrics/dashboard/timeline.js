@@ -1,9 +1,14 @@
 // Copyright 2026 The Raftwire Authors. SPDX-License-Identifier: Apache-2.0
-// Describes the changes of meters as events.
+// Describes what happened: the events in the members' reports, and the changes of this member's meters.
 
-const EVENTS = {
+import {bytes, count, seconds} from './dom.js';
+
+const MAX_ROWS = 300;
+// Within this time, the events of two members are taken for the same one.
+const SIMULTANEOUS_MILLIS = 5000;
+
+const NODE_EVENTS = {
   snapshot_taken: ['Snapshot taken', 'plain'],
-  snapshot_sent: ['Snapshot sent', 'plain'],
   snapshot_installed: ['Snapshot installed', 'plain'],
   snapshot_failed: ['Snapshot failed', 'bad'],
   stalled: ['The disk, the state machine or the replication stalled', 'bad'],
@@ -11,50 +16,82 @@ const EVENTS = {
   members_changed: ['Membership changed', 'plain'],
 };
 
-/** Returns the {time, text, tone} events, newest first. `reported` has the changes that peers have reported. */
-export function events(meters, reported, nameOf, isHost) {
-  const simultaneous = ({time}, name) => meters.changes.filter(other => other.time === time && other.name === name);
+const repeated = times => times > 1 ? ` (${count(times)} times)` : '';
 
-  function describe(change) {
-    const {name, tags, from, to} = change;
-    const member = tags.peer && nameOf(tags.peer);
-    const times = to - from > 1 ? ` (${to - from} times)` : '';
-    const source = tags.reporter ? `${isHost ? 'host' : 'member'} ${nameOf(tags.reporter)}: ` : tags.source && !meters.source ? `${tags.source}: ` : '';
+/** Returns the {time, text, tone} events, newest first. The times are wall times in milliseconds. */
+export function events(view) {
+  return [...reported(view), ...changes(view)].sort((a, b) => b.time - a.time).slice(0, MAX_ROWS)
+    .map(event => ({...event, text: event.text[0].toUpperCase() + event.text.slice(1)}));
+}
+
+/** TimelineEvent.java describes the events. Several members may report the same election or snapshot, which is listed once. */
+function reported({cluster, nameOf, isHost}) {
+  const all = cluster.events().sort((a, b) => a.time - b.time);
+  const near = (name, {time}) => all.filter(other => other.name === name && Math.abs(other.time - time) < SIMULTANEOUS_MILLIS);
+
+  function describe(event) {
+    const {name, amount} = event;
+    const [member, peer] = [event.reporter, event.peer].map(nameOf);
+    const subject = `${isHost ? 'host' : 'member'} ${member}`;
+    const sameTerm = other => other.peer === event.peer && other.amount === amount;
+    const snapshot = (from, to) => name.endsWith('failed') ? [`snapshot from ${from} to ${to} failed${repeated(event.count)}`, 'bad']
+      : [`${event.count > 1 ? count(event.count) + ' snapshots' : 'snapshot'} from ${from} to ${to}: ${bytes(amount)}`, 'plain'];
     switch (name) {
-      case 'raftwire.peer.active':
-        return to === 1 ? [`${source}connected to ${member}`, 'good'] : from === 1 && [`${source}disconnected from ${member}`, 'bad'];
-      case 'raftwire.peer.partitioned':
-        return to === 1 ? [`${source}the link to ${member} was cut`, 'bad'] : from === 1 && to === 0 && [`${source}the link to ${member} was healed`, 'good'];
-      case 'raftwire.member.leader':
-        if (to === 1) return [`the leader is ${member}`, 'good'];
-        return from === 1 && !simultaneous(change, name).some(other => other.to === 1) && [`lost the leader ${member}`, 'bad'];
+      case 'cut':
+        return [`${subject}: the link to ${peer} was cut`, 'bad'];
+      case 'restored':
+        return [`${subject}: the link to ${peer} was restored`, 'plain'];
+      case 'saturated':
+        return [`${subject}: the link to ${peer} was saturated for ${seconds(Math.round(event.duration / 1000) + 1)}`, 'warn'];
+      case 'elected':
+        return all.find(other => other.name === name && sameTerm(other)) === event && [`election: the leader is ${peer} in term ${count(amount)}`, 'plain'];
+      case 'leader-found':
+        return !near('elected', event).some(sameTerm) && [`${subject} follows the leader ${peer} in term ${count(amount)}`, 'plain'];
+      case 'leader-lost':
+        return [event.peer === event.reporter ? `${subject} no longer leads` : `${subject} lost the leader ${peer}`, 'bad'];
+      case 'group-elected':
+        return [`election: ${subject} became the leader of a group${repeated(event.count)}`, 'plain'];
+      case 'snapshot-send':
+      case 'snapshot-send-failed':
+        return snapshot(member, peer);
+      case 'snapshot-receive':
+      case 'snapshot-receive-failed':
+        return !near(name.replace('receive', 'send'), event).some(sent => sent.reporter === event.peer && sent.peer === event.reporter) && snapshot(peer, member);
+      default:
+        return false;
+    }
+  }
+
+  return all.slice(-2 * MAX_ROWS).reverse().flatMap(event => {
+    const [text, tone] = describe(event) || [];
+    return text ? [{time: event.time, text, tone}] : [];
+  });
+}
+
+function changes({meters, nameOf, isHost}) {
+  const groupsStopped = time => meters.changes.some(other => other.time === time && other.name === 'raftwire.host.stopped.groups' && other.to > 0);
+
+  function describe({name, tags, time, from, to}) {
+    switch (name) {
       case 'raftwire.member.voter':
-        if (to === null) return [`member ${member} was removed`, 'plain'];
-        return [`member ${member} ${from === null ? 'is' : 'became'} a ${to ? 'voter' : 'learner'}`, 'plain'];
-      case 'raftwire.node.term':
-        return from > 0 && to > from && [`election: term ${to} began`, 'plain'];
+        if (to === null) return [`member ${nameOf(tags.peer)} was removed`, 'plain'];
+        return [`member ${nameOf(tags.peer)} ${from === null ? 'is' : 'became'} a ${to ? 'voter' : 'learner'}`, 'plain'];
       case 'raftwire.host.failed.groups':
-        return to > from && [`an error stopped a group${times}`, 'bad'];
+        return to > from && [`an error stopped a group${repeated(to - from)}`, 'bad'];
       case 'raftwire.host.stopped.groups':
-        return to ? [`no quorum in ${to} of the groups`, 'bad'] : to === 0 && from > 0 && ['every group has a quorum', 'good'];
+        return to ? [`no quorum in ${to} of the groups`, 'bad'] : to === 0 && from > 0 && ['every group has a quorum', 'plain'];
       case 'raftwire.host.at.risk.groups':
-        // The groups may have stopped instead.
-        return to ? [`one more failure would stop ${to} of the groups`, 'warn']
-          : to === 0 && from > 0 && !simultaneous(change, 'raftwire.host.stopped.groups').some(other => other.to > 0) && ['no running group is at risk', 'good'];
-      case 'etcd.server.leader.changes.seen':
-        return isHost && to > from && [`a group has a new leader${times}`, 'plain'];
+        return to ? [`one more failure would stop ${to} of the groups`, 'warn'] : to === 0 && from > 0 && !groupsStopped(time) && ['no running group is at risk', 'plain'];
       default: {
         // A node's membership changes are listed by member.
-        const [text, tone] = (isHost || tags.event !== 'members_changed') && EVENTS[tags.event] || [];
-        return text && to > from && [text + times, tone];
+        const [text, tone] = (isHost || tags.event !== 'members_changed') && NODE_EVENTS[tags.event] || [];
+        return text && to > from && [text + repeated(to - from), tone];
       }
     }
   }
 
-  // Within one sample, the order is unknown; this is the usual one.
-  const order = ({name}) => ['raftwire.member.voter', 'raftwire.peer.active', 'raftwire.node.term', 'raftwire.member.leader', 'raftwire.host.stopped.groups'].indexOf(name);
-  return [...meters.changes, ...reported].sort((a, b) => b.time - a.time || order(b) - order(a)).flatMap(change => {
+  return meters.changes.flatMap(change => {
     const [text, tone] = describe(change) || [];
-    return text ? [{time: change.time, text: text[0].toUpperCase() + text.slice(1), tone}] : [];
+    return text ? [{time: meters.data.origin + change.time, text, tone}] : [];
   });
 }
