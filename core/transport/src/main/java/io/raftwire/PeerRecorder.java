@@ -16,11 +16,13 @@ import reactor.core.publisher.Mono;
  */
 public interface PeerRecorder {
 
-  /** Records messages that were written to the socket, or whose POST received a response. */
-  default void sent(PeerChannel channel, long messages, long messageBytes) {}
+  /** Records messages of one class that were written to the socket, or posted successfully. */
+  default void sent(
+      PeerChannel channel, MessageClass messageClass, long messages, long messageBytes) {}
 
-  /** Records received messages, excluding link heartbeats. */
-  default void received(PeerChannel channel, long messages, long messageBytes) {}
+  /** Records received messages of one class, excluding link heartbeats. */
+  default void received(
+      PeerChannel channel, MessageClass messageClass, long messages, long messageBytes) {}
 
   /**
    * Records bytes that a socket has accepted or delivered, including HTTP framing and TLS. A

@@ -115,8 +115,8 @@ class TransportRecorderTest {
     recorder.certificateReloadFailed();
     for (PeerRecorder peer :
         List.of(recorder.peer(ONE, MemberId.of(2)), recorder.unknownPeers(ONE))) {
-      peer.sent(PeerChannel.MSGAPP, 1, 2);
-      peer.received(PeerChannel.MSGAPP, 1, 2);
+      peer.sent(PeerChannel.MSGAPP, MessageClass.APPEND, 1, 2);
+      peer.received(PeerChannel.MSGAPP, MessageClass.APPEND, 1, 2);
       peer.transferred(PeerChannel.MSGAPP, PeerRecorder.Direction.SEND, 1);
       peer.compressed(PeerChannel.MSGAPP, 2, 1);
       peer.reachableAt(null, null);

@@ -3,6 +3,7 @@
 package io.raftwire.metrics;
 
 import io.raftwire.LinkFailure;
+import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.metrics.internal.MeterSet;
@@ -22,12 +23,14 @@ final class EtcdPeerRecorder implements PeerRecorder {
   }
 
   @Override
-  public void sent(PeerChannel channel, long messages, long messageBytes) {
+  public void sent(
+      PeerChannel channel, MessageClass messageClass, long messages, long messageBytes) {
     meters.counter(EtcdMeter.SENT_BYTES).increment((double) messageBytes);
   }
 
   @Override
-  public void received(PeerChannel channel, long messages, long messageBytes) {
+  public void received(
+      PeerChannel channel, MessageClass messageClass, long messages, long messageBytes) {
     meters.counter(EtcdMeter.RECEIVED_BYTES).increment((double) messageBytes);
   }
 

@@ -37,9 +37,11 @@ public enum RaftwireMeter implements DocumentedMeter {
       "messages",
       "Messages written to the socket, or posted successfully",
       PEER,
-      CHANNEL),
+      CHANNEL,
+      CLASS),
   /** Bytes of messages sent. */
-  SENT_BYTES("raftwire.sent.bytes", COUNTER, "bytes", "Size of the messages sent", PEER, CHANNEL),
+  SENT_BYTES(
+      "raftwire.sent.bytes", COUNTER, "bytes", "Size of the messages sent", PEER, CHANNEL, CLASS),
   /** Wire bytes sent. */
   SENT_WIRE_BYTES(
       "raftwire.sent.wire.bytes",
@@ -55,10 +57,17 @@ public enum RaftwireMeter implements DocumentedMeter {
       "messages",
       "Messages received, excluding link heartbeats",
       PEER,
-      CHANNEL),
+      CHANNEL,
+      CLASS),
   /** Bytes of messages received. */
   RECEIVED_BYTES(
-      "raftwire.received.bytes", COUNTER, "bytes", "Size of the messages received", PEER, CHANNEL),
+      "raftwire.received.bytes",
+      COUNTER,
+      "bytes",
+      "Size of the messages received",
+      PEER,
+      CHANNEL,
+      CLASS),
   /** Wire bytes received. */
   RECEIVED_WIRE_BYTES(
       "raftwire.received.wire.bytes",

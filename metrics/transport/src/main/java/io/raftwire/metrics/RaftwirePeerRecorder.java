@@ -79,17 +79,19 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   // ---- messages --------------------------------------------------------------------------------
 
   @Override
-  public void sent(PeerChannel channel, long messages, long messageBytes) {
-    etcd.sent(channel, messages, messageBytes);
-    count(RaftwireMeter.SENT_MESSAGES, messages, channel.label());
-    count(RaftwireMeter.SENT_BYTES, messageBytes, channel.label());
+  public void sent(
+      PeerChannel channel, MessageClass messageClass, long messages, long messageBytes) {
+    etcd.sent(channel, messageClass, messages, messageBytes);
+    count(RaftwireMeter.SENT_MESSAGES, messages, channel.label(), messageClass.label());
+    count(RaftwireMeter.SENT_BYTES, messageBytes, channel.label(), messageClass.label());
   }
 
   @Override
-  public void received(PeerChannel channel, long messages, long messageBytes) {
-    etcd.received(channel, messages, messageBytes);
-    count(RaftwireMeter.RECEIVED_MESSAGES, messages, channel.label());
-    count(RaftwireMeter.RECEIVED_BYTES, messageBytes, channel.label());
+  public void received(
+      PeerChannel channel, MessageClass messageClass, long messages, long messageBytes) {
+    etcd.received(channel, messageClass, messages, messageBytes);
+    count(RaftwireMeter.RECEIVED_MESSAGES, messages, channel.label(), messageClass.label());
+    count(RaftwireMeter.RECEIVED_BYTES, messageBytes, channel.label(), messageClass.label());
   }
 
   @Override
@@ -174,8 +176,6 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   }
 
   private void registerTrafficMeters(PeerChannel channel) {
-    sent(channel, 0, 0);
-    received(channel, 0, 0);
     meters.counter(RaftwireMeter.SENT_WIRE_BYTES, channel.label());
     meters.counter(RaftwireMeter.RECEIVED_WIRE_BYTES, channel.label());
     meters.counter(RaftwireMeter.SEND_FAILURES, channel.label());

@@ -109,6 +109,10 @@ class MicrometerRecorderTest {
               || meter == RaftwireMeter.CLOCK_DIFFERENCE
               || meter == RaftwireMeter.COMPRESSION_SAVED_BYTES
               || meter == RaftwireMeter.PEER_ROUND_TRIP
+              || meter == RaftwireMeter.SENT_BYTES
+              || meter == RaftwireMeter.SENT_MESSAGES
+              || meter == RaftwireMeter.RECEIVED_BYTES
+              || meter == RaftwireMeter.RECEIVED_MESSAGES
               || meter == RaftwireMeter.STREAM_AGE
               || meter == RaftwireMeter.DROPPED_BYTES
               || meter == RaftwireMeter.DROPPED_MESSAGES
@@ -299,12 +303,12 @@ class MicrometerRecorderTest {
         names == MeterNames.ETCD ? "etcd_network_peer_sent_bytes_total" : "raftwire.sent.bytes";
     PeerRecorder first = recorder.peer(LOCAL, PEER);
     Traffic.reportLanes(first);
-    first.sent(PeerChannel.MESSAGE, 1, 10);
+    first.sent(PeerChannel.MESSAGE, MessageClass.APPEND, 1, 10);
     PeerRecorder second = recorder.peer(LOCAL, PEER);
     Traffic.reportLanes(second);
+    second.sent(PeerChannel.MESSAGE, MessageClass.APPEND, 1, 3);
     Set<Meter.Id> present = ids();
-    second.sent(PeerChannel.MESSAGE, 1, 3);
-    first.sent(PeerChannel.MESSAGE, 1, 10);
+    first.sent(PeerChannel.MESSAGE, MessageClass.APPEND, 1, 10);
     first.close();
     assertThat(ids()).isEqualTo(present);
     assertThat(
@@ -330,7 +334,7 @@ class MicrometerRecorderTest {
     Set<Meter.Id> before = ids();
     PeerRecorder unknownSenders = recorder.unknownPeers(LOCAL);
     assertThat(ids()).isEqualTo(before);
-    unknownSenders.received(PeerChannel.PIPELINE, 1, 10);
+    unknownSenders.received(PeerChannel.PIPELINE, MessageClass.APPEND, 1, 10);
     String key = names == MeterNames.ETCD ? "From" : "peer";
     assertThat(ids())
         .filteredOn(id -> !before.contains(id))
@@ -418,7 +422,7 @@ class MicrometerRecorderTest {
     for (String member : List.of("a", "b")) {
       MicrometerRecorder recorder =
           MicrometerRecorder.builder(registry).tags(Tags.of("member", member)).build();
-      recorder.peer(LOCAL, PEER).sent(PeerChannel.MESSAGE, 1, 3);
+      recorder.peer(LOCAL, PEER).sent(PeerChannel.MESSAGE, MessageClass.APPEND, 1, 3);
     }
     assertThat(counter("raftwire.sent.bytes", "member", "a")).isEqualTo(3);
     assertThat(counter("raftwire.sent.bytes", "member", "b")).isEqualTo(3);

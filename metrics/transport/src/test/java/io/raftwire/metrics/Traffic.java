@@ -41,8 +41,8 @@ public final class Traffic {
   /** Reports every kind of peer event once. */
   public static void reportAllEvents(PeerRecorder peer) {
     for (PeerChannel channel : PeerChannel.values()) {
-      peer.sent(channel, 2, 300);
-      peer.received(channel, 4, 500);
+      peer.sent(channel, MessageClass.APPEND, 2, 300);
+      peer.received(channel, MessageClass.APPEND, 4, 500);
       peer.transferred(channel, Direction.SEND, 310);
       peer.transferred(channel, Direction.RECEIVE, 520);
       peer.compressed(channel, 300, 200);

@@ -103,6 +103,6 @@ public class BackPressure {
   }
 
   private static long total(MeterRegistry registry, String name) {
-    return registry.get(name).counters().stream().mapToLong(c -> (long) c.count()).sum();
+    return registry.find(name).counters().stream().mapToLong(c -> (long) c.count()).sum();
   }
 }

@@ -4,6 +4,7 @@ package io.raftwire.metrics.node;
 
 import io.micrometer.core.instrument.Clock;
 import io.raftwire.MemberId;
+import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.TransportRecorder;
@@ -233,12 +234,14 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
   }
 
   @Override
-  public void sent(PeerChannel channel, long messages, long messageBytes) {
+  public void sent(
+      PeerChannel channel, MessageClass messageClass, long messages, long messageBytes) {
     sent.total.addAndGet(messageBytes);
   }
 
   @Override
-  public void received(PeerChannel channel, long messages, long messageBytes) {
+  public void received(
+      PeerChannel channel, MessageClass messageClass, long messages, long messageBytes) {
     received.total.addAndGet(messageBytes);
   }
 

@@ -11,6 +11,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.raftwire.MemberId;
+import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.metrics.Documented;
@@ -79,8 +80,8 @@ class RaftHostMetricsTest {
                   group.status(status);
                   group.pending(1);
                   group.event(NodeRecorder.Event.LEASE_READ);
-                  peer.sent(PeerChannel.MSGAPP, 1, 100);
-                  peer.received(PeerChannel.MSGAPP, 1, 100);
+                  peer.sent(PeerChannel.MSGAPP, MessageClass.APPEND, 1, 100);
+                  peer.received(PeerChannel.MSGAPP, MessageClass.APPEND, 1, 100);
                 });
     record.run(); // links the call sites
     assertThat(allocatedBytes(record)).isLessThan(statuses.size());
@@ -196,15 +197,15 @@ class RaftHostMetricsTest {
   void busiestGroupsAreRankedByRecentBytesInEachDirection() {
     PeerRecorder seven = peer(host.group(7));
     PeerRecorder eight = peer(host.group(8));
-    seven.sent(PeerChannel.MSGAPP, 1, 50_000);
-    eight.sent(PeerChannel.MSGAPP, 1, 500);
-    eight.received(PeerChannel.MESSAGE, 1, 50);
+    seven.sent(PeerChannel.MSGAPP, MessageClass.APPEND, 1, 50_000);
+    eight.sent(PeerChannel.MSGAPP, MessageClass.APPEND, 1, 500);
+    eight.received(PeerChannel.MESSAGE, MessageClass.APPEND, 1, 50);
     clock.addSeconds(5);
     assertThat(List.of(busiest("send", 1), busiest("send", 2), busiest("send", 3)))
         .containsExactly("7: 10000", "8: 100", "absent");
     assertThat(busiest("receive", 1)).isEqualTo("8: 10");
 
-    eight.sent(PeerChannel.MSGAPP, 1, 300);
+    eight.sent(PeerChannel.MSGAPP, MessageClass.APPEND, 1, 300);
     clock.addSeconds(15);
     assertThat(List.of(busiest("send", 1), busiest("send", 2))).containsExactly("8: 20", "7: 0");
 
@@ -217,7 +218,7 @@ class RaftHostMetricsTest {
   void rankingDoesNotChangeDuringAScrapeUnlessReadsNeverPause() {
     PeerRecorder seven = peer(host.group(7));
     assertThat(busiest("send", 1)).isEqualTo("7: 0");
-    seven.sent(PeerChannel.MSGAPP, 1, 800);
+    seven.sent(PeerChannel.MSGAPP, MessageClass.APPEND, 1, 800);
     clock.add(Duration.ofMillis(3900));
     for (int millis = 3900; millis < 8000; millis += 100) {
       assertThat(busiest("send", 1)).isEqualTo("7: 0");
@@ -408,8 +409,8 @@ class RaftHostMetricsTest {
     group.pending(3);
     group.failed(Reason.TIMEOUT);
     group.event(NodeRecorder.Event.STALLED);
-    peer(group).sent(PeerChannel.MSGAPP, 1, bytes);
-    peer(group).received(PeerChannel.MESSAGE, 1, 2 * bytes);
+    peer(group).sent(PeerChannel.MSGAPP, MessageClass.APPEND, 1, bytes);
+    peer(group).received(PeerChannel.MESSAGE, MessageClass.APPEND, 1, 2 * bytes);
   }
 
   private static PeerRecorder peer(NodeRecorder group) {

@@ -187,7 +187,7 @@ public final class Pipeline {
       if (open.getAndSet(false)) {
         member.seen();
         member.status().postSucceeded(CHANNEL);
-        member.recorder().sent(CHANNEL, 1, message.getSerializedSize());
+        member.recorder().sent(CHANNEL, MessageClass.of(message), 1, message.getSerializedSize());
         request.ended(null);
       }
     }

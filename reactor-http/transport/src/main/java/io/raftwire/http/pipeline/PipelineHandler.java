@@ -96,7 +96,7 @@ public final class PipelineHandler {
   /** Completes when Raft has accepted the message. */
   private Mono<Void> process(Message message, Caller caller, PeerChannel channel) {
     int size = message.getSerializedSize();
-    caller.recorder().received(channel, 1, size);
+    caller.recorder().received(channel, MessageClass.of(message), 1, size);
     DropReason refused = Admission.refuse(message, config.id(), caller.id());
     if (refused != null) {
       caller.recorder().dropped(channel, MessageClass.of(message), refused, 1, size);

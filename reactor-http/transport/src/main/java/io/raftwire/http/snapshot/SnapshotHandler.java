@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.raftwire.DropReason;
 import io.raftwire.LinkFailure.Reason;
 import io.raftwire.MemberRemovedException;
+import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.SnapshotStore;
@@ -327,7 +328,7 @@ public final class SnapshotHandler {
       if (caller.id() != null) {
         callers.seen(caller.id());
       }
-      caller.recorder().received(CHANNEL, 1, headBytes + bodyBytes);
+      caller.recorder().received(CHANNEL, MessageClass.SNAPSHOT, 1, headBytes + bodyBytes);
       ended(null);
       if (quiet) {
         logger.debug("{}: received a snapshot of {} bytes from {}", config.id(), bodyBytes, caller);

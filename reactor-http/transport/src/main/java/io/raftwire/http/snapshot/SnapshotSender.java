@@ -14,6 +14,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
+import io.raftwire.MessageClass;
 import io.raftwire.Payloads;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
@@ -312,7 +313,7 @@ public final class SnapshotSender {
       long bytes = (inMessage ? 0 : size(snapshot)) + sentBytes.get();
       member.seen();
       member.status().postSucceeded(CHANNEL);
-      member.recorder().sent(CHANNEL, 1, bytes);
+      member.recorder().sent(CHANNEL, MessageClass.SNAPSHOT, 1, bytes);
       member.recorder().snapshotEnded(Direction.SEND, sentBytes.get(), elapsed, null);
       request.ended(null);
       info(

@@ -40,8 +40,7 @@ final class IncomingMessages extends IncomingStream implements MessageSink, Inbo
   private final StreamDecoder decoder;
   private final AtomicLong pendingBytes = new AtomicLong();
   private final long startNanos = System.nanoTime();
-  private long readMessages;
-  private long readMessageBytes;
+  private final ClassTotals read = new ClassTotals();
 
   IncomingMessages(
       StreamType type, RemoteMember member, Inbox inbox, Leftovers leftovers, Channel channel) {
@@ -94,8 +93,7 @@ final class IncomingMessages extends IncomingStream implements MessageSink, Inbo
 
   @Override
   public void message(Message message, long messageBytes) {
-    readMessages++;
-    readMessageBytes += messageBytes;
+    read.add(MessageClass.of(message), messageBytes);
 
     int bytes = (int) messageBytes;
     DropReason refused = Admission.refuse(message, member.local(), member.id());
@@ -126,14 +124,14 @@ final class IncomingMessages extends IncomingStream implements MessageSink, Inbo
 
   @Override
   protected void afterRead() {
-    if (readMessages > 0) {
-      member.recorder().received(kind, readMessages, readMessageBytes);
-      readMessages = 0;
-      readMessageBytes = 0;
-
+    if (read.drain(this::received)) {
       inbox.messages().drain(this::runAfterIo);
       inbox.proposals().drain(this::runAfterIo);
     }
+  }
+
+  private void received(MessageClass type, long messages, long bytes) {
+    member.recorder().received(kind, type, messages, bytes);
   }
 
   @Override

@@ -64,10 +64,8 @@ public final class OutgoingStream<T> extends ChannelInboundHandlerAdapter
     boolean hasFailed(Duration stalled);
   }
 
-  /** The number and protobuf size of the messages in a chunk. */
-  private record Totals(long messages, long messageBytes) {
-    static final Totals NONE = new Totals(0, 0);
-  }
+  // The totals of a write that completes no message. Nothing is ever added to them.
+  private static final ClassTotals NO_MESSAGES = new ClassTotals();
 
   // A larger flush counts as several in a turn.
   private static final int FLUSH_BYTES = 64 * 1024;
@@ -265,26 +263,26 @@ public final class OutgoingStream<T> extends ChannelInboundHandlerAdapter
       protocol.encode(batch, ctx.alloc(), addPiece);
     }
     ByteBuf piece = pieces.remove();
-    write(ctx, piece, pieces.isEmpty() ? finishBatch() : Totals.NONE);
+    write(ctx, piece, pieces.isEmpty() ? finishBatch() : NO_MESSAGES);
   }
 
-  private Totals finishBatch() {
-    long messages = batch.size();
-    long messageBytes = 0;
+  private ClassTotals finishBatch() {
+    ClassTotals totals = new ClassTotals();
     for (int i = 0; i < batch.size(); i++) {
-      messageBytes += protocol.message(batch.get(i)).getSerializedSize();
+      Message message = protocol.message(batch.get(i));
+      totals.add(MessageClass.of(message), message.getSerializedSize());
     }
     batch = List.of();
-    return new Totals(messages, messageBytes);
+    return totals;
   }
 
-  private void write(ChannelHandlerContext ctx, ByteBuf piece, Totals completed) {
+  private void write(ChannelHandlerContext ctx, ByteBuf piece, ClassTotals completed) {
     unwritten++;
     unflushedBytes += piece.readableBytes();
     ctx.write(piece).addListener((ChannelFutureListener) done -> written(completed, done.cause()));
   }
 
-  private void written(Totals written, @Nullable Throwable failure) {
+  private void written(ClassTotals written, @Nullable Throwable failure) {
     unwritten--;
     lastWrittenNanos = System.nanoTime();
     if (failure != null) {
@@ -292,18 +290,14 @@ public final class OutgoingStream<T> extends ChannelInboundHandlerAdapter
       broken(failure);
       return;
     }
-    if (written.messages() > 0) {
-      member.recorder().sent(kind, written.messages(), written.messageBytes());
-    }
+    written.drain((type, messages, bytes) -> member.recorder().sent(kind, type, messages, bytes));
     terminateIfDrained();
   }
 
-  private void lost(Totals lost) {
-    if (lost.messages() > 0) {
-      // The classes of the messages are no longer known, so the predominant one is recorded.
-      MessageClass usual = kind == PeerChannel.MSGAPP ? MessageClass.APPEND : MessageClass.OTHER;
-      member.dropped(kind, usual, DropReason.STREAM_LOST, lost.messages(), lost.messageBytes());
-    }
+  private void lost(ClassTotals lost) {
+    lost.drain(
+        (type, messages, bytes) ->
+            member.dropped(kind, type, DropReason.STREAM_LOST, messages, bytes));
   }
 
   /** Writes a link heartbeat if the stream is idle, and otherwise checks for a stalled write. */
@@ -314,7 +308,7 @@ public final class OutgoingStream<T> extends ChannelInboundHandlerAdapter
     }
     if (unwritten == 0 && pieces.isEmpty()) {
       try {
-        protocol.encode(List.of(), ctx.alloc(), piece -> write(ctx, piece, Totals.NONE));
+        protocol.encode(List.of(), ctx.alloc(), piece -> write(ctx, piece, NO_MESSAGES));
         ctx.flush();
       } catch (Throwable e) {
         cannotEncode(e);

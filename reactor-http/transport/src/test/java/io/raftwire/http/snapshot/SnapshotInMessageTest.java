@@ -15,6 +15,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.raftwire.LinkException;
 import io.raftwire.LinkFailure.Reason;
 import io.raftwire.MemberId;
+import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrls;
@@ -358,12 +359,14 @@ class SnapshotInMessageTest {
     public PeerRecorder unknownPeers(MemberId local) {
       return new PeerRecorder() {
         @Override
-        public void sent(PeerChannel channel, long messages, long bytes) {
+        public void sent(
+            PeerChannel channel, MessageClass messageClass, long messages, long bytes) {
           messageBytes.merge(channel, bytes, Long::sum);
         }
 
         @Override
-        public void received(PeerChannel channel, long messages, long bytes) {
+        public void received(
+            PeerChannel channel, MessageClass messageClass, long messages, long bytes) {
           messageBytes.merge(channel, bytes, Long::sum);
         }
 

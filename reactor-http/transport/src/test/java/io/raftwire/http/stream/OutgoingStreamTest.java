@@ -25,6 +25,9 @@ import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,6 +45,7 @@ class OutgoingStreamTest {
   private static final String LAST_CHUNK = "0\r\n\r\n";
 
   private long dropped;
+  private final Map<MessageClass, Long> droppedByClass = new EnumMap<>(MessageClass.class);
 
   private final RaftHttpConfig config =
       RaftHttpConfig.builder(MemberId.of(1), ClusterId.of(1))
@@ -138,6 +142,18 @@ class OutgoingStreamTest {
     assertThat(writer.lane().messages()).as("kept for the next stream").isEqualTo(1);
   }
 
+  @Test
+  void theMessagesOfALostBatchKeepTheirClasses() {
+    allocator.exhausted = true;
+    for (MessageType type : List.of(MessageType.MsgApp, MessageType.MsgProp, MessageType.MsgApp)) {
+      Message message = Message.newBuilder().setType(type).build();
+      assertThat(writer.lane().offer(message, MessageClass.of(type))).isTrue();
+    }
+    connection.runPendingTasks();
+    assertThat(droppedByClass)
+        .isEqualTo(Map.of(MessageClass.APPEND, 2L, MessageClass.PROPOSAL, 1L));
+  }
+
   private void offerAppend(long index) {
     Message message = Message.newBuilder().setType(MessageType.MsgApp).setIndex(index).build();
     assertThat(writer.lane().offer(message, MessageClass.APPEND)).isTrue();
@@ -191,6 +207,7 @@ class OutgoingStreamTest {
         long messages,
         long bytes) {
       dropped += messages;
+      droppedByClass.merge(messageClass, messages, Long::sum);
     }
   }
 

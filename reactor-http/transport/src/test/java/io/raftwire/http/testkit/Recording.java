@@ -4,6 +4,7 @@ package io.raftwire.http.testkit;
 
 import io.raftwire.LinkFailure;
 import io.raftwire.MemberId;
+import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.TransportRecorder;
@@ -93,7 +94,8 @@ public final class Recording implements TransportRecorder {
     }
 
     @Override
-    public void sent(PeerChannel channel, long messages, long messageBytes) {
+    public void sent(
+        PeerChannel channel, MessageClass messageClass, long messages, long messageBytes) {
       sentBytes.merge(channel, messageBytes, Long::sum);
       sent.merge(channel, messages, Long::sum);
     }

@@ -113,12 +113,14 @@ public final class TestRecorder implements TransportRecorder {
     }
 
     @Override
-    public void sent(PeerChannel channel, long messages, long messageBytes) {
+    public void sent(
+        PeerChannel channel, MessageClass messageClass, long messages, long messageBytes) {
       sent.get(channel).addAndGet(messages);
     }
 
     @Override
-    public void received(PeerChannel channel, long messages, long messageBytes) {
+    public void received(
+        PeerChannel channel, MessageClass messageClass, long messages, long messageBytes) {
       received.get(channel).addAndGet(messages);
     }
 

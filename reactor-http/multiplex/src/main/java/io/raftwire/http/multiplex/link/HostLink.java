@@ -21,6 +21,7 @@ import io.raftwire.http.headers.PeerHeaders;
 import io.raftwire.http.probe.Prober;
 import io.raftwire.http.remote.RemoteMember;
 import io.raftwire.http.server.ReceiveBudget;
+import io.raftwire.http.stream.ClassTotals;
 import io.raftwire.http.stream.IncomingStream;
 import io.raftwire.http.stream.OutgoingStream;
 import io.raftwire.http.stream.StreamLoops;
@@ -196,9 +197,9 @@ final class HostLink implements LinkPeer.Link {
     private final Channel connection;
     private final Runnable resume = this::resume;
     private final InboundFrames.Backlog backlog;
+    private final ClassTotals totals = new ClassTotals();
     private List<GroupMessage> messages = new ArrayList<>();
     private long heapBytes;
-    private long messageBytes;
     private boolean opened;
 
     IncomingFrames(PeerChannel kind, Channel channel, InboundFrames.Backlog backlog) {
@@ -238,7 +239,7 @@ final class HostLink implements LinkPeer.Link {
         return;
       }
       messages.add(record);
-      messageBytes += size;
+      totals.add(type, size);
       heapBytes += ParsedSize.of(record.message()) + MESSAGE_OVERHEAD_BYTES;
     }
 
@@ -263,10 +264,9 @@ final class HostLink implements LinkPeer.Link {
         streamOpened(this, kind, Direction.RECEIVE);
       }
       if (!messages.isEmpty()) {
-        member.recorder().received(kind, messages.size(), messageBytes);
+        totals.drain((type, count, bytes) -> member.recorder().received(kind, type, count, bytes));
         backlog.add(new MultiplexTransport.Frame(member.id(), messages), heapBytes, wanted, resume);
         messages = new ArrayList<>();
-        messageBytes = 0;
         heapBytes = 0;
       }
     }

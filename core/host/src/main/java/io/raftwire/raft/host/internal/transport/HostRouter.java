@@ -198,7 +198,7 @@ public final class HostRouter implements HostTransport {
       route.replica().raft().reportError(new MemberRemovedException(route.replica().id()));
     } else {
       int size = message.getSerializedSize();
-      route.traffic().received(channel(message), 1, size);
+      route.traffic().received(channel(message), MessageClass.of(message), 1, size);
       route.replica().raft().receive(message);
     }
   }
@@ -381,7 +381,7 @@ public final class HostRouter implements HostTransport {
       from.raft().reportDropped(message, outcome);
     } else if (route != null) {
       int size = message.getSerializedSize();
-      route.traffic().sent(channel(message), 1, size);
+      route.traffic().sent(channel(message), MessageClass.of(message), 1, size);
     }
   }
 
