@@ -66,8 +66,13 @@ public interface PeerRecorder {
   default void streamClosed(
       PeerChannel channel, Direction direction, LinkFailure.Reason reason, Duration age) {}
 
-  /** Records the start of a snapshot transfer. */
-  default void snapshotStarted(Direction direction) {}
+  /**
+   * Records the start of a snapshot transfer.
+   *
+   * @param size the sum that its {@link #snapshotProgress} reaches if it succeeds, or -1 if this
+   *     member does not know it. A receiver has it from the request, and cannot verify it.
+   */
+  default void snapshotStarted(Direction direction, long size) {}
 
   /** Records uncompressed bytes of a snapshot's body, or of its message if it has no body. */
   default void snapshotProgress(Direction direction, long bytes) {}

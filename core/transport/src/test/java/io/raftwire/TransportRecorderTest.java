@@ -130,7 +130,7 @@ class TransportRecorderTest {
       peer.streamOpened(PeerChannel.MSGAPP, PeerRecorder.Direction.SEND);
       peer.streamClosed(
           PeerChannel.MSGAPP, PeerRecorder.Direction.SEND, Reason.LOCAL, Duration.ZERO);
-      peer.snapshotStarted(PeerRecorder.Direction.RECEIVE);
+      peer.snapshotStarted(PeerRecorder.Direction.RECEIVE, -1);
       peer.snapshotProgress(PeerRecorder.Direction.RECEIVE, 1);
       peer.snapshotEnded(PeerRecorder.Direction.RECEIVE, 1, Duration.ZERO, null);
       peer.probed(PeerChannel.PIPELINE, Duration.ZERO, Duration.ZERO);

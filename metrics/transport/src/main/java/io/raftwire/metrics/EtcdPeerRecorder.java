@@ -76,7 +76,7 @@ final class EtcdPeerRecorder implements PeerRecorder {
   }
 
   @Override
-  public void snapshotStarted(Direction direction) {
+  public void snapshotStarted(Direction direction, long size) {
     meters.gaugeValue(Snapshots.of(direction).inflight).incrementAndGet();
   }
 

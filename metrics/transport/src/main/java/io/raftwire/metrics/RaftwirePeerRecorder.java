@@ -229,8 +229,8 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   // ---- snapshots -------------------------------------------------------------------------------
 
   @Override
-  public void snapshotStarted(Direction direction) {
-    etcd.snapshotStarted(direction);
+  public void snapshotStarted(Direction direction, long size) {
+    etcd.snapshotStarted(direction, size);
     meters.gaugeValue(RaftwireMeter.SNAPSHOT_INFLIGHT, direction.label()).incrementAndGet();
   }
 

@@ -53,7 +53,7 @@ class EtcdTextTest {
     String series = "\netcd_network_snapshot_send_inflights_total{To=\"b2\"} ";
     Traffic.reportLanes(peer);
     assertThat(registry.scrape()).contains(series + "0.0");
-    peer.snapshotStarted(PeerRecorder.Direction.SEND);
+    peer.snapshotStarted(PeerRecorder.Direction.SEND, -1);
     System.gc();
     assertThat(registry.scrape()).contains(series + "1.0");
     peer.snapshotEnded(PeerRecorder.Direction.SEND, 0, Duration.ofSeconds(1), null);

@@ -389,7 +389,7 @@ class MicrometerRecorderTest {
     for (PeerRecorder peer : List.of(one, other)) {
       Traffic.reportLanes(peer);
       peer.active();
-      peer.snapshotStarted(Direction.SEND);
+      peer.snapshotStarted(Direction.SEND, -1);
       peer.snapshotProgress(Direction.SEND, 1000);
       peer.probed(PeerChannel.PIPELINE, Duration.ZERO, Duration.ofSeconds(-seconds++));
     }

@@ -55,10 +55,10 @@ public final class Traffic {
     for (Direction direction : Direction.values()) {
       peer.streamOpened(PeerChannel.MSGAPP, direction);
       peer.streamClosed(PeerChannel.MSGAPP, direction, Reason.READ_IDLE, Duration.ofSeconds(7));
-      peer.snapshotStarted(direction);
+      peer.snapshotStarted(direction, -1);
       peer.snapshotProgress(direction, 1000);
       peer.snapshotEnded(direction, 1000, Duration.ofMillis(300), null);
-      peer.snapshotStarted(direction);
+      peer.snapshotStarted(direction, -1);
       peer.snapshotEnded(direction, 0, Duration.ofMillis(300), Reason.BROKEN);
     }
     peer.probeFailed(PeerChannel.PIPELINE);

@@ -76,6 +76,11 @@ public final class RequestBody {
     return channel;
   }
 
+  /** Returns the request's {@code Content-Length}, or -1 if it has none. */
+  public long announcedBytes() {
+    return announcedBytes;
+  }
+
   /** Charges the body and the connection's responses to the owner of a part of the budget. */
   public void chargeTo(Object owner) {
     account.chargeTo(owner);

@@ -3,7 +3,6 @@
 package io.raftwire.http.pipeline;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.raftwire.DropReason;
 import io.raftwire.LinkFailure.Reason;
@@ -65,7 +64,7 @@ public final class PipelineHandler {
   public Mono<Void> handle(
       HttpServerRequest request, HttpServerResponse response, RequestBody body) {
     Caller caller = guard.caller(request);
-    Post post = new Post(caller, body.channel());
+    Post post = new Post(caller, body);
     return body.readAll(post::arrived)
         .map(bytes -> MessageBody.parse(bytes, body::hold))
         .doOnError(post::failed)
@@ -131,16 +130,16 @@ public final class PipelineHandler {
   private static final class Post {
 
     private final Caller caller;
-    private final Channel connection;
+    private final RequestBody body;
     private final long startNanos = System.nanoTime();
     private final AtomicBoolean open = new AtomicBoolean(true);
     // Written on the event loop, before Raft gets the message.
     private PeerChannel channel = PeerChannel.PIPELINE;
     private long bytes;
 
-    Post(Caller caller, Channel connection) {
+    Post(Caller caller, RequestBody body) {
       this.caller = caller;
-      this.connection = connection;
+      this.body = body;
     }
 
     void arrived(ByteBuf part) {
@@ -166,8 +165,8 @@ public final class PipelineHandler {
 
     private void startSnapshot() {
       channel = PeerChannel.SNAPSHOT;
-      SocketMeter.assign(connection, caller.recorder(), channel);
-      caller.recorder().snapshotStarted(Direction.RECEIVE);
+      SocketMeter.assign(body.channel(), caller.recorder(), channel);
+      caller.recorder().snapshotStarted(Direction.RECEIVE, body.announcedBytes());
     }
 
     void failed(Throwable cause) {

@@ -204,7 +204,9 @@ public final class SnapshotHandler {
     private final AtomicBoolean ended = new AtomicBoolean();
     private boolean headRead;
     private boolean saved;
+    private long headBytes;
     // Guarded by this.
+    private boolean started;
     private long receivedBytes;
     // switchOnFirst leaks the first part if the request fails before the store has subscribed.
     private volatile Part first = new Part(null, Unpooled.EMPTY_BUFFER);
@@ -251,7 +253,6 @@ public final class SnapshotHandler {
 
     /** Saves and delivers the snapshot. Completes when Raft has accepted it. */
     Mono<Void> receive() {
-      caller.recorder().snapshotStarted(Direction.RECEIVE);
       return content
           .parts()
           .takeUntilOther(displaced.asMono())
@@ -289,14 +290,26 @@ public final class SnapshotHandler {
         sink.next(new Part(null, bytes.retain()));
         return;
       }
+      int readable = bytes.readableBytes();
       Message head = decoder.decode(bytes, content::hold);
+      headBytes += readable - bytes.readableBytes();
       if (head == null) {
         content.hold(decoder.heldBytes());
       } else {
         content.streamRest();
         headRead = true;
+        long announced = content.announcedBytes();
+        start(compressed || announced < 0 ? -1 : announced - headBytes);
         first = new Part(head, bytes.retain());
         sink.next(first);
+      }
+    }
+
+    /** Records the start once. The body's size is known only after the message before it. */
+    private synchronized void start(long size) {
+      if (!started) {
+        started = true;
+        caller.recorder().snapshotStarted(Direction.RECEIVE, size);
       }
     }
 
@@ -324,11 +337,11 @@ public final class SnapshotHandler {
     }
 
     private void succeeded(Message head, long bodyBytes) {
-      long headBytes = head.getSerializedSize();
+      long messageBytes = head.getSerializedSize() + bodyBytes;
       if (caller.id() != null) {
         callers.seen(caller.id());
       }
-      caller.recorder().received(CHANNEL, MessageClass.SNAPSHOT, 1, headBytes + bodyBytes);
+      caller.recorder().received(CHANNEL, MessageClass.SNAPSHOT, 1, messageBytes);
       ended(null);
       if (quiet) {
         logger.debug("{}: received a snapshot of {} bytes from {}", config.id(), bodyBytes, caller);
@@ -391,6 +404,8 @@ public final class SnapshotHandler {
       if (!ended.compareAndSet(false, true)) {
         return false;
       }
+      // A transfer that fails within its message would otherwise make the in-flight gauge negative.
+      start(-1);
       caller.recorder().snapshotEnded(Direction.RECEIVE, receivedBytes, elapsed(), reason);
       if (reason != null) {
         caller.recorder().receiveFailed(CHANNEL);

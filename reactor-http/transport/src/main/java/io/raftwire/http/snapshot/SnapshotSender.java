@@ -167,7 +167,7 @@ public final class SnapshotSender {
     }
 
     Mono<Void> post(Publisher<ByteBuf> body) {
-      member.recorder().snapshotStarted(Direction.SEND);
+      member.recorder().snapshotStarted(Direction.SEND, bodySize == null ? -1 : bodySize);
       long limit = member.maxMessageBytes();
       if (inMessage && size(snapshot) > limit) {
         String owner = limit < member.config().maxMessageBytes() ? "the peer's" : "the local";

@@ -381,7 +381,7 @@ class SnapshotInMessageTest {
         }
 
         @Override
-        public void snapshotStarted(Direction direction) {
+        public void snapshotStarted(Direction direction, long size) {
           inFlight.incrementAndGet();
         }
 
