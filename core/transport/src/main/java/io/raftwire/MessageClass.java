@@ -22,9 +22,9 @@ public enum MessageClass {
   READ_INDEX("read-index", false),
   /** MsgSnap. */
   SNAPSHOT("snapshot", false),
-  /** Another engine's {@linkplain Payloads#bulk bulk payload}. */
+  /** Another engine's {@linkplain Payloads#bulk bulk payload}, or a node's own. */
   BULK("bulk", false),
-  /** Another engine's {@linkplain Payloads#urgent urgent payload}. */
+  /** Another engine's {@linkplain Payloads#urgent urgent payload}, or a node's own. */
   URGENT("urgent", true),
   /** The remaining network messages: MsgTransferLeader and MsgForgetLeader. */
   OTHER("other", false),
