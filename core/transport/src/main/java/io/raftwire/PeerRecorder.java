@@ -16,11 +16,13 @@ import reactor.core.publisher.Mono;
  */
 public interface PeerRecorder {
 
-  /** Records messages that were written to the socket, or whose POST received a response. */
-  default void sent(PeerChannel channel, long messages, long messageBytes) {}
+  /** Records messages of one class that were written to the socket, or posted successfully. */
+  default void sent(
+      PeerChannel channel, MessageClass messageClass, long messages, long messageBytes) {}
 
-  /** Records received messages, excluding link heartbeats. */
-  default void received(PeerChannel channel, long messages, long messageBytes) {}
+  /** Records received messages of one class, excluding link heartbeats. */
+  default void received(
+      PeerChannel channel, MessageClass messageClass, long messages, long messageBytes) {}
 
   /**
    * Records bytes that a socket has accepted or delivered, including HTTP framing and TLS. A
@@ -64,8 +66,13 @@ public interface PeerRecorder {
   default void streamClosed(
       PeerChannel channel, Direction direction, LinkFailure.Reason reason, Duration age) {}
 
-  /** Records the start of a snapshot transfer. */
-  default void snapshotStarted(Direction direction) {}
+  /**
+   * Records the start of a snapshot transfer.
+   *
+   * @param size the sum that its {@link #snapshotProgress} reaches if it succeeds, or -1 if this
+   *     member does not know it. A receiver has it from the request, and cannot verify it.
+   */
+  default void snapshotStarted(Direction direction, long size) {}
 
   /** Records uncompressed bytes of a snapshot's body, or of its message if it has no body. */
   default void snapshotProgress(Direction direction, long bytes) {}

@@ -41,8 +41,8 @@ public final class Traffic {
   /** Reports every kind of peer event once. */
   public static void reportAllEvents(PeerRecorder peer) {
     for (PeerChannel channel : PeerChannel.values()) {
-      peer.sent(channel, 2, 300);
-      peer.received(channel, 4, 500);
+      peer.sent(channel, MessageClass.APPEND, 2, 300);
+      peer.received(channel, MessageClass.APPEND, 4, 500);
       peer.transferred(channel, Direction.SEND, 310);
       peer.transferred(channel, Direction.RECEIVE, 520);
       peer.compressed(channel, 300, 200);
@@ -55,10 +55,10 @@ public final class Traffic {
     for (Direction direction : Direction.values()) {
       peer.streamOpened(PeerChannel.MSGAPP, direction);
       peer.streamClosed(PeerChannel.MSGAPP, direction, Reason.READ_IDLE, Duration.ofSeconds(7));
-      peer.snapshotStarted(direction);
+      peer.snapshotStarted(direction, -1);
       peer.snapshotProgress(direction, 1000);
       peer.snapshotEnded(direction, 1000, Duration.ofMillis(300), null);
-      peer.snapshotStarted(direction);
+      peer.snapshotStarted(direction, -1);
       peer.snapshotEnded(direction, 0, Duration.ofMillis(300), Reason.BROKEN);
     }
     peer.probeFailed(PeerChannel.PIPELINE);
