@@ -84,6 +84,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   public void sent(
       PeerChannel channel, MessageClass messageClass, long messages, long messageBytes) {
     etcd.sent(channel, messageClass, messages, messageBytes);
+    link.traffic(Direction.SEND).messages(messageClass, messageBytes);
     count(RaftwireMeter.SENT_MESSAGES, messages, channel.label(), messageClass.label());
     count(RaftwireMeter.SENT_BYTES, messageBytes, channel.label(), messageClass.label());
   }
@@ -92,6 +93,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   public void received(
       PeerChannel channel, MessageClass messageClass, long messages, long messageBytes) {
     etcd.received(channel, messageClass, messages, messageBytes);
+    link.traffic(Direction.RECEIVE).messages(messageClass, messageBytes);
     count(RaftwireMeter.RECEIVED_MESSAGES, messages, channel.label(), messageClass.label());
     count(RaftwireMeter.RECEIVED_BYTES, messageBytes, channel.label(), messageClass.label());
   }
@@ -233,6 +235,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   @Override
   public void snapshotStarted(Direction direction, long size) {
     etcd.snapshotStarted(direction, size);
+    link.traffic(direction).snapshotStarted(size);
     meters.gaugeValue(RaftwireMeter.SNAPSHOT_INFLIGHT, direction.label()).incrementAndGet();
   }
 

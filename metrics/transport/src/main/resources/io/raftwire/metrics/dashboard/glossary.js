@@ -20,8 +20,8 @@ export const CLASSES = new Map([
   ['snapshot', 'The whole state, for a member that lacks entries which the leader has compacted.'],
   ['vote', 'The requests and responses of elections.'],
   ['read-index', 'The requests with which a follower makes a read linearizable, and their responses.'],
-  ['bulk', 'The ordinary messages of another Raft engine.'],
-  ['urgent', 'The messages of another Raft engine that take priority.'],
+  ['bulk', 'Messages outside the Raft algorithm, from a node or from another engine.'],
+  ['urgent', 'Messages outside the Raft algorithm that take priority in a full queue.'],
   ['other', 'The remaining messages, such as requests for a leadership transfer.'],
   ['overhead', 'The rest of the bytes on the wire: framing, TLS, probes, and the requests of clients and tools.'],
 ]);
