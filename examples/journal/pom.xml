@@ -14,6 +14,8 @@
   <properties>
     <main.class>io.raftwire.examples.journal.Main</main.class>
     <forkCount>1</forkCount>
+    <!-- The browser test needs Playwright, which is large; the interop profile enables both. -->
+    <test.browser>**/browser/*.java</test.browser>
   </properties>
 
   <dependencies>
@@ -66,8 +68,44 @@
     <finalName>raftwire-journal</finalName>
     <plugins>
       <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <testExcludes>
+                <testExclude>${test.browser}</testExclude>
+              </testExcludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-shade-plugin</artifactId>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>interop</id>
+      <properties>
+        <test.browser>none</test.browser>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftwire</groupId>
+          <artifactId>raftwire-metrics-node</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.microsoft.playwright</groupId>
+          <artifactId>playwright</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

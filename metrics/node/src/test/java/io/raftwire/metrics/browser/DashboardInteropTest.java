@@ -7,14 +7,13 @@ import static io.raftwire.testkit.Retries.AFTER_PAUSE;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.microsoft.playwright.Browser;
-import com.microsoft.playwright.BrowserType;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
@@ -25,7 +24,9 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
+import io.raftwire.MessageClass;
 import io.raftwire.Payloads;
+import io.raftwire.PeerChannel;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
@@ -42,8 +43,8 @@ import io.raftwire.http.multiplex.HttpMultiplexTransport;
 import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.metrics.dashboard.RaftwireDashboard;
 import io.raftwire.metrics.node.FiveHosts;
-import io.raftwire.metrics.node.Program;
 import io.raftwire.metrics.node.RaftwireMetrics;
+import io.raftwire.metrics.report.Reports;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.NodeStatus;
@@ -55,7 +56,6 @@ import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.testkit.Ports;
 import io.raftwire.testkit.TcpProxy;
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -71,6 +71,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -93,8 +95,7 @@ class DashboardInteropTest {
 
   private static final Duration SOON = Duration.ofSeconds(30);
 
-  private static Playwright playwright;
-  private static Browser browser;
+  private static Chromium chromium;
 
   /** Console messages, page errors and requests to other origins; all are unexpected. */
   private final List<String> complaints = new CopyOnWriteArrayList<>();
@@ -105,31 +106,14 @@ class DashboardInteropTest {
 
   @BeforeAll
   static void start() {
-    Program.require("chromium", "chromium");
-    Path chromium =
-        Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-            .map(entry -> Path.of(entry, "chromium"))
-            .filter(Files::isExecutable)
-            .findFirst()
-            .orElseThrow();
-    playwright =
-        Playwright.create(
-            new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));
-    browser =
-        playwright
-            .chromium()
-            .launch(
-                new BrowserType.LaunchOptions()
-                    .setExecutablePath(chromium)
-                    // Containers seldom allow what the sandbox needs.
-                    .setArgs(List.of("--no-sandbox")));
+    chromium = new Chromium();
     PlaywrightAssertions.setDefaultAssertionTimeout((double) SOON.toMillis());
   }
 
   @AfterAll
   static void stop() {
-    if (playwright != null) {
-      playwright.close();
+    if (chromium != null) {
+      chromium.close();
     }
   }
 
@@ -176,7 +160,7 @@ class DashboardInteropTest {
 
     receiver.stop().block(SOON);
     assertThat(page.locator("#links tr.peer[data-state=disconnected]")).hasCount(1);
-    assertThat(page.locator("#timeline")).containsText("Disconnected from 2");
+    assertThat(page.locator("#timeline")).containsText("Member 1: the link to 2 was cut");
 
     dashboard.close();
     assertThat(page.locator("#live")).hasText("no connection");
@@ -208,6 +192,8 @@ class DashboardInteropTest {
     assertThat(page.locator("#members tbody tr[data-state=connected]")).hasCount(5);
     assertThat(page.locator("#matrix td[data-state=connected]")).hasCount(20);
     assertThat(cell(page, 2, 3)).hasText(Pattern.compile("[\\d.]+ k?B/s[\\d.]+ [µm]?s"));
+    assertThat(page.locator("#members thead th:visible"))
+        .hasText(new String[] {"Member", "State", "Address"});
 
     links.get("2>3").close();
     links.get("3>2").close();
@@ -228,8 +214,10 @@ class DashboardInteropTest {
     assertThat(page.locator("#matrix td[data-state=down]")).hasCount(8);
     assertThat(page.locator("#members tbody tr[data-state=down]"))
         .containsText(Pattern.compile("down, last report [\\d.]+ s ago"));
-    assertThat(page.locator("#timeline")).containsText("Member 2: disconnected from 3");
-    assertThat(page.locator("#timeline")).containsText("Member 3: disconnected from 4");
+    assertThat(page.locator("#timeline")).containsText("Member 2: the link to 3 was cut");
+    assertThat(page.locator("#timeline")).containsText("Member 3: the link to 4 was cut");
+    assertThat(page.locator("#timeline")).containsText("Member 2: the link to 4 was saturated for");
+    assertThat(cell(page, 2, 4)).containsText("mostly bulk");
     page.screenshot(new Page.ScreenshotOptions().setPath(Path.of("target", "four-faults.png")));
   }
 
@@ -276,14 +264,143 @@ class DashboardInteropTest {
 
     network.partitionFrom(second.id());
     assertThat(other.locator("#timeline")).containsText("Member 1: the link to 2 was cut");
-    // The member remembers its own partition for a page that is opened later.
     Page own = open(address, 1280, ColorScheme.LIGHT);
-    assertThat(own.locator("#timeline")).containsText("The link to 2 was cut");
+    assertThat(own.locator("#timeline")).containsText("Member 1: the link to 2 was cut");
     assertThat(own.locator("h1")).hasText("Raftwire transport 1");
 
     network.heal(second.id());
-    assertThat(other.locator("#timeline")).containsText("Member 1: the link to 2 was healed");
-    assertThat(own.locator("#timeline")).containsText("The link to 2 was healed");
+    assertThat(other.locator("#timeline")).containsText("Member 1: the link to 2 was restored");
+    assertThat(own.locator("#timeline")).containsText("Member 1: the link to 2 was restored");
+  }
+
+  @Test
+  void aPageListsAnEarlierCutBetweenTwoOthersThatHaveNoDashboard() throws IOException {
+    List<MeterRegistry> registries =
+        Stream.<MeterRegistry>generate(SimpleMeterRegistry::new).limit(3).toList();
+    List<FaultyTransport> members = new ArrayList<>();
+    List<RaftHttpTransport> all =
+        IntStream.range(0, 3).mapToObj(i -> transport(i + 1, registries.get(i))).toList();
+    for (RaftHttpTransport from : all) {
+      members.add(FaultyTransport.over(from));
+      all.stream()
+          .filter(to -> !to.equals(from))
+          .forEach(to -> from.addPeer(to.id(), to.advertisedUrls().orElseThrow()));
+    }
+    Supplier<String> report = () -> Reports.of(registries.get(1)).report(MemberId.of(2));
+    members.get(1).partition(MemberId.of(3));
+    await().atMost(SOON).until(() -> report.get().contains("\"name\":\"cut\""));
+    members.get(1).heal(MemberId.of(3));
+    await().atMost(SOON).until(() -> report.get().contains("restored"));
+
+    Page page = open(dashboard(registries.get(0)).serve(0), 1280, ColorScheme.LIGHT);
+
+    assertThat(page.locator("#timeline li"))
+        .containsText(
+            new String[] {
+              "Member 2: the link to 3 was restored", "Member 2: the link to 3 was cut"
+            });
+    assertThat(page.locator("#timeline li[data-tone=bad]").first()).containsText("was cut");
+  }
+
+  @Test
+  void theEventsOfAPeerAreUntrusted() {
+    Page page = open(dashboard(new SimpleMeterRegistry()).serve(0), 1280, ColorScheme.LIGHT);
+    String timeline =
+        """
+        async () => {
+          const {Cluster} = await import(location.href + 'cluster.js');
+          const {events} = await import(location.href + 'timeline.js');
+          const event = more => ({name: 'cut', peer: '1', time: 900, until: 900, count: 1, amount: 0, ...more});
+          const entry = (id, events) => ({id, age: 0, arrival: 1e12, report: JSON.stringify({id, time: 1e6, gauges: {}, links: {}, events})});
+          const cluster = new Cluster();
+          const bad = [null, 7, [], event({name: 'constructor'}), event({name: {toString: 1}}), event({peer: '<img>'}), event({peer: 'f'.repeat(999)}),
+            event({time: 2e6}), event({time: -1e99}), event({amount: {}}), event({count: '1'}), event({peer: '4'})];
+          cluster.update([entry('1', [event({peer: '2', time: 1})]), entry('2', bad), entry('3', 'text')]);
+          const shown = () => events({cluster, meters: {changes: []}, nameOf: id => id}).map(({text}) => text);
+          const first = shown();
+          for (let poll = 1; poll < 9; poll++) cluster.update([entry('1', []), entry('3', Array.from({length: 999}, (unused, i) => event({time: 1000 * poll + i})))]);
+          return [...first, shown().length, shown().at(-1)].join('; ');
+        }\
+        """;
+    assertThat(page.evaluate(timeline))
+        .isEqualTo(
+            "Member 2: the link to 4 was cut; Member 1: the link to 2 was cut; 202; Member 1: the link to 2 was cut");
+  }
+
+  @Test
+  void theClassesAndTheOverheadAddUpToTheHeadline() {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    Page page = open(dashboard(registry).serve(0), 1280, ColorScheme.LIGHT);
+    // Real meters are read one after another, so their rates would not add up exactly.
+    AtomicLong saved = new AtomicLong();
+    page.route(
+        Pattern.compile("(history|recent).json"),
+        route ->
+            route.fulfill(
+                new Route.FulfillOptions()
+                    .setBody(
+                        """
+                        {"run": 0, "origin": 0, "times": [0, 1000], "changes": [], "series": [
+                         {"name": "raftwire.sent.wire.bytes", "tags": {"peer": "2", "channel": "msgapp"}, "values": [0, 600]},
+                         {"name": "raftwire.sent.wire.bytes", "tags": {"peer": "2", "channel": "snapshot"}, "values": [0, 300]},
+                         {"name": "raftwire.sent.wire.bytes", "tags": {"peer": "2", "channel": "report"}, "values": [0, 5000]},
+                         {"name": "raftwire.sent.bytes", "tags": {"peer": "2", "class": "proposal"}, "values": [null, 500]},
+                         {"name": "raftwire.sent.bytes", "tags": {"peer": "2", "class": "snapshot"}, "values": [0, 9000]},
+                         {"name": "raftwire.snapshot.bytes", "tags": {"peer": "2", "direction": "send"}, "values": [8720, 9000]},
+                         {"name": "raftwire.compression.saved.bytes", "tags": {"peer": "2"}, "values": %d}]}
+                        """
+                            .formatted(saved.get()))));
+    page.getByText("By class").click();
+
+    assertThat(page.locator("#sent strong")).hasText("900 B/s");
+    assertThat(page.locator("figure", text("Bytes sent")).locator(".legend li"))
+        .hasText(new String[] {"proposal: 500 B/s", "snapshot: 280 B/s", "overhead: 120 B/s"});
+    assertThat(page.locator("#parts tbody tr").first())
+        .hasText("proposal500 B/s0 B/sCommands that a follower forwards to the leader.");
+    assertThat(page.locator("#compression")).isHidden();
+    saved.set(1);
+    assertThat(page.locator("#compression")).isVisible();
+    page.getByText("By channel").click();
+    assertThat(page.locator("#parts tbody tr").first()).containsText("The stream for log entries");
+  }
+
+  @Test
+  void eachChannelAndClassHasAnExplanation() {
+    Page page = open(dashboard(new SimpleMeterRegistry()).serve(0), 1280, ColorScheme.LIGHT);
+    String keys = "async name => [...(await import(location.href + 'glossary.js'))[name].keys()]";
+
+    assertThat(page.evaluate(keys, "CHANNELS"))
+        .asInstanceOf(LIST)
+        .containsExactlyInAnyOrderElementsOf(
+            Stream.of(PeerChannel.values()).map(PeerChannel::label).toList());
+    assertThat(page.evaluate(keys, "CLASSES"))
+        .asInstanceOf(LIST)
+        .containsAll(
+            Stream.of(MessageClass.values())
+                .filter(one -> one != MessageClass.LOCAL)
+                .map(MessageClass::label)
+                .toList());
+  }
+
+  @Test
+  void onlyTheDropsThatTheAlertCountsHaveAColour() {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    Consumer<String> dropping =
+        reason ->
+            registry
+                .more()
+                .counter(
+                    "raftwire.dropped.messages",
+                    Tags.of("peer", "2", "class", "heartbeat", "reason", reason),
+                    this,
+                    test -> (double) System.currentTimeMillis());
+    List.of("superseded", "removed", "unknown-group").forEach(dropping);
+    Page page = open(dashboard(registry).serve(0), 1280, ColorScheme.LIGHT);
+
+    assertThat(page.locator("#dropped strong")).hasText(Pattern.compile("^[1-9]"));
+    assertThat(page.locator("#dropped").getAttribute("data-tone")).isEqualTo("plain");
+    dropping.accept("full");
+    assertThat(page.locator("#dropped")).hasAttribute("data-tone", "warn");
   }
 
   @Test
@@ -381,7 +498,8 @@ class DashboardInteropTest {
     assertThat(own.locator("#matrix td[data-state=cut]")).hasCount(4);
     assertThat(page.locator("#leader strong")).hasText("none");
     assertThat(page.locator("#role")).hasText("not ready");
-    assertThat(page.locator("#timeline")).containsText("Lost the leader");
+    assertThat(page.locator("#timeline")).containsText("Member " + leader + " no longer leads");
+    assertThat(page.locator("#timeline")).containsText("Election: the leader is " + leader);
     assertThat(page.content()).doesNotContain("secret");
 
     nodes.stream()
@@ -428,6 +546,8 @@ class DashboardInteropTest {
 
     assertThat(page.locator("#groups strong")).hasText("12");
     assertThat(page.locator("#leaderless strong")).hasText("0");
+    assertThat(page.locator("#timeline"))
+        .containsText(Pattern.compile("Election: host [23] became the leader of a group"));
     assertThat(page.locator("#busiest-send tbody th").first()).hasText("7");
     assertThat(page.locator("#leaders tbody th"))
         .hasText(new String[] {"this host", "host 2", "host 3"});
@@ -845,7 +965,7 @@ class DashboardInteropTest {
 
   private Page open(URI address, int width, ColorScheme scheme) {
     Page page =
-        browser.newPage(
+        chromium.browser.newPage(
             new Browser.NewPageOptions().setViewportSize(width, 844).setColorScheme(scheme));
     resources.push(page);
     page.onConsoleMessage(message -> complaints.add(message.text() + " " + message.location()));

@@ -166,7 +166,7 @@ function trafficLines(view, wire) {
   // The message bytes of a snapshot are counted only when its transfer completes.
   const rates = name => name === 'snapshot'
     ? meters.rates('raftwire.snapshot.bytes', {direction: wire === SENT ? 'send' : 'receive'})
-    : meters.rates(wire.replace('wire.', ''), {class: name});
+    : meters.rates(wire.replace('.wire.', '.'), {class: name});
   const lines = [...CLASSES].map(([label, title], color) => ({label, title, color, values: rates(label)}));
   const classes = lines.filter(line => line.values.some(rate => rate > 0));
   const rest = meters.rates(wire, SERVICE).map((rate, i) => rate && Math.max(0, classes.reduce((left, line) => left - line.values[i], rate)));

@@ -4,6 +4,7 @@ package io.raftwire.metrics.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerRecorder.Direction;
@@ -73,6 +74,44 @@ class LinkTest {
       link.probed(Duration.ofMillis(150));
       assertThat(stateAfter(4000)).isEqualTo(probe < 49 ? "saturated" : "connected");
     }
+  }
+
+  @Test
+  void aCutAndItsEndAreEventsButTheFirstConnectionIsNone() {
+    link.check();
+    link.streamChanged(Direction.RECEIVE, 1);
+    link.check();
+    assertThat(events).isEmpty();
+
+    link.streamChanged(Direction.RECEIVE, -1);
+    link.check();
+    link.check();
+    link.streamChanged(Direction.RECEIVE, 1);
+    link.check();
+    partitioned = true;
+    link.check();
+
+    assertThat(events).map(TimelineEvent::name).containsExactly("cut", "restored", "cut");
+  }
+
+  @Test
+  void aSnapshotShowsItsProgressAndCountsOnce() {
+    LinkTraffic sent = link.traffic(Direction.SEND);
+    for (int transfer = 1; transfer <= 2; transfer++) {
+      sent.snapshotStarted(500);
+      sent.snapshotProgress(200);
+      assertThat(link.describe())
+          .containsEntry("send.progress", 200L)
+          .containsEntry("send.size", 500L);
+      sent.snapshotProgress(300);
+      sent.messages(MessageClass.SNAPSHOT, 520);
+      link.snapshotEnded(Direction.SEND, 500, false);
+    }
+
+    assertThat(link.describe())
+        .containsEntry("send.snapshot", 1000L)
+        .doesNotContainKeys("send.progress", "send.size", "receive.snapshot");
+    assertThat(events).map(TimelineEvent::amount).containsExactly(500L, 500L);
   }
 
   private Object stateAfter(long millis) {
