@@ -12,7 +12,7 @@
   <groupId>io.raftwire.it</groupId>
   <artifactId>libraries-spring-boot-3.5</artifactId>
   <version>0.1.0</version>
-  <description>The starter and the libraries with the versions that Spring Boot 3.5 manages</description>
+  <description>The starter and the libraries with the versions that Spring Boot 3.5 manages, and the OTLP registry</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -20,6 +20,19 @@
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <argLine>-XX:TieredStopAtLevel=1</argLine>
   </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <!-- As core/README.md says for the OTLP registry. -->
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-bom</artifactId>
+        <version>4.36.2</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -34,6 +47,16 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-webflux</artifactId>
+    </dependency>
+    <!-- Declared before the registry, so that without the BOM Maven would choose Raftwire's protobuf. -->
+    <dependency>
+      <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-metrics</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-otlp</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -63,7 +86,7 @@
             <expected.reactor-netty>1.2</expected.reactor-netty>
             <expected.reactor-core>3.7</expected.reactor-core>
             <expected.micrometer>1.15</expected.micrometer>
-            <expected.protobuf>3.25</expected.protobuf>
+            <expected.protobuf>4.36</expected.protobuf>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -12,7 +12,7 @@
   <groupId>io.raftwire.it</groupId>
   <artifactId>libraries-spring-boot-4.2</artifactId>
   <version>0.1.0</version>
-  <description>The starter and the libraries with the versions that Spring Boot 4.2 manages</description>
+  <description>The starter and the libraries with the versions that Spring Boot 4.2 manages, and the OTLP registry</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -34,6 +34,14 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-webflux</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-otlp</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-opentelemetry</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -43,7 +43,10 @@ import reactor.core.publisher.Mono;
 /** One application on each web stack, and with the Spring Boot of each consumer project. */
 @AutoConfigureTestMember
 @TestPropertySource(
-    properties = "management.endpoints.web.exposure.include=health,raftwire,raftwiredashboard")
+    properties = {
+      "management.endpoints.web.exposure.include=health,raftwire,raftwiredashboard",
+      "management.otlp.metrics.export.enabled=false"
+    })
 @Timeout(120)
 abstract class StarterTest {
 
