@@ -44,11 +44,13 @@ class DashboardInteropTest {
   /** Panels that must rise above zero under traffic. */
   private static final List<String> TRAFFIC_PANELS =
       List.of(
-          "Bytes sent",
-          "Bytes received",
+          "Bytes sent by peer",
+          "Bytes received by peer",
+          "Bytes sent by class",
+          "Bytes received by class",
           "Messages sent",
           "Messages received",
-          "Message bytes",
+          "Bytes by channel",
           "Active peers",
           "Peer active",
           "Round-trip time",
@@ -87,7 +89,7 @@ class DashboardInteropTest {
       List<Integer> ports =
           cluster.endpoints().stream().map(url -> URI.create(url).getPort()).toList();
       try (Prometheus prometheus = prometheus(List.of(2379, 12379, 22379), ports)) {
-        Dashboard dashboard = new Dashboard(prometheus);
+        Dashboard dashboard = new Dashboard(prometheus, "etcd");
         int leader = cluster.leader();
         ThrowingRunnable put = () -> post(ports.get(leader), "/v3/kv/put", "{\"key\":\"YQ==\"}");
         awaitTraffic(dashboard, put);
@@ -106,6 +108,7 @@ class DashboardInteropTest {
                   .containsExactly(CLOCK_OFFSET, CERTIFICATE_EXPIRY);
               assertThat(dashboard.nonZeroPanels()).contains("Reconnects", "Snapshot throughput");
             });
+        dashboard.runAllQueries();
         assertVariablesSelectOneLink(dashboard, ports);
 
         // Each member of the JVM has its own series, and they agree with those under etcd's names.
@@ -126,7 +129,7 @@ class DashboardInteropTest {
     try (Prometheus prometheus = prometheus(List.of(8081, 8082, 8083), ports)) {
       members.forEach(TestMember::start);
       members.get(0).found();
-      Dashboard dashboard = new Dashboard(prometheus);
+      Dashboard dashboard = new Dashboard(prometheus, "ledger");
       ThrowingRunnable open = () -> members.get(0).open("alice");
       awaitTraffic(dashboard, open);
 
@@ -141,6 +144,7 @@ class DashboardInteropTest {
                 .containsExactly(SNAPSHOT_DURATION, CERTIFICATE_EXPIRY);
             assertThat(dashboard.nonZeroPanels()).contains("Reconnects");
           });
+      dashboard.runAllQueries();
       assertVariablesSelectOneLink(dashboard, ports);
     } finally {
       members.forEach(TestMember::stop);
@@ -149,6 +153,9 @@ class DashboardInteropTest {
 
   /** The failure panels of a healthy cluster show zero rather than "No data". */
   private static void awaitTraffic(Dashboard dashboard, ThrowingRunnable request) {
+    // First the open panels alone.
+    eventually(request, () -> assertThat(dashboard.panelsWithoutData()).isEmpty());
+    dashboard.expandAllExcept(Dashboard.DRIVER, Dashboard.GROUPS, Dashboard.CLIENT_PORT);
     eventually(
         request,
         () -> {
@@ -175,10 +182,12 @@ class DashboardInteropTest {
     eventually(
         () -> {},
         () ->
-            assertThat(dashboard.samples("Bytes sent"))
-                .extracting(sample -> sample.labels().get("channel"))
-                .contains("msgapp", "message", "pipeline", "snapshot", "probe")
-                .doesNotHaveDuplicates());
+            assertThat(dashboard.samples("Bytes sent by peer"))
+                .extracting(sample -> sample.labels().get("peer"))
+                .containsExactly(peers.get(0)));
+    assertThat(dashboard.samples("Bytes by channel"))
+        .extracting(sample -> sample.labels().get("channel"))
+        .contains("msgapp", "message", "pipeline", "snapshot", "probe");
   }
 
   /** Keeps sending the request until the assertion holds. */

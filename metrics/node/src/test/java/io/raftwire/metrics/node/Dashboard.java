@@ -15,22 +15,32 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Evaluates the variables and panels of the shipped dashboard the way Grafana does. */
 public final class Dashboard {
 
+  // The rows that have data only for some kinds of member.
+  public static final String MEMBERS = "Members of a driver or node";
+  public static final String DRIVER = "Driver of a composed service";
+  public static final String NODE = "Node or host";
+  public static final String GROUPS = "Groups of a host";
+  public static final String CLIENT_PORT = "Client port";
+
   private static final Pattern LABEL_VALUES = Pattern.compile("label_values\\((.+), (\\w+)\\)");
 
   private final Prometheus prometheus;
+  private final List<JsonNode> allPanels = new ArrayList<>();
   private final Map<String, List<String>> panels = new LinkedHashMap<>();
-  private final Map<String, JsonNode> collapsedRows = new HashMap<>();
+  private final Map<String, JsonNode> collapsedRows = new LinkedHashMap<>();
   private final Map<String, String> variables = new HashMap<>();
   private final Map<String, String> selection = new HashMap<>();
 
-  /** Loads the dashboard with "All" selected in every variable. */
-  public Dashboard(Prometheus prometheus) throws IOException {
+  /** Loads the dashboard for a job, with "All" selected in every other variable. */
+  public Dashboard(Prometheus prometheus, String job) throws IOException {
     this.prometheus = prometheus;
     JsonNode dashboard;
     try (InputStream json =
@@ -38,13 +48,15 @@ public final class Dashboard {
       dashboard = new ObjectMapper().readTree(json);
     }
     add(dashboard.at("/panels"));
-    assertThat(panels).hasSizeGreaterThan(20);
+    assertThat(panels).isNotEmpty();
+    allPanels.addAll(dashboard.findParents("targets"));
     for (JsonNode variable : dashboard.at("/templating/list")) {
       if (variable.at("/type").asText().equals("query")) {
         variables.put(variable.at("/name").asText(), variable.at("/query/query").asText());
         selection.put(variable.at("/name").asText(), variable.at("/allValue").asText());
       }
     }
+    selection.put("job", job);
     // Four times the default scrape interval of a Grafana data source.
     selection.put("__rate_interval", "1m");
   }
@@ -64,6 +76,38 @@ public final class Dashboard {
   public void expand(String row) {
     assertThat(collapsedRows).containsKey(row);
     add(collapsedRows.remove(row));
+  }
+
+  /** Expands all collapsed rows but these. */
+  public void expandAllExcept(String... rows) {
+    assertThat(collapsedRows.keySet()).containsAll(List.of(rows));
+    List<String> others = new ArrayList<>(collapsedRows.keySet());
+    others.removeAll(List.of(rows));
+    others.forEach(this::expand);
+  }
+
+  /**
+   * Runs the queries of all panels, including the collapsed ones, and returns their samples. Fails
+   * if a query does, or if a panel shows a channel or a class that its description lacks.
+   */
+  public List<Sample> runAllQueries() {
+    List<Sample> all = new ArrayList<>();
+    for (JsonNode panel : allPanels) {
+      for (String query : panel.at("/targets").findValuesAsText("expr")) {
+        for (Sample sample : run(query)) {
+          Stream.of("channel", "class")
+              .map(sample.labels()::get)
+              .filter(Objects::nonNull)
+              .forEach(
+                  value ->
+                      assertThat(panel.at("/description").asText())
+                          .as("the description of %s", panel.at("/title"))
+                          .contains("`" + value + "`: "));
+          all.add(sample);
+        }
+      }
+    }
+    return all;
   }
 
   /** Returns the values that a variable's drop-down offers. */

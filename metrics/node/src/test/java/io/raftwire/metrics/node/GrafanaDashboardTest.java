@@ -7,14 +7,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftwire.MessageClass;
+import io.raftwire.PeerChannel;
 import io.raftwire.metrics.Documented;
 import io.raftwire.metrics.RaftwireMeter;
 import io.raftwire.metrics.docs.DocumentedMeter;
 import java.awt.Rectangle;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -43,6 +48,89 @@ class GrafanaDashboardTest {
       }
     }
     assertThat(charts).hasSizeGreaterThan(40);
+  }
+
+  @Test
+  void atMostTwelvePanelsAreOpen() {
+    assertThat(dashboard.get("panels"))
+        .filteredOn(panel -> panel.has("targets"))
+        .hasSizeBetween(1, 12);
+    assertThat(dashboard.get("panels"))
+        .filteredOn(row -> !row.path("panels").isEmpty())
+        .allMatch(row -> row.get("collapsed").asBoolean());
+  }
+
+  @Test
+  void everySelectorHasTheOneSelectedJob() {
+    JsonNode job = dashboard.at("/templating/list/1");
+    assertThat(job.get("name").asText()).isEqualTo("job");
+    assertThat(job.get("multi").asBoolean()).isFalse();
+    assertThat(job.get("includeAll").asBoolean()).isFalse();
+
+    // Those of panels, annotations and the other variables.
+    List<String> queries = new ArrayList<>(dashboard.findValuesAsText("expr"));
+    for (JsonNode variable : dashboard.at("/templating/list")) {
+      if (variable != job && variable.has("definition")) {
+        queries.add(variable.at("/query/query").asText());
+      }
+    }
+    assertThat(queries)
+        .allSatisfy(
+            query ->
+                assertThat(query)
+                    .contains("{job=\"$job\"")
+                    .doesNotContainPattern("(raftwire|etcd)_\\w++(?!\\{job=\"\\$job\")"));
+  }
+
+  @Test
+  void everyChannelAndClassIsExplained() {
+    assertThat(chart("Bytes by channel").get("description").asText())
+        .contains(
+            Stream.of(PeerChannel.values())
+                .filter(channel -> channel != PeerChannel.REPORT) // not shown
+                .map(channel -> "`" + channel.label() + "`: ")
+                .toList());
+    List<String> classes =
+        Stream.of(MessageClass.values())
+            .filter(messageClass -> messageClass != MessageClass.LOCAL) // never sent
+            .map(messageClass -> "`" + messageClass.label() + "`: ")
+            .toList();
+    for (JsonNode chart : charts) {
+      if (chart.findValuesAsText("legendFormat").toString().contains("{{class}}")) {
+        assertThat(chart.get("description").asText()).contains(classes);
+      }
+    }
+  }
+
+  @Test
+  void theDropsThatRaiseNoAlertAreGray() throws IOException {
+    Matcher normal =
+        Pattern.compile("dropped_messages_total\\{reason!~\"(.+?)\"")
+            .matcher(Files.readString(FILE.resolveSibling("alerts.yml")));
+    assertThat(normal.find()).isTrue();
+    for (String title : List.of("Drops by class and reason", "Dropped bytes")) {
+      JsonNode override = chart(title).at("/fieldConfig/overrides/0");
+      assertThat(chart(title).at("/targets/0/legendFormat").asText()).endsWith(" {{reason}}");
+      assertThat(override.at("/matcher/options").asText())
+          .isEqualTo("/.* (" + normal.group(1) + ")$/");
+      assertThat(override.at("/properties/0/value/fixedColor").asText()).isEqualTo("gray");
+    }
+  }
+
+  /** Grafana's default palettes color healthy series red and orange. */
+  @Test
+  void noChartUsesTheDefaultPalette() {
+    assertThat(charts)
+        .filteredOn(chart -> !chart.at("/options/colorMode").asText().equals("none"))
+        .extracting(chart -> chart.at("/fieldConfig/defaults/color/mode").asText())
+        .isSubsetOf("shades", "fixed", "thresholds");
+  }
+
+  private JsonNode chart(String title) {
+    return charts.stream()
+        .filter(chart -> chart.get("title").asText().equals(title))
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test
@@ -95,7 +183,10 @@ class GrafanaDashboardTest {
 
   @Test
   void idsAndTitlesAreUnique() {
-    assertThat(dashboard.get("panels").findValuesAsText("id")).doesNotHaveDuplicates();
+    assertThat(dashboard.get("panels").findParents("gridPos"))
+        .extracting(panel -> panel.get("id"))
+        .hasSizeGreaterThan(charts.size())
+        .doesNotHaveDuplicates();
     assertThat(charts).extracting(chart -> chart.get("title")).doesNotHaveDuplicates();
   }
 

@@ -30,8 +30,8 @@ final class HostCluster {
   HostCluster(List<MeteredHost> hosts, Prometheus prometheus) throws IOException {
     this.hosts = hosts;
     this.prometheus = prometheus;
-    this.dashboard = new Dashboard(prometheus);
-    dashboard.expand("Groups of a host");
+    this.dashboard = new Dashboard(prometheus, "raftwire");
+    dashboard.expandAllExcept(Dashboard.MEMBERS, Dashboard.DRIVER, Dashboard.CLIENT_PORT);
   }
 
   Mono<Void> start() {
@@ -90,11 +90,14 @@ final class HostCluster {
   void assertPanelsOfNodesAndTransports() {
     assertThat(dashboard.panelsWithoutData())
         .containsExactly("Snapshot duration", "Certificate expiry");
+    dashboard.runAllQueries();
     assertThat(dashboard.samples("Peer active")).hasSize(6).allMatch(peer -> peer.value() == 1);
     assertThat(dashboard.nonZeroPanels())
         .contains(
-            "Bytes sent",
-            "Bytes received",
+            "Bytes sent by peer",
+            "Bytes received by peer",
+            "Bytes sent by class",
+            "Bytes received by class",
             "Queue time",
             "Leader",
             "Commit and apply rate",

@@ -20,6 +20,7 @@ import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.metrics.CertificateExpiryMetrics;
 import io.raftwire.metrics.MicrometerRecorder;
 import io.raftwire.metrics.PooledBufferMetrics;
+import io.raftwire.metrics.node.Prometheus.Sample;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.ClusterStatus.MemberRole;
@@ -39,6 +40,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
@@ -53,8 +55,8 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
 /**
- * Runs the dashboard and the alert rules on a real Prometheus that scrapes two transports, or three
- * hosts with many groups.
+ * Runs the dashboard and the alert rules on a real Prometheus that scrapes pairs of transports, or
+ * three hosts with many groups.
  */
 @Tag("interop")
 class PrometheusInteropTest {
@@ -105,9 +107,8 @@ class PrometheusInteropTest {
             .atMost(TIMEOUT)
             .until(() -> !firing(prometheus).contains("RaftwirePeerInactive 2"));
 
-        Dashboard dashboard = new Dashboard(prometheus);
-        dashboard.expand("Members of a node");
-        dashboard.expand("Client port");
+        Dashboard dashboard = new Dashboard(prometheus, "raftwire");
+        dashboard.expandAllExcept(Dashboard.DRIVER, Dashboard.GROUPS);
         one.node.clients().request(GroupRequest.Kind.QUERY, GroupResponse.Status.TIMEOUT);
         await("every panel has data, and a single failure is visible")
             .atMost(TIMEOUT)
@@ -122,11 +123,60 @@ class PrometheusInteropTest {
                       .containsExactlyInAnyOrder("ok", "timeout");
                   assertThat(dashboard.samples("Last contact with the leader")).hasSize(2);
                 });
+        dashboard.runAllQueries();
         assertRulesAreHealthyAndUseExistingMeters(prometheus);
       } finally {
         traffic.dispose();
       }
     }
+  }
+
+  /** The clusters have the same member ids, and one job's name is a prefix of the other's. */
+  @Test
+  void twoJobsDoNotMix() throws Exception {
+    Path others = directory.resolve("others");
+    try (Member one = new Member(1, directory);
+        Member two = new Member(2, directory);
+        Member otherOne = new Member(1, others);
+        Member otherTwo = new Member(2, others);
+        Prometheus prometheus =
+            new Prometheus(
+                directory,
+                config(one.endpoint, two.endpoint)
+                    + job("raftwire-2", otherOne.endpoint, otherTwo.endpoint))) {
+      one.start(two);
+      two.start(one);
+      otherOne.start(otherTwo);
+      otherTwo.start(otherOne);
+      Dashboard first = new Dashboard(prometheus, "raftwire");
+      Dashboard second = new Dashboard(prometheus, "raftwire-2");
+      first.expand(Dashboard.CLIENT_PORT);
+      second.expand(Dashboard.CLIENT_PORT);
+
+      // This panel sums over the instances, so only its values can show a mix.
+      String requests = "Client requests by status";
+      eventually(
+          () -> {
+            otherOne.node.clients().request(GroupRequest.Kind.QUERY, GroupResponse.Status.TIMEOUT);
+            assertThat(labels(second.samples(requests), "status")).containsOnly("ok", "timeout");
+            assertThat(labels(first.samples(requests), "status")).containsOnly("ok");
+            assertThat(first.samples("Bytes sent by peer")).hasSize(2);
+            assertThat(second.samples("Bytes sent by peer")).hasSize(2);
+          });
+      assertThat(first.options("job")).containsOnly("raftwire", "raftwire-2");
+      assertShowsOnly(first, one, two);
+      assertShowsOnly(second, otherOne, otherTwo);
+    }
+  }
+
+  private static void assertShowsOnly(Dashboard dashboard, Member one, Member two) {
+    String[] instances = {one.endpoint.instance(), two.endpoint.instance()};
+    assertThat(dashboard.options("instance")).containsOnly(instances);
+    assertThat(labels(dashboard.runAllQueries(), "instance")).containsOnly(instances);
+  }
+
+  private static List<String> labels(List<Sample> samples, String name) {
+    return samples.stream().map(s -> s.labels().get(name)).filter(Objects::nonNull).toList();
   }
 
   @Test
@@ -287,11 +337,17 @@ class PrometheusInteropTest {
       evaluation_interval: 1s
     rule_files: [alerts.yml]
     scrape_configs:
-      - job_name: raftwire
-        static_configs:
-          - targets: %s
     """
-        .formatted(Stream.of(targets).map(target -> "'" + target.instance() + "'").toList());
+        + job("raftwire", targets);
+  }
+
+  private static String job(String name, MetricsEndpoint... targets) {
+    return """
+    - job_name: %s
+      static_configs:
+        - targets: %s
+    """
+        .formatted(name, Stream.of(targets).map(target -> "'" + target.instance() + "'").toList());
   }
 
   private Path body(int bytes) throws IOException {

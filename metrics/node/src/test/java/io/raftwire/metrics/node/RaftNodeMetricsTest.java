@@ -187,7 +187,7 @@ class RaftNodeMetricsTest {
                 .matcher(dashboard)
                 .results()
                 .map(MatchResult::group)
-                .filter(name -> !name.startsWith("raftwire_host_"))
+                .filter(name -> !name.matches("raftwire_(host|driver)_.*"))
                 .filter(
                     name -> !name.startsWith("raftwire_member_")) // only a running node has these
                 .filter(name -> !name.matches("raftwire_certificate_(expiry|validity)_seconds"))
