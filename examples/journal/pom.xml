@@ -14,6 +14,8 @@
   <properties>
     <main.class>io.raftwire.examples.journal.Main</main.class>
     <forkCount>1</forkCount>
+    <!-- Only the interop profile has this test's helpers, so that the sample builds without the node. -->
+    <test.grafana>**/GrafanaInteropTest.java</test.grafana>
   </properties>
 
   <dependencies>
@@ -62,8 +64,55 @@
     <finalName>raftwire-journal</finalName>
     <plugins>
       <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <testExcludes>
+                <testExclude>${test.grafana}</testExclude>
+              </testExcludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-shade-plugin</artifactId>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>interop</id>
+      <properties>
+        <test.grafana>none</test.grafana>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.raftwire</groupId>
+          <artifactId>raftwire-metrics-node</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.raftwire</groupId>
+          <artifactId>raftwire-metrics</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.micrometer</groupId>
+          <artifactId>micrometer-registry-prometheus</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>jackson-databind</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -102,7 +102,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The ledger example's tests run the dashboard on a real Prometheus with these helpers. -->
+      <!-- The examples' tests run the dashboard on a real Prometheus with these helpers. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

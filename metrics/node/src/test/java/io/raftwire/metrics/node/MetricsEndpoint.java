@@ -11,11 +11,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 
 /** A scrape target on a free port. */
-final class MetricsEndpoint implements AutoCloseable {
+public final class MetricsEndpoint implements AutoCloseable {
 
   private final HttpServer server;
 
-  MetricsEndpoint(Supplier<String> scrape) throws IOException {
+  public MetricsEndpoint(Supplier<String> scrape) throws IOException {
     this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext(
         "/metrics",
@@ -30,7 +30,7 @@ final class MetricsEndpoint implements AutoCloseable {
   }
 
   /** Returns the target's {@code instance} label. */
-  String instance() {
+  public String instance() {
     return "127.0.0.1:" + server.getAddress().getPort();
   }
 
