@@ -14,8 +14,8 @@
   <properties>
     <main.class>io.raftwire.examples.journal.Main</main.class>
     <forkCount>1</forkCount>
-    <!-- The browser test needs Playwright, which is large; the interop profile enables both. -->
-    <test.browser>**/browser/*.java</test.browser>
+    <!-- Only the interop profile has the helpers of these tests, so that the sample builds without the node. -->
+    <test.interop>**/*InteropTest.java</test.interop>
   </properties>
 
   <dependencies>
@@ -74,7 +74,7 @@
             <id>default-testCompile</id>
             <configuration>
               <testExcludes>
-                <testExclude>${test.browser}</testExclude>
+                <testExclude>${test.interop}</testExclude>
               </testExcludes>
             </configuration>
           </execution>
@@ -90,7 +90,7 @@
     <profile>
       <id>interop</id>
       <properties>
-        <test.browser>none</test.browser>
+        <test.interop>none</test.interop>
       </properties>
       <dependencies>
         <dependency>
@@ -103,6 +103,22 @@
         <dependency>
           <groupId>com.microsoft.playwright</groupId>
           <artifactId>playwright</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.raftwire</groupId>
+          <artifactId>raftwire-metrics</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.micrometer</groupId>
+          <artifactId>micrometer-registry-prometheus</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>jackson-databind</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>
