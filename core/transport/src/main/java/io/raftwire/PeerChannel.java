@@ -4,7 +4,7 @@ package io.raftwire;
 
 /** The channels between two members. The first four carry messages, as in rafthttp. */
 public enum PeerChannel {
-  /** The stream for MsgApp, in etcd's compact {@code msgappv2} frames. */
+  /** The stream for entries, such as MsgApp in etcd's compact {@code msgappv2} frames. */
   MSGAPP("msgapp"),
   /** The stream for every other message. */
   MESSAGE("message"),

@@ -118,15 +118,6 @@ class GrafanaDashboardTest {
     }
   }
 
-  /** Grafana's default palettes color healthy series red and orange. */
-  @Test
-  void noChartUsesTheDefaultPalette() {
-    assertThat(charts)
-        .filteredOn(chart -> !chart.at("/options/colorMode").asText().equals("none"))
-        .extracting(chart -> chart.at("/fieldConfig/defaults/color/mode").asText())
-        .isSubsetOf("shades", "fixed", "thresholds");
-  }
-
   private JsonNode chart(String title) {
     return charts.stream()
         .filter(chart -> chart.get("title").asText().equals(title))

@@ -33,7 +33,7 @@ import reactor.core.publisher.Mono;
  * Thread-safe. A report looks like this:
  *
  * <pre>
- * {"id": "1", "time": 81234, "condition": "ready",
+ * {"id": "1", "time": 81234, "condition": "ready", "committed": 1200,
  *  "gauges": {"member.lag/2": 5.0, "node.disk.free": 1.0E10},
  *  "links": {"2": {"urls": "http://b:2380", "state": "connected", "rtt": 0.0004,
  *                  "sent": 9000, "received": 4000, "saved": 0,

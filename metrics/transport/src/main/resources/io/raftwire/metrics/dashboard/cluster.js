@@ -94,7 +94,10 @@ export class Cluster {
   /** Returns the largest lag that a leader reports for a member, or for the replicas of a host. */
   lag(id) {
     const all = this.reports.map(report => report.lags?.[id] ?? report.gauges[`member.lag/${id}`]).filter(Number.isFinite);
-    return all.length && !all.includes(-1) ? Math.max(...all) : null;
+    if (all.length) return all.includes(-1) ? null : Math.max(...all);
+    // A new leader does not know the log of a member that needs a snapshot, but that member reports its commit index.
+    const missing = this.reports.find(report => report.gauges[`member.leader/${report.id}`] === 1)?.committed - this.report(id)?.committed;
+    return Number.isFinite(missing) ? Math.max(0, missing) : null;
   }
 
   /** The other hosts remember the zone of one that is down. */
@@ -160,7 +163,7 @@ function parse(text) {
     // A peer's report must neither break the page nor make the matrix huge.
     const plain = value => Object.values(value).every(field => typeof field !== 'object');
     const links = Object.values(report.links);
-    const texts = [report.condition ?? '', ...[report.stopped, report.atRisk].flatMap(groups => groups ? [groups.count, ...groups.first.slice(), ...(groups.failures ?? []).slice()] : [])];
+    const texts = [report.condition ?? '', report.committed ?? 0, ...[report.stopped, report.atRisk].flatMap(groups => groups ? [groups.count, ...groups.first.slice(), ...(groups.failures ?? []).slice()] : [])];
     return Number.isFinite(report.time) && links.length <= MAX_LINKS && [report.gauges, report.zones ?? {}, texts, ...links].every(plain) ? report : null;
   } catch {
     return null;

@@ -55,6 +55,7 @@ public final class MemberGauges implements AutoCloseable {
     own.gauge(MemberMeter.IS_LEADER, () -> state.leads() ? 1 : 0);
     own.gauge(MemberMeter.COMMITTED, () -> state.committed());
     own.gauge(MemberMeter.APPLIED, () -> state.applied());
+    reports.detail("committed", () -> state.committed());
   }
 
   /** Records the state, and returns whether the leader has changed to a known one. */
