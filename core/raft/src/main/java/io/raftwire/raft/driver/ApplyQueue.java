@@ -28,6 +28,7 @@ final class ApplyQueue {
   private final Committed.Source source;
   private final Deque<Item> items = new ArrayDeque<>();
   private long applied;
+  private long appliedTerm;
 
   ApplyQueue(RawNode node, Committed.Source source) {
     this.node = node;
@@ -53,6 +54,11 @@ final class ApplyQueue {
     return applied;
   }
 
+  /** Returns the term at that index. */
+  long appliedTerm() {
+    return appliedTerm;
+  }
+
   /** Removes the next snapshot, or the next batch of entries. */
   Job<Committed> take() {
     ClusterMembers members = items.getFirst().members();
@@ -61,7 +67,7 @@ final class ApplyQueue {
       items.removeFirst();
       EntryId last =
           new EntryId(snapshot.getMetadata().getTerm(), snapshot.getMetadata().getIndex());
-      return job(new Committed(last, List.of(), snapshot, members, source), List.of());
+      return job(new Committed(last, List.of(), snapshot, members, source), last, List.of());
     }
     List<Entry> entries = new ArrayList<>();
     List<Entry> commands = new ArrayList<>();
@@ -80,14 +86,16 @@ final class ApplyQueue {
     EntryId last = new EntryId(entry.getTerm(), entry.getIndex());
     return job(
         new Committed(last, Collections.unmodifiableList(commands), null, members, source),
+        last,
         entries);
   }
 
-  private Job<Committed> job(Committed work, List<Entry> entries) {
+  private Job<Committed> job(Committed work, EntryId last, List<Entry> entries) {
     return new Job<>(
         work,
         () -> {
-          applied = work.index();
+          applied = last.index();
+          appliedTerm = last.term();
           node.applied(entries);
         });
   }

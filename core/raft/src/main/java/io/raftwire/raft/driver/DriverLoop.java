@@ -360,7 +360,7 @@ final class DriverLoop {
     DriverStatus report =
         new DriverStatus(
             status,
-            stopped ? Condition.STOPPED : condition(),
+            stopped ? Condition.STOPPED : condition(status.term()),
             logSize.bytesAfter(commits.applied()),
             stopped ? Map.of() : followers.lags(status),
             senders);
@@ -368,7 +368,7 @@ final class DriverLoop {
     return report;
   }
 
-  private Condition condition() {
+  private Condition condition(long term) {
     if (save.hangs() || apply.hangs()) {
       return save.hangs() ? Condition.SAVE_STAGE_HANGS : Condition.APPLY_STAGE_HANGS;
     }
@@ -376,7 +376,7 @@ final class DriverLoop {
     if (leader == 0 || ticks - leaderContactTick > 2L * config.electionTicks()) {
       return Condition.NO_LEADER;
     }
-    return isRestoring() ? Condition.RESTORING : Condition.READY;
+    return isRestoring() || commits.appliedTerm() != term ? Condition.CATCHING_UP : Condition.READY;
   }
 
   /** Fails the requests that wait. */

@@ -20,8 +20,8 @@ public final class DriverStatus {
     APPLY_STAGE_HANGS,
     /** No leader is known, or it has sent nothing for two election timeouts. */
     NO_LEADER,
-    /** The application has yet to restore a snapshot. */
-    RESTORING,
+    /** The application has yet to restore a snapshot, or to apply an entry of the current term. */
+    CATCHING_UP,
     /** This member leads or follows a leader, and its stages proceed. */
     READY
   }

@@ -346,7 +346,6 @@ class DashboardInteropTest {
                          {"name": "raftwire.sent.wire.bytes", "tags": {"peer": "2", "channel": "report"}, "values": [0, 5000]},
                          {"name": "raftwire.sent.bytes", "tags": {"peer": "2", "class": "proposal"}, "values": [null, 500]},
                          {"name": "raftwire.sent.bytes", "tags": {"peer": "2", "class": "snapshot"}, "values": [0, 9000]},
-                         {"name": "raftwire.snapshot.bytes", "tags": {"peer": "2", "direction": "send"}, "values": [8720, 9000]},
                          {"name": "raftwire.compression.saved.bytes", "tags": {"peer": "2"}, "values": %d}]}
                         """
                             .formatted(saved.get()))));
@@ -354,7 +353,7 @@ class DashboardInteropTest {
 
     assertThat(page.locator("#sent strong")).hasText("900 B/s");
     assertThat(page.locator("figure", text("Bytes sent")).locator(".legend li"))
-        .hasText(new String[] {"proposal: 500 B/s", "snapshot: 280 B/s", "overhead: 120 B/s"});
+        .hasText(new String[] {"proposal: 500 B/s", "snapshot: 300 B/s", "overhead: 100 B/s"});
     assertThat(page.locator("#parts tbody tr").first())
         .hasText("proposal500 B/s0 B/sCommands that a follower forwards to the leader.");
     assertThat(page.locator("#compression")).isHidden();

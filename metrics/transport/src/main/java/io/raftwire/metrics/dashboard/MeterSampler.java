@@ -52,7 +52,6 @@ final class MeterSampler {
           "raftwire.received.wire.bytes",
           "raftwire.received.messages",
           "raftwire.received.bytes",
-          "raftwire.snapshot.bytes",
           "raftwire.dropped.messages",
           "raftwire.queue.bytes",
           "raftwire.queue.messages",

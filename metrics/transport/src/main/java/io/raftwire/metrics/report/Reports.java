@@ -10,6 +10,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.internal.TransportThreads;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -164,7 +165,11 @@ public final class Reports {
    * delays no other. A report is a string, because that of a peer may be malformed.
    */
   public String cluster() {
-    MemberId local = shown;
+    // If members share the registry, the shown one may have stopped.
+    MemberId local =
+        peers.stream().anyMatch(peer -> peer.local.equals(shown))
+            ? shown
+            : peers.stream().map(peer -> peer.local).min(Comparator.naturalOrder()).orElse(shown);
     Reports parent = local == null ? parent() : null;
     if (parent != null) {
       return parent.cluster();

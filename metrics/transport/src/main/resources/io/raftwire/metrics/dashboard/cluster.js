@@ -132,11 +132,13 @@ export class Cluster {
     return [this.link(this.local, peer), this.link(peer, this.local)].map(link => link.state).find(state => state !== 'unknown' && !FLOWING.includes(state));
   }
 
-  /** Returns the {from, to, progress, size} snapshots in transit. A receiver may not know the size. */
+  /** Returns the {from, to, progress, size} snapshots in transit. The size is undefined if neither end knows it. */
   snapshots() {
-    const transfer = (from, to, link, direction) => Number.isFinite(link?.[direction + '.progress']) && {from, to, progress: link[direction + '.progress'], size: Number(link[direction + '.size'])};
-    return this.reports.flatMap(({id, links}) => Object.entries(links).flatMap(([peer, link]) =>
-      [transfer(id, peer, link, 'send'), !this.report(peer) && transfer(peer, id, link, 'receive')])).filter(Boolean);
+    return this.ids.flatMap(from => this.ids.flatMap(to => {
+      // The sender's progress includes what is still in its buffers.
+      const figure = name => [this.report(to)?.links[from]?.['receive.' + name], this.report(from)?.links[to]?.['send.' + name]].find(Number.isFinite);
+      return figure('progress') === undefined ? [] : [{from, to, progress: figure('progress'), size: figure('size')}];
+    }));
   }
 
   #classes(id, peer, direction) {
@@ -208,7 +210,7 @@ export function moveRows({cluster, titleOf}) {
 /** Returns what a link carries: its main class now, or in the view by class, the largest totals. */
 function contents(classes, split) {
   return split === 'class'
-    ? classes.sort((a, b) => b.total - a.total).slice(0, MAX_CLASSES).map(({name, total}) => ({name, text: `${name}: ${bytes(total)} in total`}))
+    ? classes.sort((a, b) => b.total - a.total).slice(0, MAX_CLASSES).map(({name, total}) => ({name, text: `${name} ${bytes(total).replace(' ', '\u00a0')}`}))
     : classes.filter(({rate}) => rate > 0).sort((a, b) => b.rate - a.rate).slice(0, 1).map(({name}) => ({name, text: `mostly ${name}`}));
 }
 
@@ -235,7 +237,7 @@ export function matrix() {
           set(cell.children[1], !flows ? '' : [state === 'saturated' && state, seconds(link.rtt), link.saved > 0 && `${bytes(link.saved)} saved`].filter(Boolean).join(', '));
           rows(cell.lastChild, contents(flows ? link.classes : [], split), ({name}) => name, ({name}) => make('span', {title: CLASSES.get(name)}), (line, {text}) => set(line, text));
         }));
-      element.classList.toggle('wrapped', element.clientWidth < MIN_COLUMN_PIXELS * (clusterIds.length + 1));
+      element.classList.toggle('wrapped', element.clientWidth < MIN_COLUMN_PIXELS * (split === 'class' ? 1.5 : 1) * (clusterIds.length + 1));
     },
   };
 }

@@ -163,9 +163,9 @@ function split(view, read) {
 function trafficLines(view, wire) {
   const {meters} = view;
   if (view.split !== 'class') return split(view, filter => meters.rates(wire, {...SERVICE, ...filter})).filter(recorded);
-  // The message bytes of a snapshot are counted only when its transfer completes.
+  // The message bytes of a snapshot are counted only when its transfer completes, but it has a channel of its own.
   const rates = name => name === 'snapshot'
-    ? meters.rates('raftwire.snapshot.bytes', {direction: wire === SENT ? 'send' : 'receive'})
+    ? meters.rates(wire, {channel: name})
     : meters.rates(wire.replace('.wire.', '.'), {class: name});
   const lines = [...CLASSES].map(([label, title], color) => ({label, title, color, values: rates(label)}));
   const classes = lines.filter(line => line.values.some(rate => rate > 0));
@@ -231,7 +231,7 @@ function traffic() {
       chart('Bytes received', bytesPerSecond, view => trafficLines(view, RECEIVED), {height: 180, stacked: true})),
     only(view => view.split !== 'peer', card('What the bytes are',
       table('parts', ['Name', 'Sent', 'Received', 'Meaning'], 'Nothing was recorded.', parts),
-      only(view => view.split === 'class' && compresses(view), note('compression', 'The classes are sizes before compression, so their sum may exceed the bytes on the wire.')))));
+      only(view => view.split === 'class' && compresses(view), note('compression', 'Except for snapshots, the classes are sizes before compression, so their sum may exceed the bytes on the wire.')))));
 }
 
 function clients() {
@@ -286,7 +286,7 @@ function clusterSection() {
   return section('Cluster', undefined,
     only(({cluster}) => cluster.ids.length > 1, grid('halves',
       card('Members', table('members', ['Member', 'State', 'Address', 'Role', 'Lag', 'Free disk'], '', memberRows)),
-      card('Bytes sent, and round-trip times', matrix()))),
+      card('Bytes sent, and round-trip times', matrix(), only(view => view.split === 'class', note('totals', 'Each link lists the totals of its largest classes.'))))),
     grid('halves', timeline(), only(view => view.isNode || view.isHost || lags(view).length, chart('Lag in entries', count, lags, {height: 180, sparse: true}))),
     only(view => view.isHost, grid('halves',
       card('Busiest groups of all hosts', table('busiest', ['Group', 'Host', 'Sent'], 'All groups are idle.', busiestRows)),

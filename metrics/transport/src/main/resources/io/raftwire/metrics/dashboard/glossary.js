@@ -23,5 +23,5 @@ export const CLASSES = new Map([
   ['bulk', 'Messages outside the Raft algorithm, from a node or from another engine.'],
   ['urgent', 'Messages outside the Raft algorithm that take priority in a full queue.'],
   ['other', 'The remaining messages, such as requests for a leadership transfer.'],
-  ['overhead', 'The rest of the bytes on the wire: framing, TLS, probes, and the requests of clients and tools.'],
+  ['overhead', 'The rest of the bytes on the wire: framing, TLS, probes, the requests of clients and tools, and unfinished messages.'],
 ]);

@@ -135,6 +135,7 @@ class RaftDriverMetricsTest {
     pass(500);
 
     assertThat(two.byPeer(MemberMeter.LAG)).containsExactly(0.0, 0.0, 26.0);
+    assertThat(three.report().path("condition").asText()).isEqualTo("catching up");
     assertThat(one.value(MemberMeter.LEADER_CHANGES)).isEqualTo(2);
     assertThat(one.events()).startsWith("elected 1 2").endsWith("elected 2 3");
     assertThat(two.events()).startsWith("leader-found 1 2").endsWith("elected 2 3");

@@ -101,7 +101,7 @@ class JournalPageInteropTest {
     String election = "Election: the leader is [%d%d] in term".formatted(follower, third);
     assertThat(page.locator("#timeline")).containsText(Pattern.compile(election));
 
-    // The snapshot must be larger than the sockets' buffers, or its sender would show no progress.
+    // The transfer of this state takes about two minutes, until the proxy is released.
     for (int i = 0; i < 60; i++) {
       write(follower, 500_000);
     }
@@ -111,8 +111,9 @@ class JournalPageInteropTest {
     Locator transfer = page.locator("#snapshots li");
     assertThat(transfer).hasText(Pattern.compile(snapshot + " of [\\d.]+ MiB"));
     double begun = progress(transfer);
-    assertThat(begun).isStrictlyBetween(0.0, 1.0);
-    await().pollInSameThread().atMost(PATIENCE).until(() -> progress(transfer) > begun);
+    await().pollInSameThread().atMost(PATIENCE).until(() -> progress(transfer) != begun);
+    assertThat(progress(transfer)).isStrictlyBetween(0.0, 1.0);
+    assertThat(page.locator("#members tbody tr").nth(leader - 1)).containsText("catching up");
     assertThat(page.locator("figure", text("Lag in entries")).locator(".legend"))
         .containsText(Pattern.compile("peer " + leader + ": [1-9]"));
     screenshot(page, "in-transit");
@@ -130,7 +131,7 @@ class JournalPageInteropTest {
           .containsText("Member %d: the link to %d was cut".formatted(follower, leader));
       later.getByText("By class").click();
       assertThat(cell(later, follower, leader))
-          .containsText(Pattern.compile("proposal: [\\d.]+ [KM]iB in total"));
+          .containsText(Pattern.compile("proposal [\\d.]+\\s[KM]iB"));
       assertThat(later.evaluate("document.documentElement.scrollWidth")).isEqualTo(width);
       screenshot(later, "afterwards-" + width);
       later.close();
