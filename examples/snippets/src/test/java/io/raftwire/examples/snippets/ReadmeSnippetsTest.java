@@ -56,6 +56,7 @@ class ReadmeSnippetsTest {
               "io.raftwire.http.tls.*",
               "io.raftwire.metrics.*",
               "io.raftwire.metrics.dashboard.*",
+              "io.raftwire.metrics.driver.*",
               "io.raftwire.metrics.node.*",
               "io.raftwire.multiplex.*",
               "io.raftwire.raft.catalog.*",
