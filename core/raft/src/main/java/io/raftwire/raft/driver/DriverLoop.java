@@ -24,6 +24,7 @@ import io.raftwire.raftpb.EntryType;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.Snapshot;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -79,6 +80,9 @@ final class DriverLoop {
   private long ticks;
   private long pausedTicks;
   private long leaderContactTick;
+  // The index that this member must have applied to be ready, and whether the next append sets it.
+  private long readyIndex;
+  private boolean awaitsAppend = true;
 
   DriverLoop(
       RaftConfig config, Stage<Ready> save, Stage<Committed> apply, Executor tasks, Output output) {
@@ -92,6 +96,7 @@ final class DriverLoop {
     proposals = new ProposalQueue(node, config.maxMessageBytes());
     followers = new Followers(node, config, logSize);
     commits = new ApplyQueue(node, output);
+    readyIndex = node.status().commit();
   }
 
   /** Starts the replay with the storage's snapshot. */
@@ -119,6 +124,8 @@ final class DriverLoop {
     }
     if (type == MsgApp) {
       checkSameHistory(message);
+      readyIndex = awaitsAppend ? message.getCommit() : readyIndex;
+      awaitsAppend = false;
     }
     StepResult result = node.step(message);
     if ((type == MsgAppResp || type == MsgHeartbeatResp) && result == StepResult.OK) {
@@ -352,7 +359,7 @@ final class DriverLoop {
   }
 
   /** Returns the status for a recorder, and starts the next period of its senders. */
-  DriverStatus report(boolean stopped) {
+  DriverStatus report(boolean stopped, Duration tick) {
     if (isLeader() || senders.contains(MemberId.of(leader))) {
       leaderContactTick = ticks;
     }
@@ -361,6 +368,7 @@ final class DriverLoop {
         new DriverStatus(
             status,
             stopped ? Condition.STOPPED : condition(status.term()),
+            tick.multipliedBy(2L * config.electionTicks()),
             logSize.bytesAfter(commits.applied()),
             stopped ? Map.of() : followers.lags(status),
             senders);
@@ -374,9 +382,12 @@ final class DriverLoop {
     }
     // A learner never campaigns, so it would remember a dead leader for ever.
     if (leader == 0 || ticks - leaderContactTick > 2L * config.electionTicks()) {
+      awaitsAppend = true;
       return Condition.NO_LEADER;
     }
-    return isRestoring() || commits.appliedTerm() != term ? Condition.CATCHING_UP : Condition.READY;
+    return isRestoring() || commits.appliedTerm() != term || commits.applied() < readyIndex
+        ? Condition.CATCHING_UP
+        : Condition.READY;
   }
 
   /** Fails the requests that wait. */

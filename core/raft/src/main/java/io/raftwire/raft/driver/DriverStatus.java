@@ -4,6 +4,7 @@ package io.raftwire.raft.driver;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.RaftStatus;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 
@@ -20,7 +21,11 @@ public final class DriverStatus {
     APPLY_STAGE_HANGS,
     /** No leader is known, or it has sent nothing for two election timeouts. */
     NO_LEADER,
-    /** The application has yet to restore a snapshot, or to apply an entry of the current term. */
+    /**
+     * The application has yet to restore a snapshot, to apply an entry of the current term, or to
+     * apply what was committed when this member got in contact with the leader. Heartbeats do not
+     * carry that index, so a follower learns of it only with the first append.
+     */
     CATCHING_UP,
     /** This member leads or follows a leader, and its stages proceed. */
     READY
@@ -28,6 +33,7 @@ public final class DriverStatus {
 
   private final RaftStatus raft;
   private final Condition condition;
+  private final Duration lifetime;
   private final long backlogBytes;
   private final Map<MemberId, Long> lags;
   private final Set<MemberId> senders;
@@ -35,11 +41,13 @@ public final class DriverStatus {
   DriverStatus(
       RaftStatus raft,
       Condition condition,
+      Duration lifetime,
       long backlogBytes,
       Map<MemberId, Long> lags,
       Set<MemberId> senders) {
     this.raft = raft;
     this.condition = condition;
+    this.lifetime = lifetime;
     this.backlogBytes = backlogBytes;
     this.lags = Map.copyOf(lags);
     this.senders = Set.copyOf(senders);
@@ -53,6 +61,14 @@ public final class DriverStatus {
   /** Returns whether this member is ready, or why it is not. */
   public Condition condition() {
     return condition;
+  }
+
+  /**
+   * Returns two election timeouts. If no further status follows within them, the algorithm's thread
+   * stands still, and this member is neither ready nor a leader.
+   */
+  public Duration lifetime() {
+    return lifetime;
   }
 
   /**

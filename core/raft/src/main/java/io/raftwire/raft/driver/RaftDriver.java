@@ -98,7 +98,7 @@ public final class RaftDriver implements Raft {
   private final MemberId id;
   private final RaftConfig config;
   private final Scheduler scheduler;
-  private final long tickNanos;
+  private final Duration tickInterval;
   private final Map<MemberId, PeerUrls> peerUrls;
   private final DriverRecorder recorder;
   private final TaskQueue tasks;
@@ -127,7 +127,7 @@ public final class RaftDriver implements Raft {
     recorder =
         RecorderGuard.of(
             DriverRecorder.class, builder.recorder, DriverRecorder.NONE, id.toString());
-    tickNanos = builder.tickInterval.toNanos();
+    tickInterval = builder.tickInterval;
     scheduler = builder.scheduler("raft", TransportThreads::contextFree);
     tasks = new TaskQueue(scheduler, this::flush, this::terminate);
     results =
@@ -504,7 +504,7 @@ public final class RaftDriver implements Raft {
   // At a fixed rate, the ticks that a pause of the process has missed would all come at once, and
   // cause an election.
   private void scheduleTick() {
-    scheduler.schedule(() -> tasks.execute(this::tick), tickNanos, NANOSECONDS);
+    scheduler.schedule(() -> tasks.execute(this::tick), tickInterval.toNanos(), NANOSECONDS);
   }
 
   private void tick() {
@@ -515,7 +515,7 @@ public final class RaftDriver implements Raft {
     save.tick();
     apply.tick();
     if (stopped == null) {
-      recorder.status(loop.report(false));
+      recorder.status(loop.report(false, tickInterval));
       loop.tick();
     }
   }
@@ -556,7 +556,7 @@ public final class RaftDriver implements Raft {
     messages.tryEmitComplete();
     loop.fail(error);
     results.execute(() -> memberUpdates.tryEmitError(error));
-    recorder.status(loop.report(true));
+    recorder.status(loop.report(true, tickInterval));
   }
 
   private final class LoopOutput implements DriverLoop.Output {

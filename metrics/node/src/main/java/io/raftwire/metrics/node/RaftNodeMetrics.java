@@ -87,7 +87,8 @@ public final class RaftNodeMetrics implements NodeRecorder {
     MeterSet meters = new MeterSet(shared, Tags.empty(), Map.of());
     this.common = new ReplicaHealth.Common(registry.config().clock(), meters, this::replica);
     this.health = new ReplicaHealth(common);
-    this.members = new MemberGauges(registry);
+    // A node whose Raft thread stands still records that itself.
+    this.members = new MemberGauges(registry, () -> false);
     this.reports = Reports.of(registry);
     reports.detail(
         "condition",

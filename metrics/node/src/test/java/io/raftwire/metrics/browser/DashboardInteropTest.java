@@ -364,6 +364,26 @@ class DashboardInteropTest {
   }
 
   @Test
+  void aMessageThatTakesSecondsCountsForEachOfThem() {
+    Page page = open(dashboard(new SimpleMeterRegistry()).serve(0), 1280, ColorScheme.LIGHT);
+    String samples =
+        """
+        {"run": 0, "origin": 0, "times": [0, 1000, 2000, 3000], "changes": [], "series": [
+         {"name": "raftwire.sent.wire.bytes", "tags": {"peer": "2"}, "values": [0, 300, 600, 900]},
+         {"name": "raftwire.sent.bytes", "tags": {"class": "append"}, "values": [0, 0, 0, 870]}]}
+        """;
+    page.route(
+        Pattern.compile("(history|recent).json"),
+        route -> route.fulfill(new Route.FulfillOptions().setBody(samples)));
+    page.getByText("By class").click();
+
+    assertThat(page.locator("figure", text("Bytes sent")).locator(".legend li"))
+        .hasText(new String[] {"append: 300 B/s", "overhead: 0 B/s"});
+    assertThat(page.locator("#parts tbody td:nth-child(2)"))
+        .hasText(new String[] {"290 B/s", "10 B/s"});
+  }
+
+  @Test
   void eachChannelAndClassHasAnExplanation() {
     Page page = open(dashboard(new SimpleMeterRegistry()).serve(0), 1280, ColorScheme.LIGHT);
     String keys = "async name => [...(await import(location.href + 'glossary.js'))[name].keys()]";

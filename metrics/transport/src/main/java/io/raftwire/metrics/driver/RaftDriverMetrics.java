@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The gauges are at most one tick old, also while a stage hangs. After the driver has
- * terminated, they show a member that is not ready and knows no leader.
+ * terminated, and while the algorithm's thread stands still, they show a member that is not ready
+ * and knows no leader.
  *
  * <p>A registry holds the meters of one driver. Pass the same instance to a driver that replaces a
  * stopped one, or {@link #close} it first. Thread-safe.
@@ -53,17 +54,18 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
   private final Map<StageName, Long> callStarts = new ConcurrentHashMap<>();
   private final Map<MemberId, Long> contacts = new HashMap<>(); // Guarded by this.
   private volatile long unreadySince;
-  private volatile @Nullable Condition condition;
+  private volatile long statusTime;
+  private volatile @Nullable DriverStatus last;
   private boolean closed; // Guarded by this.
 
   /** Registers the driver's meters in the given registry. */
   public RaftDriverMetrics(MeterRegistry registry) {
     clock = registry.config().clock();
     meters = new MeterSet(new SharedMeters(registry), Tags.empty(), Map.of());
-    gauges = new MemberGauges(registry);
+    gauges = new MemberGauges(registry, this::isExpired);
     reports = Reports.of(registry);
     unreadySince = clock.monotonicTime();
-    reports.detail("condition", () -> label(condition));
+    reports.detail("condition", this::describeCondition);
     meters.gauge(MemberMeter.READY, () -> isReady() ? 1 : 0);
     meters.gauge(MemberMeter.UNREADY_TIME, () -> isReady() ? 0 : nanosSince(unreadySince));
     meters.counter(MemberMeter.LEADER_CHANGES);
@@ -74,12 +76,26 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
     }
   }
 
-  private static String label(@Nullable Condition now) {
-    return now == null ? "starting" : now.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  private String describeCondition() {
+    DriverStatus now = last;
+    if (now == null) {
+      return "starting";
+    }
+    return isExpired()
+        ? "stalled"
+        : now.condition().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+
+  private boolean isExpired() {
+    DriverStatus now = last;
+    return now != null
+        && now.condition() != Condition.STOPPED
+        && nanosSince(statusTime) > now.lifetime().toNanos();
   }
 
   private boolean isReady() {
-    return condition == Condition.READY;
+    DriverStatus now = last;
+    return now != null && now.condition() == Condition.READY && !isExpired();
   }
 
   private long nanosSince(@Nullable Long time) {
@@ -91,10 +107,11 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
     if (closed) {
       return;
     }
+    statusTime = clock.monotonicTime();
+    last = status;
     if (isReady()) {
-      unreadySince = clock.monotonicTime();
+      unreadySince = statusTime;
     }
-    condition = status.condition();
     RaftStatus raft = status.raft();
     boolean stopped = status.condition() == Condition.STOPPED;
     long leaderId = raft.softState().leader();
@@ -159,6 +176,7 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
+    reports.removeDetail("condition");
     meters.close();
     gauges.close();
   }

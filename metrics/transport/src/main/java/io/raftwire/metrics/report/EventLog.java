@@ -2,7 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.metrics.report;
 
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+
 import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
@@ -27,6 +32,10 @@ final class EventLog {
     Entry(TimelineEvent first, long time) {
       this.first = first;
       this.time = time;
+    }
+
+    String peer() {
+      return first.peer();
     }
 
     boolean continuesWith(TimelineEvent event, long now) {
@@ -64,7 +73,9 @@ final class EventLog {
     recent.remove(entry);
     recent.addLast(entry);
     if (recent.size() > MAX_PER_KIND) {
-      recent.removeFirst();
+      // A link that flaps must not displace the events of the other peers.
+      Map<String, Long> counts = recent.stream().collect(groupingBy(Entry::peer, counting()));
+      recent.remove(Collections.max(recent, Comparator.comparing(old -> counts.get(old.peer()))));
     }
   }
 

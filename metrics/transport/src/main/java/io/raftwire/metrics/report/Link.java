@@ -85,7 +85,7 @@ public final class Link {
 
   /** See {@link PeerRecorder#snapshotEnded}. */
   public void snapshotEnded(Direction direction, long bytes, boolean failed) {
-    traffic(direction).snapshotEnded();
+    traffic(direction).snapshotEnded(bytes, failed);
     events.accept(TimelineEvent.snapshot(peer, direction, bytes, failed));
   }
 

@@ -36,7 +36,6 @@ public final class LinkTraffic {
   /** Notes the start of a transfer, whose size in bytes is negative if it is unknown. */
   public synchronized void snapshotStarted(long bytes) {
     if (transfers++ == 0) {
-      progress = 0;
       size = 0;
     }
     size = size < 0 || bytes < 0 ? -1 : size + bytes;
@@ -49,8 +48,10 @@ public final class LinkTraffic {
   }
 
   /** Notes the completion or failure of a transfer. */
-  synchronized void snapshotEnded() {
+  synchronized void snapshotEnded(long bytes, boolean failed) {
     transfers--;
+    progress -= bytes;
+    size = failed || size < 0 ? -1 : size - bytes;
   }
 
   synchronized void describe(String prefix, Map<String, Object> json) {

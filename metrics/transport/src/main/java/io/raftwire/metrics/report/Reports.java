@@ -133,6 +133,11 @@ public final class Reports {
     details.put(name, value);
   }
 
+  /** Removes such a value. */
+  public void removeDetail(String name) {
+    details.remove(name);
+  }
+
   /** Adds a peer, and checks its link for events once a second until the result is disposed. */
   public Disposable add(MemberId local, Link link, Supplier<PeerUrls> urls, Mono<String> report) {
     Peer peer = new Peer(local, link, urls, report);

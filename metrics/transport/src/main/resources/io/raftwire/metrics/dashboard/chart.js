@@ -4,7 +4,7 @@
 import uPlot from './uplot.js';
 import {bytes, bytesPerSecond, clock, count, make, rows, set} from './dom.js';
 
-const COLORS = 8;
+const COLORS = 10;
 const RECENT_SAMPLES = 5;
 const BINARY_STEPS = Array.from({length: 50}, (unused, power) => 2 ** power);
 const FONT = '11px system-ui, sans-serif';

@@ -97,7 +97,7 @@ export class Cluster {
     if (all.length) return all.includes(-1) ? null : Math.max(...all);
     // A new leader does not know the log of a member that needs a snapshot, but that member reports its commit index.
     const missing = this.reports.find(report => report.gauges[`member.leader/${report.id}`] === 1)?.committed - this.report(id)?.committed;
-    return Number.isFinite(missing) ? Math.max(0, missing) : null;
+    return Number.isFinite(missing) && this.report(id).condition !== 'ready' ? Math.max(0, missing) : null;
   }
 
   /** The other hosts remember the zone of one that is down. */

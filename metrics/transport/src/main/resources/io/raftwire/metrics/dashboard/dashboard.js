@@ -169,10 +169,20 @@ function trafficLines(view, wire) {
     : meters.rates(wire.replace('.wire.', '.'), {class: name});
   const lines = [...CLASSES].map(([label, title], color) => ({label, title, color, values: rates(label)}));
   const classes = lines.filter(line => line.values.some(rate => rate > 0));
-  const rest = meters.rates(wire, SERVICE).map((rate, i) => rate && Math.max(0, classes.reduce((left, line) => left - line.values[i], rate)));
-  return [...classes, {...lines.at(-1), color: 7, values: rest}].filter(recorded);
+  const total = meters.rates(wire, SERVICE);
+  const sum = i => classes.reduce((all, {values}) => all + values[i], 0);
+  // A message is counted when it is complete, so what exceeds the bytes on the wire has flowed in the samples before.
+  for (let i = compresses(view) ? 0 : total.length - 1; i > 0; i--) {
+    const excess = 1 - total[i] / sum(i);
+    for (const {values} of excess > 0 ? classes.filter(line => line.values[i] > 0) : []) {
+      if (total[i - 1] !== null) values[i - 1] += excess * values[i];
+      values[i] *= 1 - excess;
+    }
+  }
+  return [...classes, {...lines.at(-1), values: total.map((rate, i) => rate && Math.max(0, rate - sum(i)))}].filter(recorded);
 }
 
+const compresses = ({meters, cluster}) => meters.now(SAVED) > 0 || cluster.reports.some(({links}) => links[cluster.local]?.saved > 0);
 const recorded = line => line.values.some(value => value !== null);
 const roleOf = ({meters, cluster, leader}, peer) => cluster.role(peer) ?? (peer === leader ? 'leader' : meters.now('raftwire.member.voter', {peer}) === 0 ? 'learner' : 'follower');
 const plural = (number, one, many = one + 's') => `${count(number)} ${number === 1 ? one : many}`;
@@ -192,7 +202,6 @@ function traffic() {
       return lines.some(Boolean) ? [{key: name, cells: [name, ...lines.map(line => bytesPerSecond(line ? view.meters.current(line.values) : 0)), explanation]}] : [];
     });
   };
-  const compresses = ({meters, cluster}) => meters.now(SAVED) > 0 || cluster.reports.some(({links}) => Object.values(links).some(link => link.saved > 0));
   return section('Traffic', undefined,
     note('polling', `The figures, charts and matrix leave out the dashboard's own polling. The table of links includes it, as the channel “${POLLING}”.`),
     grid('tiles',
@@ -343,6 +352,7 @@ function timeline() {
       rows(transfers, cluster.snapshots(), ({from, to}) => `${from} ${to}`, () => make('li', {}, make('label', {}, make('span'), make('progress'))), (row, {from, to, progress, size}) => {
         set(row.querySelector('span'), `Snapshot from ${nameOf(from)} to ${nameOf(to)}: ${bytes(progress)} ${size > 0 ? `of ${bytes(size)}` : 'so far'}`);
         if (size > 0) row.querySelector('progress').setAttribute('value', progress / size);
+        else row.querySelector('progress').removeAttribute('value');
       });
     },
   }, {

@@ -51,6 +51,7 @@ class RaftDriverMetricsTest {
   private static final List<MemberId> FOUNDERS = Stream.of(1, 2, 3).map(MemberId::of).toList();
 
   private final VirtualTimeScheduler time = VirtualTimeScheduler.create();
+  private long stalledNanos;
   private final Clock clock =
       new Clock() {
         @Override
@@ -60,7 +61,7 @@ class RaftDriverMetricsTest {
 
         @Override
         public long monotonicTime() {
-          return time.now(TimeUnit.NANOSECONDS);
+          return time.now(TimeUnit.NANOSECONDS) + stalledNanos;
         }
       };
   private final Map<Long, Member> members = new TreeMap<>();
@@ -142,6 +143,35 @@ class RaftDriverMetricsTest {
   }
 
   @Test
+  void aFollowerThatReturnsWithinATermIsReadyOnceItHasCaughtUp() {
+    isolate(3);
+    propose(one, 25, 100);
+    pass(3000);
+    three.delays.put("apply", Mono.delay(Duration.ofSeconds(2), time));
+    lost = message -> false;
+
+    pass(1000);
+    assertThat(three.value(MemberMeter.HAS_LEADER)).isOne();
+    assertThat(three.value(MemberMeter.READY)).isZero();
+    pass(4000);
+    assertThat(three.value(MemberMeter.READY)).isOne();
+    assertThat(three.value(MemberMeter.TERM)).isEqualTo(2);
+  }
+
+  @Test
+  void theStatusExpiresWhileTheAlgorithmsThreadStandsStill() throws IOException {
+    stalledNanos = TimeUnit.SECONDS.toNanos(3);
+
+    assertThat(one.value(MemberMeter.READY)).isZero();
+    assertThat(one.value(MemberMeter.UNREADY_TIME)).isEqualTo(3);
+    assertThat(one.value(MemberMeter.IS_LEADER)).isZero();
+    assertThat(one.byPeer(MemberMeter.LEADER)).containsExactly(0.0, 0.0, 0.0);
+    assertThat(one.report().path("condition").asText()).isEqualTo("stalled");
+    pass(100);
+    assertThat(one.value(MemberMeter.READY)).isOne();
+  }
+
+  @Test
   void theStagesHaveTheDurationsOfTheirCalls() {
     Timer saves = one.timer("save");
     Timer applies = one.timer("apply");
@@ -161,7 +191,6 @@ class RaftDriverMetricsTest {
   @ValueSource(strings = {"save", "apply"})
   void theMetersStayCurrentWhileAStageHangs(String stage) throws IOException {
     one.delays.put(stage, Mono.never());
-    one.delays.put("apply", Mono.never());
     propose(one, 10, 10_000);
     assertThat(one.value(MemberMeter.BACKLOG)).isBetween(100_000.0, 103_000.0);
     pass(19_500);
@@ -211,6 +240,7 @@ class RaftDriverMetricsTest {
     two.metrics.close();
     pass(500);
     assertThat(two.registry.getMeters()).isEmpty();
+    assertThat(two.report().has("condition")).isFalse();
   }
 
   @Test

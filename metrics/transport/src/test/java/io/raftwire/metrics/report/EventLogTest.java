@@ -28,6 +28,16 @@ class EventLogTest {
   }
 
   @Test
+  void aLinkThatFlapsDisplacesOnlyItsOwnEvents() {
+    log.add(new TimelineEvent(TimelineEvent.Kind.LINK, "cut", "2", 0), 0);
+    for (int time = 1; time <= 100; time++) {
+      log.add(new TimelineEvent(TimelineEvent.Kind.LINK, "cut", "3", 0), time);
+    }
+
+    assertThat(log.describe(100)).map(event -> event.get("time")).startsWith(0L, 62L);
+  }
+
+  @Test
   void snapshotsInQuickSuccessionAreOneEvent() {
     for (long time : new long[] {0, 4000, 8000, 60_000}) {
       log.add(TimelineEvent.snapshot("2", Direction.SEND, 100, false), time);

@@ -114,6 +114,20 @@ class LinkTest {
     assertThat(events).map(TimelineEvent::amount).containsExactly(500L, 500L);
   }
 
+  @Test
+  void overlappingSnapshotsShowOnlyThoseInTransit() {
+    LinkTraffic sent = link.traffic(Direction.SEND);
+    List.of(100, 200, 400).forEach(sent::snapshotStarted);
+    sent.snapshotProgress(100 + 20 + 40);
+
+    link.snapshotEnded(Direction.SEND, 100, false);
+    assertThat(link.describe())
+        .containsEntry("send.progress", 60L)
+        .containsEntry("send.size", 600L);
+    link.snapshotEnded(Direction.SEND, 20, true);
+    assertThat(link.describe()).containsEntry("send.progress", 40L).doesNotContainKey("send.size");
+  }
+
   private Object stateAfter(long millis) {
     nanos += millis * 1_000_000;
     return link.describe().get("state");

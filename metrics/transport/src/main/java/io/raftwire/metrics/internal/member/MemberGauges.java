@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,7 @@ public final class MemberGauges implements AutoCloseable {
 
   private final SharedMeters registry;
   private final Clock clock;
+  private final BooleanSupplier expired;
   private final Reports reports;
   private final MeterSet own;
   private volatile State state = new State(0, null, false, 0, 0);
@@ -46,16 +48,26 @@ public final class MemberGauges implements AutoCloseable {
   private final Map<MemberId, MeterSet> members = new HashMap<>();
   private long leaderTerm; // The last term whose leader was known, or 0.
 
-  public MemberGauges(MeterRegistry registry) {
+  /**
+   * Registers the gauges.
+   *
+   * @param expired whether the last state is too old to name a leader; called on any thread
+   */
+  public MemberGauges(MeterRegistry registry, BooleanSupplier expired) {
+    this.expired = expired;
     this.registry = new SharedMeters(registry);
     this.clock = registry.config().clock();
     this.reports = Reports.of(registry);
     this.own = new MeterSet(this.registry, Tags.empty(), Map.of());
-    own.gauge(MemberMeter.HAS_LEADER, () -> state.leader() == null ? 0 : 1);
-    own.gauge(MemberMeter.IS_LEADER, () -> state.leads() ? 1 : 0);
+    own.gauge(MemberMeter.HAS_LEADER, () -> leader() == null ? 0 : 1);
+    own.gauge(MemberMeter.IS_LEADER, () -> state.leads() && leader() != null ? 1 : 0);
     own.gauge(MemberMeter.COMMITTED, () -> state.committed());
     own.gauge(MemberMeter.APPLIED, () -> state.applied());
     reports.detail("committed", () -> state.committed());
+  }
+
+  private @Nullable MemberId leader() {
+    return expired.getAsBoolean() ? null : state.leader();
   }
 
   /** Records the state, and returns whether the leader has changed to a known one. */
@@ -69,8 +81,8 @@ public final class MemberGauges implements AutoCloseable {
     // A node that has stopped records a last state, but no further members.
     members.values().forEach(meters -> meters.gaugeIfKnown(MemberMeter.LAG, null));
     if (now.leader() != null) {
-      // A member that starts, or returns from a partition, also finds a leader.
-      boolean elected = now.leads() || (leaderTerm != 0 && leaderTerm != now.term());
+      // The first leader that a follower finds after its start may have been elected long ago.
+      boolean elected = leaderTerm != now.term() && (now.leads() || leaderTerm != 0);
       reports.record(
           elected
               ? TimelineEvent.elected(now.leader(), now.term())
@@ -104,13 +116,14 @@ public final class MemberGauges implements AutoCloseable {
 
   private MeterSet register(MemberId id) {
     MeterSet meters = new MeterSet(registry, Tags.empty(), Map.of(RaftwireTag.PEER, id.toString()));
-    meters.gauge(MemberMeter.LEADER, () -> id.equals(state.leader()) ? 1 : 0);
+    meters.gauge(MemberMeter.LEADER, () -> id.equals(leader()) ? 1 : 0);
     return meters;
   }
 
   /** Removes all gauges. */
   @Override
   public synchronized void close() {
+    reports.removeDetail("committed");
     own.close();
     members.values().forEach(MeterSet::close);
   }
