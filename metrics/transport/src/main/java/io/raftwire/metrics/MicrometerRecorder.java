@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -146,6 +147,7 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
             event -> reports.record(local, event),
             clock::monotonicTime,
             way -> key instanceof MemberId id && partitioned.test(id, way));
+    Disposable snapshots = key instanceof MemberId ? reports.addSnapshots(local, link) : () -> {};
     return new RaftwirePeerRecorder(
         names.contains(MeterNames.RAFTWIRE) ? meters : unpublished,
         names.contains(MeterNames.ETCD) ? new EtcdPeerRecorder(meters) : new PeerRecorder() {},
@@ -153,6 +155,7 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
         link,
         (urls, remote) -> reports.add(local, link, urls, remote),
         () -> {
+          snapshots.dispose();
           peers.remove(key, meters);
           meters.close();
         });

@@ -27,6 +27,7 @@ import io.raftwire.MemberId;
 import io.raftwire.MessageClass;
 import io.raftwire.Payloads;
 import io.raftwire.PeerChannel;
+import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
@@ -324,7 +325,40 @@ class DashboardInteropTest {
         """;
     assertThat(page.evaluate(timeline))
         .isEqualTo(
-            "Member 2: the link to 4 was cut; Member 1: the link to 2 was cut; 202; Member 1: the link to 2 was cut");
+            "Member 2: the link to 4 was cut; Member 1: the link to 2 was cut; 242; Member 1: the link to 2 was cut");
+  }
+
+  @Test
+  void onlyTheLeaderOfTheLatestTermLeadsAndHasTheLags() {
+    Page page = open(dashboard(new SimpleMeterRegistry()).serve(0), 1280, ColorScheme.LIGHT);
+    String members =
+        """
+        async () => {
+          const {Cluster} = await import(location.href + 'cluster.js');
+          const entry = (id, term, leads, lag) => ({id, age: 0, report: JSON.stringify({id, time: 0, links: {},
+            gauges: {'node.term': term, [`member.leader/${id}`]: leads, [`member.voter/${id}`]: 1, 'member.lag/3': lag}})});
+          const cluster = new Cluster();
+          cluster.update([entry('1', 4, 1, 70), entry('2', 5, 1, 7), entry('3', 5, 0, 700)]);
+          return [...cluster.ids.map(id => cluster.role(id)), cluster.lag('3')].join();
+        }\
+        """;
+    assertThat(page.evaluate(members)).isEqualTo("follower,leader,follower,7");
+  }
+
+  @Test
+  void aMemberWithoutPeersShowsTheSnapshotThatItReceivesFromARemote() {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    MicrometerRecorder recorder = MicrometerRecorder.builder(registry).build();
+    recorder.unknownPeers(MemberId.of(4));
+    PeerRecorder remote = recorder.peer(MemberId.of(4), MemberId.of(2));
+    resources.push(remote::close);
+    remote.snapshotStarted(PeerRecorder.Direction.RECEIVE, 400);
+    remote.snapshotProgress(PeerRecorder.Direction.RECEIVE, 100);
+
+    Page page = open(dashboard(registry).serve(0), 1280, ColorScheme.LIGHT);
+
+    assertThat(page.locator("#snapshots li")).hasText("Snapshot from 2 to 4: 100 B of 400 B");
+    assertThat(page.locator("#snapshots progress")).hasAttribute("value", "0.25");
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.raftwire.metrics.internal.member.MemberGauges;
 import io.raftwire.metrics.internal.member.MemberGauges.Member;
 import io.raftwire.metrics.internal.member.MemberGauges.State;
 import io.raftwire.metrics.report.Reports;
+import io.raftwire.metrics.report.TimelineEvent;
 import io.raftwire.raft.RaftStatus;
 import io.raftwire.raft.driver.DriverRecorder;
 import io.raftwire.raft.driver.DriverStatus;
@@ -107,6 +108,8 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
     if (closed) {
       return;
     }
+    recordHang(status, Condition.SAVE_STAGE_HANGS, StageName.SAVE);
+    recordHang(status, Condition.APPLY_STAGE_HANGS, StageName.APPLY);
     statusTime = clock.monotonicTime();
     last = status;
     if (isReady()) {
@@ -136,6 +139,13 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
     meters.gaugeIfKnown(MemberMeter.BACKLOG, stopped ? null : status::backlogBytes);
     if (stopped) {
       callStarts.clear(); // The driver cancels a call that hangs, which then never ends.
+    }
+  }
+
+  private void recordHang(DriverStatus now, Condition hangs, StageName stage) {
+    DriverStatus before = last;
+    if (now.condition() == hangs && (before == null || before.condition() != hangs)) {
+      reports.record(TimelineEvent.stageHangs(stage.label()));
     }
   }
 

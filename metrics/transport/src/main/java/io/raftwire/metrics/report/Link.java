@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a member knows about its connections to one peer. Thread-safe. */
@@ -22,6 +23,7 @@ public final class Link {
 
   // A link is saturated if its load delays messages by this much.
   private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long MIN_LOAD_BYTES = 4096;
   private static final long WAIT_LIFETIME_NANOS = TimeUnit.SECONDS.toNanos(3);
   // Per probe, so that the delay of a longer route is not taken for a queue for ever.
   private static final long ROUND_TRIP_AGEING_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -43,6 +45,7 @@ public final class Link {
   private long sent;
   private long received;
   private long saved;
+  private long checkedSent;
   // The sent bytes minus the received ones, as of the last probe.
   private long probedBalance;
   private int dialledStreams;
@@ -150,6 +153,7 @@ public final class Link {
   /** Emits an event if the link was cut or restored since the last call, or if it is saturated. */
   void check() {
     checkStalls();
+    long queued = lanes.values().stream().mapToLong(watched -> watched.lane.bytes()).sum();
     boolean partition = isPartitioned();
     synchronized (this) {
       boolean up = dialledStreams > 0 && !partition;
@@ -157,7 +161,10 @@ public final class Link {
         events.accept(new TimelineEvent(TimelineEvent.Kind.LINK, up ? "restored" : "cut", peer, 0));
       }
       wasUp = wasUp == null ? null : Boolean.valueOf(up);
-      if (up && state().equals("saturated")) {
+      // The heartbeats of an idle link also wait, during a reconnect or a pause of the process.
+      boolean loaded = queued + sent - checkedSent >= MIN_LOAD_BYTES;
+      checkedSent = sent;
+      if (up && loaded && state().equals("saturated")) {
         events.accept(new TimelineEvent(TimelineEvent.Kind.SATURATION, "saturated", peer, 0));
       }
     }
@@ -166,6 +173,10 @@ public final class Link {
   // Reads the lanes without this lock, which a lane may need while it holds its own.
   private void checkStalls() {
     lanes.values().forEach(watched -> checkStall(watched, watched.lane.messages() > 0));
+  }
+
+  Stream<Map<String, Object>> snapshots() {
+    return Stream.of(Direction.values()).flatMap(way -> traffic(way).snapshot(peer, way.label()));
   }
 
   Map<String, Object> describe() {

@@ -5,6 +5,7 @@ package io.raftwire.metrics.report;
 import io.raftwire.MessageClass;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.Stream;
 
 /** What one direction of a link carries: bytes by class, and snapshots in transit. Thread-safe. */
 public final class LinkTraffic {
@@ -54,17 +55,18 @@ public final class LinkTraffic {
     size = failed || size < 0 ? -1 : size - bytes;
   }
 
-  synchronized void describe(String prefix, Map<String, Object> json) {
+  void describe(String prefix, Map<String, Object> json) {
     for (int i = 0; i < CLASSES.length; i++) {
       if (totals.get(i) > 0) {
         json.put(prefix + CLASSES[i].label(), totals.get(i));
       }
     }
-    if (transfers > 0) {
-      json.put(prefix + "progress", progress);
-      if (size >= 0) {
-        json.put(prefix + "size", size);
-      }
-    }
+  }
+
+  synchronized Stream<Map<String, Object>> snapshot(String peer, String direction) {
+    return transfers == 0
+        ? Stream.empty()
+        : Stream.of(
+            Map.of("peer", peer, "direction", direction, "progress", progress, "size", size));
   }
 }

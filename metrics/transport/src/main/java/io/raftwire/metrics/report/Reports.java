@@ -39,8 +39,8 @@ import reactor.core.publisher.Mono;
  *  "links": {"2": {"urls": "http://b:2380", "state": "connected", "rtt": 0.0004,
  *                  "sent": 9000, "received": 4000, "saved": 0,
  *                  "send.append": 7000, "receive.proposal": 3000,
- *                  "send.progress": 1000, "send.size": 5000,
  *                  "dropsSent": false, "dropsReceived": false}},
+ *  "snapshots": [{"peer": "2", "direction": "send", "progress": 1000, "size": 5000}],
  *  "events": [{"name": "elected", "peer": "2", "time": 70100, "until": 70100,
  *              "count": 1, "amount": 5}]}
  * </pre>
@@ -48,8 +48,8 @@ import reactor.core.publisher.Mono;
  * The time is in milliseconds of a monotonic clock, and the byte counts are totals without the
  * reports themselves. An unknown value is absent. A link drops messages during an injected
  * partition. A link between hosts that carries no messages has {@code "blocked": true}. A link has
- * the message bytes of each direction and class, and the progress and size of the snapshots that
- * are in transit. The events are those of the last hour, and at most 40 of each {@link
+ * the message bytes of each direction and class. The snapshots are those in transit, with a size of
+ * -1 if it is unknown. The events are those of the last hour, and at most 40 of each {@link
  * TimelineEvent.Kind}.
  *
  * <p>A host also names its {@code cluster}, because clusters of hosts may share the transport's id.
@@ -70,6 +70,7 @@ public final class Reports {
           "member.leader",
           "member.voter",
           "member.lag",
+          "node.term",
           "node.disk.free",
           "host.groups",
           "host.leaders",
@@ -82,6 +83,9 @@ public final class Reports {
   private final Map<String, Supplier<?>> details = new ConcurrentHashMap<>();
   private final Set<Peer> peers = ConcurrentHashMap.newKeySet();
   private final Map<MemberId, EventLog> transportEvents = new ConcurrentHashMap<>();
+  // Also those of remotes, since a joining member gets its snapshot from a leader that is no peer
+  // yet.
+  private final Map<Link, MemberId> allLinks = new ConcurrentHashMap<>();
   private final EventLog raftEvents = new EventLog();
   private volatile @Nullable MemberId shown;
 
@@ -138,6 +142,12 @@ public final class Reports {
     details.remove(name);
   }
 
+  /** Reports the snapshots on a link to a peer or a remote, until the result is disposed. */
+  public Disposable addSnapshots(MemberId local, Link link) {
+    allLinks.put(link, local);
+    return () -> allLinks.remove(link);
+  }
+
   /** Adds a peer, and checks its link for events once a second until the result is disposed. */
   public Disposable add(MemberId local, Link link, Supplier<PeerUrls> urls, Mono<String> report) {
     Peer peer = new Peer(local, link, urls, report);
@@ -155,6 +165,12 @@ public final class Reports {
         new TreeMap<>(Map.of("id", local, "time", millis(), "gauges", Map.of(), "links", links));
     List<Map<String, Object>> events = new ArrayList<>(eventsOf(local).describe(millis()));
     report.put("events", events);
+    report.put(
+        "snapshots",
+        allLinks.entrySet().stream()
+            .filter(link -> link.getValue().equals(local))
+            .flatMap(link -> link.getKey().snapshots())
+            .toList());
     // If members share the registry, the rest may be that of another one.
     if (peers.stream().allMatch(peer -> peer.local.equals(local))) {
       events.addAll(raftEvents.describe(millis()));

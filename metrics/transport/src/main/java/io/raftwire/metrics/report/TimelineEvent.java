@@ -17,6 +17,7 @@ public record TimelineEvent(Kind kind, String name, String peer, long amount) {
   public enum Kind {
     LINK(false),
     ELECTION(false),
+    STAGE(false),
     GROUP_ELECTION(true),
     SATURATION(true),
     SNAPSHOT(true);
@@ -42,6 +43,11 @@ public record TimelineEvent(Kind kind, String name, String peer, long amount) {
   /** This member no longer knows a leader. */
   public static TimelineEvent leaderLost(MemberId leader) {
     return new TimelineEvent(Kind.ELECTION, "leader-lost", leader.toString(), 0);
+  }
+
+  /** A driver's stage, {@code save} or {@code apply}, has begun to hang. */
+  public static TimelineEvent stageHangs(String stage) {
+    return new TimelineEvent(Kind.STAGE, stage + "-hangs", "", 0);
   }
 
   /** This host has become the leader of a group. */

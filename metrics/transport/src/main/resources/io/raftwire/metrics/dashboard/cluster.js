@@ -9,7 +9,8 @@ import {CLASSES} from './glossary.js';
 const FRESH_MILLIS = 4000;
 const RATE_SAMPLES = 4;
 const MAX_LINKS = 128;
-const MAX_EVENTS = 200;
+const MAX_EVENTS = 240;
+const ID = /^[0-9a-f]{1,16}$/;
 const MAX_CLASSES = 3;
 const MIN_COLUMN_PIXELS = 76;
 const FLOWING = ['connected', 'saturated'];
@@ -38,7 +39,7 @@ export class Cluster {
       // Another member, or a host of another cluster with the same id, may have taken over the URL.
       if (parsed?.id !== id || own && (clusterOf(parsed) ?? own) !== own) continue;
       const kept = (this.#recent.get(id) ?? []).filter(old => old.time < parsed.time && parsed.time - old.time <= RATE_SAMPLES * 1000);
-      this.#recent.set(id, [...kept, parsed]);
+      this.#recent.set(id, [...kept.slice(-2 * RATE_SAMPLES), parsed]);
       this.#ages.set(id, age);
       this.#noteEvents(parsed, arrival);
     }
@@ -50,10 +51,9 @@ export class Cluster {
   /** Keeps each member's events, also beyond its restart. A peer's events are untrusted, and it cannot displace those of others. */
   #noteEvents(report, arrival) {
     const known = this.#events.get(report.id) ?? new Map();
-    for (const event of Array.isArray(report.events) ? report.events.slice(0, MAX_EVENTS) : []) {
-      const {name, peer, time, until, count, amount} = event ?? {};
+    for (const {name, peer, time, until, count, amount} of listOf(report.events, MAX_EVENTS)) {
       const age = report.time - time;
-      if (!matches(name, /^[a-z-]{1,32}$/) || !matches(peer, /^([0-9a-f]{0,16}|unknown)$/) || ![time, until, count, amount].every(Number.isFinite) || !(age >= 0 && age < arrival)) continue;
+      if (!matches(name, /^[a-z-]{1,32}$/) || !matches(peer, /^([0-9a-f]{0,16}|unknown)$/) || ![time, until].every(Number.isSafeInteger) || ![count, amount].every(isCount) || !(age >= 0 && age < arrival)) continue;
       // The members' clocks may differ, so the age counts. The first result stays, or the row would jitter.
       const key = `${name} ${peer} ${time}`;
       known.set(key, {name, peer, count, amount, reporter: report.id, duration: until - time, time: known.get(key)?.time ?? arrival - age});
@@ -88,15 +88,20 @@ export class Cluster {
   /** A member's own report decides. Without it, a member that is cut off from the leader must not make that a follower. */
   role(id) {
     const values = name => (this.report(id)?.gauges[`${name}/${id}`] === undefined ? this.reports : [this.report(id)]).map(report => report.gauges[`${name}/${id}`]);
-    return values('member.leader').includes(1) ? 'leader' : {0: 'learner', 1: 'follower'}[values('member.voter').find(value => value !== undefined)];
+    return (this.#leader() ? this.#leader().id === id : values('member.leader').includes(1)) ? 'leader' : {0: 'learner', 1: 'follower'}[values('member.voter').find(value => value !== undefined)];
+  }
+
+  /** Returns the report of the leader. That of a dead one is still fresh when its successor is elected. */
+  #leader() {
+    return this.reports.filter(({id, gauges}) => gauges[`member.leader/${id}`] === 1).sort((a, b) => b.gauges['node.term'] - a.gauges['node.term'])[0];
   }
 
   /** Returns the largest lag that a leader reports for a member, or for the replicas of a host. */
   lag(id) {
-    const all = this.reports.map(report => report.lags?.[id] ?? report.gauges[`member.lag/${id}`]).filter(Number.isFinite);
+    const all = (this.report(this.local)?.lags ? this.reports.map(report => report.lags?.[id]) : [this.#leader()?.gauges[`member.lag/${id}`]]).filter(Number.isFinite);
     if (all.length) return all.includes(-1) ? null : Math.max(...all);
     // A new leader does not know the log of a member that needs a snapshot, but that member reports its commit index.
-    const missing = this.reports.find(report => report.gauges[`member.leader/${report.id}`] === 1)?.committed - this.report(id)?.committed;
+    const missing = this.#leader()?.committed - this.report(id)?.committed;
     return Number.isFinite(missing) && this.report(id).condition !== 'ready' ? Math.max(0, missing) : null;
   }
 
@@ -134,11 +139,18 @@ export class Cluster {
 
   /** Returns the {from, to, progress, size} snapshots in transit. The size is undefined if neither end knows it. */
   snapshots() {
-    return this.ids.flatMap(from => this.ids.flatMap(to => {
-      // The sender's progress includes what is still in its buffers.
-      const figure = name => [this.report(to)?.links[from]?.['receive.' + name], this.report(from)?.links[to]?.['send.' + name]].find(Number.isFinite);
-      return figure('progress') === undefined ? [] : [{from, to, progress: figure('progress'), size: figure('size')}];
-    }));
+    const found = new Map();
+    // The receiver's progress comes first, because the sender's includes what is still in its buffers.
+    for (const direction of ['receive', 'send']) {
+      for (const {id, snapshots} of this.reports) {
+        for (const {peer, progress, size} of listOf(snapshots, MAX_LINKS).filter(one => one.direction === direction && matches(one.peer, ID) && isCount(one.progress))) {
+          const [from, to] = direction === 'send' ? [id, peer] : [peer, id];
+          const known = found.get(`${from} ${to}`);
+          found.set(`${from} ${to}`, {from, to, progress: known?.progress ?? progress, size: isCount(size) ? size : known?.size});
+        }
+      }
+    }
+    return [...found.values()];
   }
 
   #classes(id, peer, direction) {
@@ -157,6 +169,8 @@ export class Cluster {
 /** Only a host names its cluster, and it names 0 while it waits for one. */
 const clusterOf = report => report?.cluster === '0' ? undefined : report?.cluster;
 
+const listOf = (value, max) => Array.isArray(value) ? value.slice(0, max).filter(Boolean) : [];
+const isCount = value => Number.isSafeInteger(value) && value >= 0;
 const matches = (text, pattern) => typeof text === 'string' && pattern.test(text);
 
 function parse(text) {
@@ -166,7 +180,7 @@ function parse(text) {
     const plain = value => Object.values(value).every(field => typeof field !== 'object');
     const links = Object.values(report.links);
     const texts = [report.condition ?? '', report.committed ?? 0, ...[report.stopped, report.atRisk].flatMap(groups => groups ? [groups.count, ...groups.first.slice(), ...(groups.failures ?? []).slice()] : [])];
-    return Number.isFinite(report.time) && links.length <= MAX_LINKS && [report.gauges, report.zones ?? {}, texts, ...links].every(plain) ? report : null;
+    return Number.isFinite(report.time) && links.length <= MAX_LINKS && Object.keys(report.links).every(id => ID.test(id)) && [report.gauges, report.zones ?? {}, texts, ...links].every(plain) ? report : null;
   } catch {
     return null;
   }

@@ -179,7 +179,9 @@ function trafficLines(view, wire) {
       values[i] *= 1 - excess;
     }
   }
-  return [...classes, {...lines.at(-1), values: total.map((rate, i) => rate && Math.max(0, rate - sum(i)))}].filter(recorded);
+  // The overhead is unknown if compression has saved more than it.
+  const rest = (rate, i) => compresses(view) && sum(i) > rate ? null : rate && Math.max(0, rate - sum(i));
+  return [...classes, {...lines.at(-1), values: total.map(rest)}].filter(recorded);
 }
 
 const compresses = ({meters, cluster}) => meters.now(SAVED) > 0 || cluster.reports.some(({links}) => links[cluster.local]?.saved > 0);
@@ -392,7 +394,7 @@ function node(extension) {
   return section('Raft', view => view.isNode,
     grid('narrow-wide', card('Links of this member', membersGraph()), linksTable(extension)),
     grid('fitted',
-      tile('leader', 'Leader', ({meters, leader, nameOf}) => ({value: leader ? nameOf(leader) : 'none', detail: `term ${count(meters.now('raftwire.node.term'))}`, tone: !leader && 'bad'})),
+      tile('leader', 'Leader', ({meters, local, leader, nameOf}) => ({value: leader ? nameOf(leader) : local ? 'none' : '–', detail: `term ${count(meters.now('raftwire.node.term'))}`, tone: local && !leader && 'bad'})),
       tile('commit', 'Committed entries', ({meters}) => {
         const committed = meters.now(COMMITTED);
         return {value: count(committed), detail: `${count(Math.max(0, committed - meters.now('etcd.server.proposals.applied')))} not applied yet`};

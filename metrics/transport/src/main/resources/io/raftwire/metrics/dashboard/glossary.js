@@ -7,7 +7,7 @@ export const CHANNELS = new Map([
   ['pipeline', 'One HTTP request for each message, while its stream is unavailable.'],
   ['snapshot', 'One HTTP request for each snapshot.'],
   ['probe', 'The requests that measure the round-trip time.'],
-  ['control', 'The requests of joining members and of the admin tool.'],
+  ['control', 'All other requests, such as those that open a stream, join the cluster or come from the admin tool.'],
   ['forward', 'The requests that a host passes to another one, and their responses.'],
   ['client', 'Everything on the client port.'],
   ['report', 'The reports that an open dashboard requests from each member.'],

@@ -29,6 +29,9 @@ function reported({cluster, nameOf, isHost}) {
   const all = cluster.events().sort((a, b) => a.time - b.time);
   const near = (name, {time}) => all.filter(other => other.name === name && Math.abs(other.time - time) < SIMULTANEOUS_MILLIS);
 
+  // A third member's report must not move an election to another time.
+  const firstHand = events => events.find(({reporter, peer}) => reporter === peer) ?? events.find(({reporter}) => reporter === cluster.local) ?? events[0];
+
   function describe(event) {
     const {name, amount} = event;
     const [member, peer] = [event.reporter, event.peer].map(nameOf);
@@ -44,11 +47,14 @@ function reported({cluster, nameOf, isHost}) {
       case 'saturated':
         return [`${subject}: the link to ${peer} was saturated for ${seconds(Math.round(event.duration / 1000) + 1)}`, 'warn'];
       case 'elected':
-        return all.find(other => other.name === name && sameTerm(other)) === event && [`election: the leader is ${peer} in term ${count(amount)}`, 'plain'];
+        return firstHand(all.filter(other => other.name === name && sameTerm(other))) === event && [`election: the leader is ${peer} in term ${count(amount)}`, 'plain'];
       case 'leader-found':
         return !near('elected', event).some(sameTerm) && [`${subject} follows the leader ${peer} in term ${count(amount)}`, 'plain'];
       case 'leader-lost':
         return [event.peer === event.reporter ? `${subject} no longer leads` : `${subject} lost the leader ${peer}`, 'bad'];
+      case 'save-hangs':
+      case 'apply-hangs':
+        return [`${subject}: the ${name.replace('-', ' stage ')}`, 'bad'];
       case 'group-elected':
         return [`election: ${subject} became the leader of a group${repeated(event.count)}`, 'plain'];
       case 'snapshot-send':
@@ -68,14 +74,16 @@ function reported({cluster, nameOf, isHost}) {
   });
 }
 
-function changes({meters, nameOf, isHost}) {
+function changes({meters, nameOf, isHost, local}) {
+  // At its start, a member learns of all members, including itself.
+  const starts = time => meters.changes.some(other => other.time === time && other.from === null && other.tags.peer === local);
   const groupsStopped = time => meters.changes.some(other => other.time === time && other.name === 'raftwire.host.stopped.groups' && other.to > 0);
 
   function describe({name, tags, time, from, to}) {
     switch (name) {
       case 'raftwire.member.voter':
         if (to === null) return [`member ${nameOf(tags.peer)} was removed`, 'plain'];
-        return [`member ${nameOf(tags.peer)} ${from === null ? 'is' : 'became'} a ${to ? 'voter' : 'learner'}`, 'plain'];
+        return !starts(time) && [`member ${nameOf(tags.peer)} ${from === null ? 'is' : 'became'} a ${to ? 'voter' : 'learner'}`, 'plain'];
       case 'raftwire.host.failed.groups':
         return to > from && [`an error stopped a group${repeated(to - from)}`, 'bad'];
       case 'raftwire.host.stopped.groups':

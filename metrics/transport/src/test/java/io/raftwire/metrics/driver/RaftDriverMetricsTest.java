@@ -202,6 +202,7 @@ class RaftDriverMetricsTest {
     assertThat(one.value(MemberMeter.IS_LEADER)).isZero();
     assertThat(one.value(MemberMeter.READY)).isZero();
     assertThat(one.report().path("condition").asText()).isEqualTo(stage + " stage hangs");
+    assertThat(one.events()).containsOnlyOnce(stage + "-hangs  0");
 
     one.raft.stop().subscribe();
     pass(100);

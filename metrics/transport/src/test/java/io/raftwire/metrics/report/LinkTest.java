@@ -11,6 +11,7 @@ import io.raftwire.PeerRecorder.Direction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class LinkTest {
@@ -100,9 +101,7 @@ class LinkTest {
     for (int transfer = 1; transfer <= 2; transfer++) {
       sent.snapshotStarted(500);
       sent.snapshotProgress(200);
-      assertThat(link.describe())
-          .containsEntry("send.progress", 200L)
-          .containsEntry("send.size", 500L);
+      assertThat(link.snapshots()).containsExactly(inTransit(200, 500));
       sent.snapshotProgress(300);
       sent.messages(MessageClass.SNAPSHOT, 520);
       link.snapshotEnded(Direction.SEND, 500, false);
@@ -110,7 +109,8 @@ class LinkTest {
 
     assertThat(link.describe())
         .containsEntry("send.snapshot", 1000L)
-        .doesNotContainKeys("send.progress", "send.size", "receive.snapshot");
+        .doesNotContainKey("receive.snapshot");
+    assertThat(link.snapshots()).isEmpty();
     assertThat(events).map(TimelineEvent::amount).containsExactly(500L, 500L);
   }
 
@@ -121,11 +121,27 @@ class LinkTest {
     sent.snapshotProgress(100 + 20 + 40);
 
     link.snapshotEnded(Direction.SEND, 100, false);
-    assertThat(link.describe())
-        .containsEntry("send.progress", 60L)
-        .containsEntry("send.size", 600L);
+    assertThat(link.snapshots()).containsExactly(inTransit(60, 600));
     link.snapshotEnded(Direction.SEND, 20, true);
-    assertThat(link.describe()).containsEntry("send.progress", 40L).doesNotContainKey("send.size");
+    assertThat(link.snapshots()).containsExactly(inTransit(40, -1));
+  }
+
+  @Test
+  void aDelayIsAnEventOnlyUnderLoad() {
+    link.streamChanged(Direction.RECEIVE, 1);
+    link.queued(PeerChannel.MESSAGE, Duration.ofSeconds(2).toNanos());
+    link.transferred(PeerChannel.MESSAGE, Direction.SEND, 400);
+    link.check();
+    assertThat(events).isEmpty();
+
+    link.transferred(PeerChannel.MSGAPP, Direction.SEND, 40_000);
+    link.check();
+    link.check();
+    assertThat(events).map(TimelineEvent::name).containsExactly("saturated");
+  }
+
+  private static Map<String, Object> inTransit(long progress, long size) {
+    return Map.of("peer", "2", "direction", "send", "progress", progress, "size", size);
   }
 
   private Object stateAfter(long millis) {
