@@ -86,7 +86,7 @@ function table(id, headings, empty, read, decorate = () => {}) {
         decorate(row, item);
       });
       items.forEach(({cells}) => cells.forEach((text, i) => text && text !== '–' && used.add(i)));
-      for (const row of whole.rows) [...row.cells].forEach((cell, i) => cell.hidden = !used.has(i));
+      for (const row of whole.rows) headings.forEach((heading, i) => row.cells[i].hidden = !used.has(i));
     },
   };
 }
