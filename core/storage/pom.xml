@@ -53,8 +53,8 @@
             <artifactId>pitest-maven</artifactId>
             <configuration>
               <targetClasses>
-                <param>io.raftwire.raft.storage.wal.SegmentWriter</param>
-                <param>io.raftwire.raft.storage.wal.WriteAheadLog*</param>
+                <param>io.raftwire.raft.storage.internal.wal.SegmentWriter</param>
+                <param>io.raftwire.raft.storage.internal.wal.WriteAheadLog*</param>
               </targetClasses>
               <targetTests>
                 <param>io.raftwire.raft.storage.*</param>

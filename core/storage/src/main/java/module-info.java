@@ -11,21 +11,21 @@ module io.raftwire.storage {
   requires io.netty.common;
 
   exports io.raftwire.raft.storage;
-  exports io.raftwire.raft.storage.directory to
+  exports io.raftwire.raft.storage.internal.directory to
       io.raftwire.admin,
       io.raftwire.host,
       io.raftwire.node;
-  exports io.raftwire.raft.storage.file to
+  exports io.raftwire.raft.storage.internal.file to
       io.raftwire.node;
-  exports io.raftwire.raft.storage.identity to
+  exports io.raftwire.raft.storage.internal.identity to
       io.raftwire.admin,
       io.raftwire.host,
       io.raftwire.node;
-  exports io.raftwire.raft.storage.snapshot to
+  exports io.raftwire.raft.storage.internal.snapshot to
       io.raftwire.admin,
       io.raftwire.host,
       io.raftwire.node;
-  exports io.raftwire.raft.storage.wal to
+  exports io.raftwire.raft.storage.internal.wal to
       io.raftwire.admin,
       io.raftwire.host,
       io.raftwire.node;

@@ -27,6 +27,6 @@ module io.raftwire.metrics {
       io.raftwire.metrics.node;
   exports io.raftwire.metrics.internal.member to
       io.raftwire.metrics.node;
-  exports io.raftwire.metrics.report to
+  exports io.raftwire.metrics.internal.report to
       io.raftwire.metrics.node;
 }

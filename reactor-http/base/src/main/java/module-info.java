@@ -24,19 +24,19 @@ module io.raftwire.http.base {
 
   exports io.raftwire.http.config;
   exports io.raftwire.http.tls;
-  exports io.raftwire.http.dial to
+  exports io.raftwire.http.internal.dial to
       io.raftwire.http,
       io.raftwire.http.client,
       io.raftwire.http.multiplex;
-  exports io.raftwire.http.headers to
+  exports io.raftwire.http.internal.headers to
       io.raftwire.http,
       io.raftwire.http.client,
       io.raftwire.http.multiplex;
-  exports io.raftwire.http.netty to
+  exports io.raftwire.http.internal.netty to
       io.raftwire.http,
       io.raftwire.http.client,
       io.raftwire.http.multiplex;
-  exports io.raftwire.http.server to
+  exports io.raftwire.http.internal.server to
       io.raftwire.http,
       io.raftwire.http.client,
       io.raftwire.http.multiplex;

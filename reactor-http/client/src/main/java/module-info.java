@@ -15,6 +15,6 @@ module io.raftwire.http.client {
   requires io.netty.transport;
 
   exports io.raftwire.http.client;
-  exports io.raftwire.http.client.exchange to
+  exports io.raftwire.http.client.internal to
       io.raftwire.http.multiplex;
 }

@@ -15,20 +15,20 @@ module io.raftwire.http {
   requires io.netty.transport;
 
   exports io.raftwire.http;
-  exports io.raftwire.http.codec to
+  exports io.raftwire.http.internal.codec to
       io.raftwire.http.multiplex;
-  exports io.raftwire.http.control to
+  exports io.raftwire.http.internal.control to
       io.raftwire.http.multiplex;
-  exports io.raftwire.http.peer to
+  exports io.raftwire.http.internal.peer to
       io.raftwire.http.multiplex;
-  exports io.raftwire.http.probe to
+  exports io.raftwire.http.internal.probe to
       io.raftwire.http.multiplex;
-  exports io.raftwire.http.queue to
+  exports io.raftwire.http.internal.queue to
       io.raftwire.http.multiplex;
-  exports io.raftwire.http.remote to
+  exports io.raftwire.http.internal.remote to
       io.raftwire.http.multiplex;
-  exports io.raftwire.http.snapshot to
+  exports io.raftwire.http.internal.snapshot to
       io.raftwire.http.multiplex;
-  exports io.raftwire.http.stream to
+  exports io.raftwire.http.internal.stream to
       io.raftwire.http.multiplex;
 }

@@ -85,7 +85,7 @@ class CoreArchitectureTest {
 
   @Test
   void theAlgorithmUsesOnlyRaftpbOfTheOtherModules() {
-    String[] algorithm = {"io.raftwire.raft", "io.raftwire.raft.quorum"};
+    String[] algorithm = {"io.raftwire.raft", "io.raftwire.raft.internal.quorum"};
     noClasses()
         .that(resideInAnyPackage(algorithm))
         .should()
@@ -166,7 +166,9 @@ class CoreArchitectureTest {
             Set.of()));
   }
 
-  /** Checks the sub-packages of a root, whose own name is "", against those that each may use. */
+  /**
+   * Checks the internal packages of a root, whose own name is "", against those that each may use.
+   */
   private static void assertDependencies(String root, Map<String, Set<String>> allowed) {
     Map<String, Set<String>> found = new TreeMap<>();
     DescribedPredicate<JavaClass> inside = resideInAPackage(root + "..");
@@ -184,7 +186,7 @@ class CoreArchitectureTest {
   }
 
   private static String below(String root, JavaClass type) {
-    return type.getPackageName().substring(root.length()).replaceFirst("^\\.", "");
+    return type.getPackageName().substring(root.length()).replaceFirst("^\\.internal\\.", "");
   }
 
   @Test

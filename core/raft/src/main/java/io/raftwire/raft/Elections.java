@@ -10,7 +10,7 @@ import io.raftwire.raft.RaftEvent.VoteDecided;
 import io.raftwire.raft.RaftEvent.VoteIgnored;
 import io.raftwire.raft.RaftEvent.VoteRequest;
 import io.raftwire.raft.RaftEvent.VoteRequested;
-import io.raftwire.raft.quorum.IdSet;
+import io.raftwire.raft.internal.quorum.IdSet;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;

@@ -13,7 +13,7 @@ import io.raftwire.raft.RaftEvent.SnapshotRefusal;
 import io.raftwire.raft.RaftEvent.SnapshotRestored;
 import io.raftwire.raft.RaftEvent.TimeoutNowReceived;
 import io.raftwire.raft.RaftEvent.TransferStep;
-import io.raftwire.raft.quorum.Configuration;
+import io.raftwire.raft.internal.quorum.Configuration;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.Snapshot;

@@ -9,7 +9,7 @@ import io.raftwire.raft.RaftEvent.ProposalDropped;
 import io.raftwire.raft.RaftEvent.QuorumLost;
 import io.raftwire.raft.RaftEvent.TransferStep;
 import io.raftwire.raft.RaftEvent.UnknownPeerIgnored;
-import io.raftwire.raft.quorum.Changer.Change;
+import io.raftwire.raft.internal.quorum.Changer.Change;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft;
 
-import io.raftwire.raft.quorum.ConfChangeException;
-import io.raftwire.raft.quorum.Configuration;
+import io.raftwire.raft.internal.quorum.ConfChangeException;
+import io.raftwire.raft.internal.quorum.Configuration;
 import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;

@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft;
 
-import io.raftwire.raft.quorum.Changer.Change;
-import io.raftwire.raft.quorum.Configuration;
-import io.raftwire.raft.quorum.IdSet;
-import io.raftwire.raft.quorum.Vote;
-import io.raftwire.raft.quorum.VoteResult;
+import io.raftwire.raft.internal.quorum.Changer.Change;
+import io.raftwire.raft.internal.quorum.Configuration;
+import io.raftwire.raft.internal.quorum.IdSet;
+import io.raftwire.raft.internal.quorum.Vote;
+import io.raftwire.raft.internal.quorum.VoteResult;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft;
 
-import io.raftwire.raft.quorum.Changer.Change;
+import io.raftwire.raft.internal.quorum.Changer.Change;
 import io.raftwire.raftpb.Message;
 
 /** The behaviour of a member in one role: etcd's {@code stepFunc} and {@code tick}. */

@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft;
 
-import io.raftwire.raft.quorum.Changer.Change;
-import io.raftwire.raft.quorum.Configuration;
+import io.raftwire.raft.internal.quorum.Changer.Change;
+import io.raftwire.raft.internal.quorum.Configuration;
 import java.util.SortedMap;
 
 /** Exposes package-private internals to the scenarios in other packages. */

@@ -9,7 +9,7 @@ import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.node.DurableStateMachine;
 import io.raftwire.raft.node.StateMachine;
-import io.raftwire.simulation.kernel.Probe;
+import io.raftwire.simulation.internal.kernel.Probe;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrls;
 import io.raftwire.metrics.internal.MeterSet;
-import io.raftwire.metrics.report.Link;
+import io.raftwire.metrics.internal.report.Link;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

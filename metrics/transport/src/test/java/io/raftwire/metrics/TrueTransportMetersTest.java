@@ -24,7 +24,7 @@ import io.raftwire.TransportFactory;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.tls.PeerTls;
-import io.raftwire.metrics.report.Reports;
+import io.raftwire.metrics.internal.report.Reports;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;

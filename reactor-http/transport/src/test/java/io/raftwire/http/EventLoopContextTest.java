@@ -10,7 +10,7 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.http.config.RaftHttpConfig;
-import io.raftwire.http.control.ControlHandler;
+import io.raftwire.http.internal.control.ControlHandler;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import io.raftwire.integration.testkit.ClusterFixture;
 import io.raftwire.integration.testkit.Sum;
 import io.raftwire.raft.client.ReadConsistency;
 import io.raftwire.raft.node.spi.NodeRecorder.Event;
-import io.raftwire.raft.storage.identity.IdentityFile;
+import io.raftwire.raft.storage.internal.identity.IdentityFile;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;

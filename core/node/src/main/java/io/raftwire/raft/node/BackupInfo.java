@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
-import io.raftwire.raft.storage.snapshot.BackupFile;
+import io.raftwire.raft.storage.internal.snapshot.BackupFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;

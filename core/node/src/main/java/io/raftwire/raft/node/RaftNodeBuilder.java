@@ -24,7 +24,7 @@ import io.raftwire.raft.node.spi.ForeignCluster;
 import io.raftwire.raft.node.spi.ForeignNode;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder;
-import io.raftwire.raft.storage.directory.DataDirectory;
+import io.raftwire.raft.storage.internal.directory.DataDirectory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -3,10 +3,10 @@
 package io.raftwire.raft.scenario;
 
 import io.raftwire.raft.RaftInternals;
-import io.raftwire.raft.quorum.Changer;
-import io.raftwire.raft.quorum.Changer.Change;
-import io.raftwire.raft.quorum.ConfChangeException;
-import io.raftwire.raft.quorum.Configuration;
+import io.raftwire.raft.internal.quorum.Changer;
+import io.raftwire.raft.internal.quorum.Changer.Change;
+import io.raftwire.raft.internal.quorum.ConfChangeException;
+import io.raftwire.raft.internal.quorum.Configuration;
 import io.raftwire.raftpb.ConfChangeSingle;
 import io.raftwire.raftpb.ConfChangeType;
 import java.util.ArrayList;

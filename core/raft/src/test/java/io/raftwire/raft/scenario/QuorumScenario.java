@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.scenario;
 
-import io.raftwire.raft.quorum.IdSet;
-import io.raftwire.raft.quorum.JointConfig;
-import io.raftwire.raft.quorum.MajorityConfig;
-import io.raftwire.raft.quorum.Vote;
+import io.raftwire.raft.internal.quorum.IdSet;
+import io.raftwire.raft.internal.quorum.JointConfig;
+import io.raftwire.raft.internal.quorum.MajorityConfig;
+import io.raftwire.raft.internal.quorum.Vote;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

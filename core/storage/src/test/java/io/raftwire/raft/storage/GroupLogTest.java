@@ -13,9 +13,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftwire.raft.CompactedException;
-import io.raftwire.raft.storage.directory.DataDirectory;
-import io.raftwire.raft.storage.file.CorruptedDataException;
-import io.raftwire.raft.storage.wal.GroupLog;
+import io.raftwire.raft.storage.internal.directory.DataDirectory;
+import io.raftwire.raft.storage.internal.file.CorruptedDataException;
+import io.raftwire.raft.storage.internal.wal.GroupLog;
 import io.raftwire.raftpb.Entry;
 import java.io.IOException;
 import java.io.UncheckedIOException;

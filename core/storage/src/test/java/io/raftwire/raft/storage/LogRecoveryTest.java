@@ -18,10 +18,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.internal.file.DurableFiles;
-import io.raftwire.raft.storage.directory.DataDirectory;
-import io.raftwire.raft.storage.file.CorruptedDataException;
-import io.raftwire.raft.storage.identity.Owner;
-import io.raftwire.raft.storage.wal.GroupLog;
+import io.raftwire.raft.storage.internal.directory.DataDirectory;
+import io.raftwire.raft.storage.internal.file.CorruptedDataException;
+import io.raftwire.raft.storage.internal.identity.Owner;
+import io.raftwire.raft.storage.internal.wal.GroupLog;
 import io.raftwire.raftpb.HardState;
 import java.io.IOException;
 import java.nio.file.Files;

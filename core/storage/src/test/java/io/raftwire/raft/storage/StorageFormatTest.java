@@ -11,10 +11,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.raft.storage.directory.DataDirectory;
-import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
-import io.raftwire.raft.storage.snapshot.SnapshotDirectory.Encoding;
-import io.raftwire.raft.storage.wal.GroupLog;
+import io.raftwire.raft.storage.internal.directory.DataDirectory;
+import io.raftwire.raft.storage.internal.snapshot.SnapshotDirectory;
+import io.raftwire.raft.storage.internal.snapshot.SnapshotDirectory.Encoding;
+import io.raftwire.raft.storage.internal.wal.GroupLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;

@@ -173,7 +173,8 @@ class ProjectArchitectureTest {
           .filter(exported -> !exported.isQualified())
           .forEach(exported -> hidden.remove(exported.source()));
     }
-    assertThat(hidden).contains("io.raftwire.raft.storage.wal", "io.raftwire.http.codec");
+    assertThat(hidden)
+        .contains("io.raftwire.raft.storage.internal.wal", "io.raftwire.http.internal.codec");
     return hidden;
   }
 }

@@ -16,7 +16,7 @@ import io.raftwire.metrics.RaftwireObservation;
 import io.raftwire.metrics.RaftwireTag;
 import io.raftwire.metrics.internal.MeterSet;
 import io.raftwire.metrics.internal.SharedMeters;
-import io.raftwire.metrics.report.Reports;
+import io.raftwire.metrics.internal.report.Reports;
 import io.raftwire.raft.catalog.Move;
 import io.raftwire.raft.node.spi.HostRecorder;
 import io.raftwire.raft.node.spi.NodeRecorder;

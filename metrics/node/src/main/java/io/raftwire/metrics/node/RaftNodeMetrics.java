@@ -16,7 +16,7 @@ import io.raftwire.metrics.internal.MeterSet;
 import io.raftwire.metrics.internal.SharedMeters;
 import io.raftwire.metrics.internal.member.MemberGauges;
 import io.raftwire.metrics.internal.member.MemberGauges.Member;
-import io.raftwire.metrics.report.Reports;
+import io.raftwire.metrics.internal.report.Reports;
 import io.raftwire.raft.client.RequestException;
 import io.raftwire.raft.node.ClusterStatus;
 import io.raftwire.raft.node.ClusterStatus.MemberRole;

@@ -15,7 +15,7 @@ import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.metrics.Documented;
-import io.raftwire.metrics.report.Reports;
+import io.raftwire.metrics.internal.report.Reports;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.catalog.Move;
 import io.raftwire.raft.client.RequestException.Reason;

@@ -13,7 +13,7 @@ import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.core.instrument.step.StepCounter;
-import io.raftwire.metrics.report.JsonText;
+import io.raftwire.metrics.internal.report.JsonText;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -5,7 +5,7 @@ package io.raftwire.metrics.dashboard;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.handler.codec.http.HttpMethod;
 import io.raftwire.RaftwireException;
-import io.raftwire.metrics.report.Reports;
+import io.raftwire.metrics.internal.report.Reports;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;

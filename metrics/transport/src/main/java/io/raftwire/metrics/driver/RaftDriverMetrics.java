@@ -12,7 +12,7 @@ import io.raftwire.metrics.internal.SharedMeters;
 import io.raftwire.metrics.internal.member.MemberGauges;
 import io.raftwire.metrics.internal.member.MemberGauges.Member;
 import io.raftwire.metrics.internal.member.MemberGauges.State;
-import io.raftwire.metrics.report.Reports;
+import io.raftwire.metrics.internal.report.Reports;
 import io.raftwire.raft.RaftStatus;
 import io.raftwire.raft.driver.DriverRecorder;
 import io.raftwire.raft.driver.DriverStatus;

@@ -16,7 +16,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.metrics.MemberMeter;
-import io.raftwire.metrics.report.Reports;
+import io.raftwire.metrics.internal.report.Reports;
 import io.raftwire.raft.MemoryStorage;
 import io.raftwire.raft.RaftStatus;
 import io.raftwire.raft.driver.ClusterChanges;

@@ -47,13 +47,19 @@ class ArchitectureTest {
           Set.of("tls.internal"),
           Set.of("tls"),
           Set.of("config"),
-          Set.of("netty", "headers"),
-          Set.of("dial", "codec", "queue"),
-          Set.of("server"),
-          Set.of("remote", "client.exchange"),
-          Set.of("stream", "pipeline", "snapshot", "probe", "control", "client"),
-          Set.of("peer"),
-          Set.of("", "multiplex.link"),
+          Set.of("internal.netty", "internal.headers"),
+          Set.of("internal.dial", "internal.codec", "internal.queue"),
+          Set.of("internal.server"),
+          Set.of("internal.remote", "client.internal"),
+          Set.of(
+              "internal.stream",
+              "internal.pipeline",
+              "internal.snapshot",
+              "internal.probe",
+              "internal.control",
+              "client"),
+          Set.of("internal.peer"),
+          Set.of("", "multiplex.internal"),
           Set.of("multiplex"));
 
   private static final JavaClasses CLASSES =
@@ -88,14 +94,14 @@ class ArchitectureTest {
         new SliceAssignment() {
           @Override
           public SliceIdentifier getIdentifierOf(JavaClass javaClass) {
-            return javaClass.getPackageName().equals(ROOT + ".multiplex.link")
+            return javaClass.getPackageName().equals(ROOT + ".multiplex.internal")
                 ? SliceIdentifier.of(javaClass.getName().replaceFirst("\\$.*", ""))
                 : SliceIdentifier.ignore();
           }
 
           @Override
           public String getDescription() {
-            return "the classes of link";
+            return "the internal classes of multiplex";
           }
         };
     SlicesRuleDefinition.slices()
@@ -157,7 +163,7 @@ class ArchitectureTest {
   @Test
   void codecsDependOnlyOnBuffersAndProtobuf() {
     noClasses()
-        .that(resideInAPackage(ROOT + ".codec.."))
+        .that(resideInAPackage(ROOT + ".internal.codec.."))
         .should()
         .dependOnClassesThat(
             resideInAnyPackage(

@@ -7,7 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.PeerChannel;
-import io.raftwire.http.server.Endpoint;
+import io.raftwire.http.internal.server.Endpoint;
 import io.raftwire.http.testkit.Sample;
 import java.io.BufferedReader;
 import java.io.File;

@@ -17,7 +17,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.TransportEvent.PeerUnreachable;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
-import io.raftwire.http.remote.RemoteMember;
+import io.raftwire.http.internal.remote.RemoteMember;
 import io.raftwire.http.testkit.Await;
 import io.raftwire.http.testkit.RawServer;
 import io.raftwire.http.testkit.Sample;

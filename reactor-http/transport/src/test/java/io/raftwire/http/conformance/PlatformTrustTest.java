@@ -11,7 +11,7 @@ import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.raftwire.PeerUrl;
 import io.raftwire.http.RaftHttpTransport;
-import io.raftwire.http.netty.Failures;
+import io.raftwire.http.internal.netty.Failures;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

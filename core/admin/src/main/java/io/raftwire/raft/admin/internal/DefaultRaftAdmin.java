@@ -27,7 +27,7 @@ import io.raftwire.raft.node.internal.proto.Places;
 import io.raftwire.raft.node.internal.runtime.Addressing;
 import io.raftwire.raft.node.internal.runtime.Arguments;
 import io.raftwire.raft.node.internal.runtime.HostConfig;
-import io.raftwire.raft.storage.directory.DataDirectory;
+import io.raftwire.raft.storage.internal.directory.DataDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

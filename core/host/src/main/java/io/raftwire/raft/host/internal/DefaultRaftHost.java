@@ -53,7 +53,7 @@ import io.raftwire.raft.node.internal.serve.ManagedHost;
 import io.raftwire.raft.node.internal.serve.PrincipalService;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.NodeRecorder;
-import io.raftwire.raft.storage.identity.Identity;
+import io.raftwire.raft.storage.internal.identity.Identity;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

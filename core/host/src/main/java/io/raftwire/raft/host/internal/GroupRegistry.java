@@ -28,7 +28,7 @@ import io.raftwire.raft.node.internal.runtime.OwnId;
 import io.raftwire.raft.node.internal.serve.GroupAccess;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.HostRecorder;
-import io.raftwire.raft.storage.identity.Identity;
+import io.raftwire.raft.storage.internal.identity.Identity;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

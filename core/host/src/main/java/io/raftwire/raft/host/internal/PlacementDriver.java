@@ -24,7 +24,7 @@ import io.raftwire.raft.node.internal.runtime.HostConfig;
 import io.raftwire.raft.node.internal.runtime.HostMonitor;
 import io.raftwire.raft.node.internal.runtime.Ticker;
 import io.raftwire.raft.node.spi.Environment;
-import io.raftwire.raft.storage.snapshot.BackupFile;
+import io.raftwire.raft.storage.internal.snapshot.BackupFile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -33,7 +33,7 @@ import io.raftwire.raft.node.internal.runtime.HostConfig;
 import io.raftwire.raft.node.internal.runtime.Ticker;
 import io.raftwire.raft.node.internal.startup.LocalIdentity;
 import io.raftwire.raft.node.spi.Environment;
-import io.raftwire.raft.storage.identity.Identity;
+import io.raftwire.raft.storage.internal.identity.Identity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

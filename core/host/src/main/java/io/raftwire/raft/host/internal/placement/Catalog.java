@@ -26,7 +26,7 @@ import io.raftwire.raft.node.internal.proto.GroupRecord;
 import io.raftwire.raft.node.internal.proto.HostRemoval;
 import io.raftwire.raft.node.internal.proto.MemberRecord;
 import io.raftwire.raft.node.spi.RaftEntryListener;
-import io.raftwire.raft.storage.directory.DataDirectory;
+import io.raftwire.raft.storage.internal.directory.DataDirectory;
 import io.raftwire.raftpb.Entry;
 import java.io.IOException;
 import java.nio.file.Files;

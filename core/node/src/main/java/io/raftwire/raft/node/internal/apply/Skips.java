@@ -6,7 +6,7 @@ import io.raftwire.raft.node.internal.concurrent.Isolation;
 import io.raftwire.raft.node.internal.proto.SkipsRecord;
 import io.raftwire.raft.node.internal.runtime.Addressing;
 import io.raftwire.raft.node.internal.runtime.NodeContext;
-import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
+import io.raftwire.raft.storage.internal.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.util.Collections;
 

@@ -6,7 +6,7 @@ import io.raftwire.MemberRemovedException;
 import io.raftwire.RaftwireException;
 import io.raftwire.internal.linkage.Linkage;
 import io.raftwire.raft.client.RequestException;
-import io.raftwire.raft.storage.file.CorruptedDataException;
+import io.raftwire.raft.storage.internal.file.CorruptedDataException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import io.raftwire.raft.node.internal.concurrent.IsolatedSubscriber;
 import io.raftwire.raft.node.internal.proto.AdminEvent;
 import io.raftwire.raft.node.internal.runtime.HostConfig;
 import io.raftwire.raft.node.spi.Environment;
-import io.raftwire.raft.storage.snapshot.BackupFile;
+import io.raftwire.raft.storage.internal.snapshot.BackupFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

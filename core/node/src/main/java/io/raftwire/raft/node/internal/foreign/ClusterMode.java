@@ -12,7 +12,7 @@ import io.raftwire.raft.node.internal.session.SessionCommand;
 import io.raftwire.raft.node.internal.time.Timestamps;
 import io.raftwire.raft.node.spi.ForeignCluster;
 import io.raftwire.raft.node.spi.MemberFormat;
-import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
+import io.raftwire.raft.storage.internal.snapshot.SnapshotDirectory;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;
 import java.util.List;

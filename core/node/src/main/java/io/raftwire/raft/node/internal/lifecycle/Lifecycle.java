@@ -35,7 +35,7 @@ import io.raftwire.raft.node.internal.startup.LocalIdentity;
 import io.raftwire.raft.node.internal.startup.Recovery;
 import io.raftwire.raft.node.internal.startup.Restore;
 import io.raftwire.raft.node.spi.Environment;
-import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
+import io.raftwire.raft.storage.internal.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;

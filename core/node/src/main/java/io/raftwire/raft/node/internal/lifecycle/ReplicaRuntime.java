@@ -43,7 +43,7 @@ import io.raftwire.raft.node.internal.runtime.Ticker;
 import io.raftwire.raft.node.internal.startup.DirectoryCheck;
 import io.raftwire.raft.node.internal.time.ClockWatch;
 import io.raftwire.raft.node.spi.Environment;
-import io.raftwire.raft.storage.identity.Identity;
+import io.raftwire.raft.storage.internal.identity.Identity;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.raftwire.raft.node.internal.peers.Peers;
 import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.runtime.LogReader;
 import io.raftwire.raft.node.internal.runtime.NodeContext;
-import io.raftwire.raft.storage.wal.GroupLog;
+import io.raftwire.raft.storage.internal.wal.GroupLog;
 import io.raftwire.raftpb.Entry;
 import java.util.HashMap;
 import java.util.List;

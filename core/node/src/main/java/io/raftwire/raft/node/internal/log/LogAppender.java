@@ -5,7 +5,7 @@ package io.raftwire.raft.node.internal.log;
 import io.raftwire.raft.Ready;
 import io.raftwire.raft.node.internal.concurrent.MemoryBudget;
 import io.raftwire.raft.node.internal.runtime.LogWriter;
-import io.raftwire.raft.storage.wal.GroupLog;
+import io.raftwire.raft.storage.internal.wal.GroupLog;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.HardState;
 import io.raftwire.raftpb.Snapshot;

@@ -7,7 +7,7 @@ import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raft.node.spi.Environment;
 import io.raftwire.raft.node.spi.LogAccess;
-import io.raftwire.raft.storage.wal.GroupLog;
+import io.raftwire.raft.storage.internal.wal.GroupLog;
 import io.raftwire.raftpb.Entry;
 import java.util.ArrayList;
 import java.util.List;

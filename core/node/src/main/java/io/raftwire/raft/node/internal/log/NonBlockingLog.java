@@ -6,7 +6,7 @@ import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.LogStorage;
 import io.raftwire.raft.node.internal.runtime.LogReader;
 import io.raftwire.raft.node.internal.runtime.NodeContext;
-import io.raftwire.raft.storage.wal.GroupLog;
+import io.raftwire.raft.storage.internal.wal.GroupLog;
 import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.HardState;

@@ -36,7 +36,7 @@ import io.raftwire.raft.node.internal.snapshot.SnapshotManager;
 import io.raftwire.raft.node.internal.snapshot.SnapshotReplicator;
 import io.raftwire.raft.node.internal.snapshot.SnapshotSpace;
 import io.raftwire.raft.node.internal.time.Timekeeper;
-import io.raftwire.raft.storage.wal.GroupLog;
+import io.raftwire.raft.storage.internal.wal.GroupLog;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.SnapshotMetadata;

@@ -11,7 +11,7 @@ import io.raftwire.raft.node.internal.peers.Peers;
 import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.runtime.HostMemory;
 import io.raftwire.raft.node.internal.runtime.NodeContext;
-import io.raftwire.raft.storage.wal.GroupLog;
+import io.raftwire.raft.storage.internal.wal.GroupLog;
 import io.raftwire.raftpb.Message;
 import java.util.concurrent.Executor;
 

@@ -11,7 +11,7 @@ import io.raftwire.raft.node.internal.runtime.ReplicaSize;
 import io.raftwire.raft.node.internal.runtime.RunningGroups;
 import io.raftwire.raft.node.internal.runtime.Volume;
 import io.raftwire.raft.node.spi.Environment;
-import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
+import io.raftwire.raft.storage.internal.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;

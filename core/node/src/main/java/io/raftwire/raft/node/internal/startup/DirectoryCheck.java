@@ -18,7 +18,7 @@ import io.raftwire.raft.node.internal.proto.StoredGroup;
 import io.raftwire.raft.node.internal.runtime.HostConfig;
 import io.raftwire.raft.node.internal.runtime.LogWriter;
 import io.raftwire.raft.node.spi.Environment;
-import io.raftwire.raft.storage.identity.Identity;
+import io.raftwire.raft.storage.internal.identity.Identity;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;

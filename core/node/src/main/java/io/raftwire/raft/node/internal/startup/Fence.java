@@ -10,7 +10,7 @@ import io.raftwire.raft.node.internal.proto.EndedClusters;
 import io.raftwire.raft.node.internal.proto.HelloResponse;
 import io.raftwire.raft.node.internal.runtime.Addressing;
 import io.raftwire.raft.node.internal.runtime.HostConfig;
-import io.raftwire.raft.storage.identity.Identity;
+import io.raftwire.raft.storage.internal.identity.Identity;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftwire.raft.node.internal.NodeContexts;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.runtime.NodeContext;
-import io.raftwire.raft.storage.snapshot.SnapshotDirectory;
+import io.raftwire.raft.storage.internal.snapshot.SnapshotDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;

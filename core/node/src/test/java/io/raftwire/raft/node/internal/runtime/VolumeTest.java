@@ -6,7 +6,7 @@ import static io.raftwire.raft.node.internal.runtime.ManualLog.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.raft.node.internal.LoggedLines;
-import io.raftwire.raft.storage.wal.GroupLog;
+import io.raftwire.raft.storage.internal.wal.GroupLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,0 +1,69 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.metrics.internal.report;
+
+import io.raftwire.MessageClass;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLongArray;
+
+/** What one direction of a link carries: bytes by class, and snapshots in transit. Thread-safe. */
+public final class LinkTraffic {
+
+  private static final MessageClass[] CLASSES = MessageClass.values();
+
+  private final AtomicLongArray totals = new AtomicLongArray(CLASSES.length);
+
+  // Guarded by this. The transfers that overlap, as those of hosts do, are shown as one.
+  private int transfers;
+  private long progress;
+  private long size; // It is negative if one of the sizes is unknown.
+
+  LinkTraffic() {}
+
+  /** Adds the bytes of messages. */
+  public void messages(MessageClass messageClass, long bytes) {
+    // A snapshot's bytes were added by its progress.
+    if (messageClass != MessageClass.SNAPSHOT) {
+      add(messageClass, bytes);
+    }
+  }
+
+  @SuppressWarnings("EnumOrdinal") // The array is private, and has the same order.
+  private void add(MessageClass messageClass, long bytes) {
+    totals.addAndGet(messageClass.ordinal(), bytes);
+  }
+
+  /** Notes the start of a transfer, whose size in bytes is negative if it is unknown. */
+  public synchronized void snapshotStarted(long bytes) {
+    if (transfers++ == 0) {
+      progress = 0;
+      size = 0;
+    }
+    size = size < 0 || bytes < 0 ? -1 : size + bytes;
+  }
+
+  /** Adds bytes of a transfer. */
+  public synchronized void snapshotProgress(long bytes) {
+    progress += bytes;
+    add(MessageClass.SNAPSHOT, bytes);
+  }
+
+  /** Notes the completion or failure of a transfer. */
+  synchronized void snapshotEnded() {
+    transfers--;
+  }
+
+  synchronized void describe(String prefix, Map<String, Object> json) {
+    for (int i = 0; i < CLASSES.length; i++) {
+      if (totals.get(i) > 0) {
+        json.put(prefix + CLASSES[i].label(), totals.get(i));
+      }
+    }
+    if (transfers > 0) {
+      json.put(prefix + "progress", progress);
+      if (size >= 0) {
+        json.put(prefix + "size", size);
+      }
+    }
+  }
+}

@@ -1,0 +1,121 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.metrics.internal.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftwire.MessageClass;
+import io.raftwire.PeerChannel;
+import io.raftwire.PeerRecorder;
+import io.raftwire.PeerRecorder.Direction;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LinkTest {
+
+  private long nanos;
+  private boolean partitioned;
+  private final List<TimelineEvent> events = new ArrayList<>();
+  private final Link link = new Link("2", events::add, () -> nanos, direction -> partitioned);
+
+  @Test
+  void theRefusalsOfAProxyAreNoConnectionFromThePeer() {
+    link.transferred(PeerChannel.MESSAGE, Direction.RECEIVE, 100);
+    assertThat(stateAfter(0)).isEqualTo("cut");
+    link.streamChanged(Direction.SEND, 1);
+    assertThat(stateAfter(0)).isEqualTo("one-way");
+    assertThat(stateAfter(11_000)).isEqualTo("cut");
+  }
+
+  @Test
+  void aReportDoesNotCountTheBytesOfReports() {
+    for (Direction direction : Direction.values()) {
+      link.transferred(PeerChannel.CONTROL, direction, 7);
+      link.transferred(PeerChannel.REPORT, direction, 1000);
+    }
+    assertThat(link.describe()).containsEntry("sent", 7L).containsEntry("received", 7L);
+  }
+
+  @Test
+  void aLaneThatDoesNotMoveIsSaturated() {
+    link.streamChanged(Direction.RECEIVE, 1);
+    link.lane(
+        PeerChannel.MSGAPP,
+        new PeerRecorder.Lane() {
+          @Override
+          public long messages() {
+            return 1;
+          }
+
+          @Override
+          public long bytes() {
+            return 1;
+          }
+        });
+    assertThat(stateAfter(0)).isEqualTo("connected");
+    link.queued(PeerChannel.MSGAPP, 1000);
+    assertThat(stateAfter(1000)).isEqualTo("connected");
+    assertThat(stateAfter(1000)).isEqualTo("saturated");
+    assertThat(stateAfter(60_000)).isEqualTo("saturated");
+    link.queued(PeerChannel.MESSAGE, 1000);
+    assertThat(stateAfter(4000)).as("while heartbeats leave another lane").isEqualTo("saturated");
+    link.queued(PeerChannel.MSGAPP, 1000);
+    assertThat(stateAfter(4000)).isEqualTo("connected");
+  }
+
+  @Test
+  void aLongerRouteIsNotSaturatedForEver() {
+    link.streamChanged(Direction.RECEIVE, 1);
+    link.probed(Duration.ofMillis(1));
+    for (int probe = 0; probe < 100; probe++) {
+      link.transferred(PeerChannel.MESSAGE, Direction.SEND, 1000);
+      link.probed(Duration.ofMillis(150));
+      assertThat(stateAfter(4000)).isEqualTo(probe < 49 ? "saturated" : "connected");
+    }
+  }
+
+  @Test
+  void aCutAndItsEndAreEventsButTheFirstConnectionIsNone() {
+    link.check();
+    link.streamChanged(Direction.RECEIVE, 1);
+    link.check();
+    assertThat(events).isEmpty();
+
+    link.streamChanged(Direction.RECEIVE, -1);
+    link.check();
+    link.check();
+    link.streamChanged(Direction.RECEIVE, 1);
+    link.check();
+    partitioned = true;
+    link.check();
+
+    assertThat(events).map(TimelineEvent::name).containsExactly("cut", "restored", "cut");
+  }
+
+  @Test
+  void aSnapshotShowsItsProgressAndCountsOnce() {
+    LinkTraffic sent = link.traffic(Direction.SEND);
+    for (int transfer = 1; transfer <= 2; transfer++) {
+      sent.snapshotStarted(500);
+      sent.snapshotProgress(200);
+      assertThat(link.describe())
+          .containsEntry("send.progress", 200L)
+          .containsEntry("send.size", 500L);
+      sent.snapshotProgress(300);
+      sent.messages(MessageClass.SNAPSHOT, 520);
+      link.snapshotEnded(Direction.SEND, 500, false);
+    }
+
+    assertThat(link.describe())
+        .containsEntry("send.snapshot", 1000L)
+        .doesNotContainKeys("send.progress", "send.size", "receive.snapshot");
+    assertThat(events).map(TimelineEvent::amount).containsExactly(500L, 500L);
+  }
+
+  private Object stateAfter(long millis) {
+    nanos += millis * 1_000_000;
+    return link.describe().get("state");
+  }
+}

@@ -1,0 +1,242 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.http.internal.dial;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.socket.DatagramChannel;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.resolver.AddressResolver;
+import io.netty.resolver.AddressResolverGroup;
+import io.netty.resolver.InetNameResolver;
+import io.netty.resolver.dns.DnsNameResolver;
+import io.netty.resolver.dns.DnsNameResolverBuilder;
+import io.netty.resolver.dns.DnsServerAddressStream;
+import io.netty.resolver.dns.DnsServerAddressStreamProvider;
+import io.netty.resolver.dns.DnsServerAddressStreamProviders;
+import io.netty.resolver.dns.NoopAuthoritativeDnsServerCache;
+import io.netty.resolver.dns.NoopDnsCache;
+import io.netty.resolver.dns.NoopDnsCnameCache;
+import io.netty.resolver.dns.SingletonDnsServerAddressStreamProvider;
+import io.netty.util.NetUtil;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.Promise;
+import io.raftwire.PeerUrl;
+import io.raftwire.http.internal.netty.ChannelOwner;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import reactor.core.publisher.Mono;
+import reactor.netty.resources.LoopResources;
+
+/**
+ * Resolves a member's host name on every dial and ignores the record's TTL, so that an address
+ * change takes effect immediately. Dials are rare enough to need no cache.
+ *
+ * <p>Netty asks the next name server only after a query has timed out, and starts over for each
+ * search domain, which takes longer than a dial may. So each server gets a lookup of its own,
+ * shortly after the one before it, and the first addresses win.
+ */
+public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> {
+
+  private static final long NEXT_SERVER_DELAY_MILLIS = 250;
+
+  private final LoopResources loops;
+  private final Duration timeout;
+  private final DnsServerAddressStreamProvider servers;
+  private final ChannelOwner channels = new ChannelOwner();
+  private final long seed = ThreadLocalRandom.current().nextLong();
+  // How often each name of a client port has failed over.
+  private final Map<String, Integer> failovers = new ConcurrentHashMap<>();
+
+  /** Creates a resolver that queries the system's name servers. */
+  PeerResolver(LoopResources loops, Duration timeout) {
+    this(loops, timeout, systemServers());
+  }
+
+  // Netty reads files for this, which should not happen on an event loop. On macOS it also warns
+  // about an optional native library, which members with IP addresses do not need.
+  private static DnsServerAddressStreamProvider systemServers() {
+    return System.getProperty("os.name", "").startsWith("Mac")
+        ? host -> DnsServerAddressStreamProviders.platformDefault().nameServerAddressStream(host)
+        : DnsServerAddressStreamProviders.platformDefault();
+  }
+
+  public PeerResolver(
+      LoopResources loops, Duration timeout, DnsServerAddressStreamProvider servers) {
+    this.loops = loops;
+    this.timeout = timeout;
+    this.servers = servers;
+  }
+
+  /** Returns the socket address of a URL, unresolved if its host is a name. */
+  static InetSocketAddress address(PeerUrl url) {
+    if (!NetUtil.isValidIpV4Address(url.host()) && !NetUtil.isValidIpV6Address(url.host())) {
+      return InetSocketAddress.createUnresolved(url.host(), url.port());
+    }
+    try {
+      return new InetSocketAddress(InetAddress.getByName(url.host()), url.port());
+    } catch (UnknownHostException e) {
+      // An IPv6 zone that this host does not have; the dial will report the error.
+      return InetSocketAddress.createUnresolved(url.host(), url.port());
+    }
+  }
+
+  /**
+   * Treats the addresses of a name as different processes, which this resolver lists in a random
+   * order of its own. A dial skips only an address that does not accept the connection.
+   *
+   * @return makes later dials start at the next address. Of all the results that were obtained for
+   *     one address, only the first to run has an effect.
+   */
+  public Runnable failover(String host) {
+    int count = failovers.computeIfAbsent(host, any -> 0);
+    return () -> failovers.replace(host, count, count + 1);
+  }
+
+  private List<InetAddress> inOrder(String host, List<InetAddress> addresses) {
+    Integer count = failovers.get(host);
+    if (count == null) {
+      return addresses;
+    }
+    List<InetAddress> ordered = new ArrayList<>(addresses);
+    // A name server may rotate its records, which could undo a failover.
+    ordered.sort(Comparator.comparing(InetAddress::getHostAddress));
+    Collections.shuffle(ordered, new Random(seed));
+    // The family that the platform does not prefer may have no route.
+    ordered.sort(Comparator.comparing(one -> one.getClass() != addresses.get(0).getClass()));
+    Collections.rotate(ordered, -count);
+    return ordered;
+  }
+
+  /** Closes the resolvers and completes when their sockets are closed. Later lookups fail. */
+  Mono<Void> closeSockets() {
+    return channels.close().then(Mono.fromRunnable(this::close));
+  }
+
+  @Override
+  protected AddressResolver<InetSocketAddress> newResolver(EventExecutor executor) {
+    return new Lookups((EventLoop) executor).asAddressResolver();
+  }
+
+  /** Returns a builder of DNS resolvers without a cache that run on the given event loop. */
+  public DnsNameResolverBuilder builder(EventLoop loop) {
+    if (channels.isClosed()) {
+      throw new IllegalStateException("the transport is stopped");
+    }
+    // Reactor Netty 1.2 recognizes a native transport by the group, and takes a single loop for
+    // NIO.
+    EventLoopGroup group = Objects.requireNonNullElse(loop.parent(), loop);
+    return new DnsNameResolverBuilder(loop)
+        .datagramChannelFactory(() -> owned(loops.onChannel(DatagramChannel.class, group)))
+        .socketChannelFactory(() -> owned(loops.onChannel(SocketChannel.class, group)))
+        .resolveCache(NoopDnsCache.INSTANCE)
+        .cnameCache(NoopDnsCnameCache.INSTANCE)
+        .authoritativeDnsServerCache(NoopAuthoritativeDnsServerCache.INSTANCE)
+        .hostsFileEntriesResolver(HostsFile.SYSTEM.entries())
+        .nameServerProvider(servers)
+        .queryTimeoutMillis(timeout.toMillis());
+  }
+
+  private <C extends Channel> C owned(C channel) {
+    channel
+        .pipeline()
+        .addLast(
+            new ChannelInitializer<>() {
+              @Override
+              protected void initChannel(Channel registered) {
+                channels.add(registered);
+              }
+            });
+    return channel;
+  }
+
+  /** The lookups of one event loop, on which all their callbacks run. */
+  private final class Lookups extends InetNameResolver {
+
+    private final EventLoop loop;
+
+    Lookups(EventLoop loop) {
+      super(loop);
+      this.loop = loop;
+    }
+
+    @Override
+    protected void doResolve(String host, Promise<InetAddress> result) {
+      Future<List<InetAddress>> all = resolveAll(host);
+      all.addListener(
+          done -> {
+            if (all.isSuccess()) {
+              result.trySuccess(all.getNow().get(0));
+            } else {
+              result.tryFailure(all.cause());
+            }
+          });
+    }
+
+    @Override
+    protected void doResolveAll(String host, Promise<List<InetAddress>> result) {
+      DnsServerAddressStream stream = servers.nameServerAddressStream(host);
+      int count = stream.size();
+      AtomicInteger remaining = new AtomicInteger(count);
+      Consumer<Throwable> onFailure =
+          cause -> {
+            if (remaining.decrementAndGet() == 0) {
+              result.tryFailure(cause);
+            }
+          };
+      for (int i = 0; i < count; i++) {
+        InetSocketAddress server = stream.next();
+        Future<?> timer =
+            loop.schedule(
+                () -> ask(server, host, result, onFailure),
+                i * NEXT_SERVER_DELAY_MILLIS,
+                TimeUnit.MILLISECONDS);
+        result.addListener(done -> timer.cancel(false));
+      }
+    }
+
+    private void ask(
+        InetSocketAddress server,
+        String host,
+        Promise<List<InetAddress>> result,
+        Consumer<Throwable> onFailure) {
+      DnsNameResolver dns;
+      try {
+        dns =
+            builder(loop)
+                .nameServerProvider(new SingletonDnsServerAddressStreamProvider(server))
+                .build();
+      } catch (RuntimeException e) {
+        result.tryFailure(e);
+        return;
+      }
+      result.addListener(done -> dns.close());
+      Future<List<InetAddress>> lookup = dns.resolveAll(host);
+      lookup.addListener(
+          done -> {
+            if (lookup.isSuccess()) {
+              result.trySuccess(inOrder(host, lookup.getNow()));
+            } else {
+              onFailure.accept(lookup.cause());
+            }
+          });
+    }
+  }
+}

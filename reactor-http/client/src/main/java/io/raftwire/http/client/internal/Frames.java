@@ -1,0 +1,256 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.http.client.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.netty.buffer.ByteBuf;
+import io.raftwire.MemberId;
+import io.raftwire.PeerUrl;
+import io.raftwire.group.GroupRequest;
+import io.raftwire.group.GroupRequest.Kind;
+import io.raftwire.group.GroupRequest.Session;
+import io.raftwire.group.GroupResponse;
+import io.raftwire.group.GroupResponse.Cluster;
+import io.raftwire.group.GroupResponse.Status;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes and decodes the frames of an exchange; the module's README specifies them. A frame has a
+ * header of 13 bytes: the length of its payload, its type, and the id of its request. Numbers are
+ * big-endian. A {@code write} method writes all but the body, which it returns, so that a large one
+ * can follow in parts.
+ */
+final class Frames {
+
+  /** The media type of both bodies. It changes with the format. */
+  static final String MEDIA_TYPE = "application/vnd.raftwire.frames.v2";
+
+  /** Each side writes a keepalive after an interval in which it has written nothing. */
+  static final Duration KEEPALIVE_INTERVAL = Duration.ofMillis(500);
+
+  static final int HEADER_BYTES = 13;
+
+  /** The max size of a request besides its body, and of an {@link #AUTHORIZATION}. */
+  static final int MAX_HEAD_BYTES = 8192;
+
+  static final int KEEPALIVE = 0;
+  static final int RESPONSE = 1;
+  static final int NEXT = 2;
+  static final int CANCEL = 3;
+  static final int AUTHORIZATION = 4;
+
+  // The type of a request is this plus the position of its kind.
+  private static final int FIRST_REQUEST = 16;
+  private static final List<Kind> KINDS = List.of(Kind.values());
+  private static final List<Status> STATUSES = List.of(Status.values());
+
+  // The flags of a request.
+  private static final int RETRIED = 1;
+  private static final int HAS_SESSION = 2;
+  private static final int HAS_AFTER = 4;
+  private static final int HAS_MIN_INDEX = 8;
+  private static final int HAS_VERSION = 16;
+  private static final int KNOWN_FLAGS =
+      RETRIED | HAS_SESSION | HAS_AFTER | HAS_MIN_INDEX | HAS_VERSION;
+  private static final int MAX_SHARED_HEAD_BYTES = 256;
+
+  // The flags of a response.
+  private static final int INDETERMINATE = 1;
+  private static final int HAS_BODY = 2;
+  private static final int HAS_CLUSTER = 4;
+
+  private Frames() {}
+
+  /** Returns the kind of request that a frame's type stands for, or null. */
+  static @Nullable Kind kind(int type) {
+    int position = type - FIRST_REQUEST;
+    return position >= 0 && position < KINDS.size() ? KINDS.get(position) : null;
+  }
+
+  /** Writes a frame whose payload is only a body. */
+  static ByteString write(ByteBuf out, int type, long id, ByteString body) {
+    return finish(out, begin(out, type, id), body);
+  }
+
+  static ByteString write(ByteBuf out, long id, GroupRequest request) {
+    int start = begin(out, FIRST_REQUEST + KINDS.indexOf(request.kind()), id);
+    Session session = request.session();
+    long after = session == null ? 0 : session.after();
+    out.writeByte(
+        (request.retried() ? RETRIED : 0)
+            | (session != null ? HAS_SESSION : 0)
+            | (after != 0 ? HAS_AFTER : 0)
+            | (request.minIndex() != 0 ? HAS_MIN_INDEX : 0)
+            | (request.applicationVersion() != 0 ? HAS_VERSION : 0));
+    out.writeLong(request.group()).writeLong(request.cluster());
+    if (session != null) {
+      out.writeLong(session.id()).writeLong(session.sequence());
+      out.writeLong(session.floor()).writeLong(session.issuedAt());
+    }
+    if (after != 0) {
+      out.writeLong(after);
+    }
+    if (request.minIndex() != 0) {
+      out.writeLong(request.minIndex());
+    }
+    if (request.applicationVersion() != 0) {
+      out.writeInt(request.applicationVersion());
+    }
+    writeText(out, request.consistency());
+    writeText(out, request.requestId());
+    writeMap(out, GroupProtocol.trace(request.trace()));
+    return finish(out, start, request.body());
+  }
+
+  static ByteString write(ByteBuf out, long id, GroupResponse response) {
+    int start = begin(out, RESPONSE, id);
+    Cluster cluster = response.cluster();
+    out.writeByte(STATUSES.indexOf(response.status()));
+    out.writeByte(
+        (response.indeterminate() ? INDETERMINATE : 0)
+            | (response.body() != null ? HAS_BODY : 0)
+            | (cluster != null ? HAS_CLUSTER : 0));
+    out.writeLong(response.index()).writeLong(response.leader());
+    if (cluster != null) {
+      out.writeLong(cluster.id());
+      writeMap(out, cluster.urls());
+    }
+    return finish(out, start, Objects.requireNonNullElse(response.body(), ByteString.EMPTY));
+  }
+
+  private static int begin(ByteBuf out, int type, long id) {
+    int start = out.writerIndex();
+    out.writeInt(0).writeByte(type).writeLong(id);
+    return start;
+  }
+
+  private static ByteString finish(ByteBuf out, int start, ByteString body) {
+    out.setInt(start, out.writerIndex() - start - HEADER_BYTES + body.size());
+    return body;
+  }
+
+  private static void writeText(ByteBuf out, String text) {
+    byte[] bytes = text.getBytes(UTF_8);
+    out.writeInt(bytes.length).writeBytes(bytes);
+  }
+
+  private static void writeMap(ByteBuf out, Map<?, ?> map) {
+    out.writeInt(map.size());
+    map.forEach(
+        (key, value) -> {
+          writeText(out, key.toString());
+          writeText(out, value.toString());
+        });
+  }
+
+  /**
+   * Returns the request in a payload, which it keeps.
+   *
+   * @throws IllegalArgumentException if the payload is malformed
+   */
+  static GroupRequest readRequest(Kind kind, byte[] payload) {
+    ByteBuffer in = ByteBuffer.wrap(payload, 0, Math.min(payload.length, MAX_HEAD_BYTES));
+    try {
+      int flags = Byte.toUnsignedInt(in.get());
+      // A later flag may announce a further field, which would be misread.
+      if (flags > KNOWN_FLAGS) {
+        throw new IllegalArgumentException(
+            "flags: " + flags + " (expected: 0 to " + KNOWN_FLAGS + ")");
+      }
+      long group = in.getLong();
+      long cluster = in.getLong();
+      Session session =
+          (flags & HAS_SESSION) == 0
+              ? null
+              : new Session(in.getLong(), in.getLong(), in.getLong(), in.getLong());
+      long after = (flags & HAS_AFTER) == 0 ? 0 : in.getLong();
+      long minIndex = (flags & HAS_MIN_INDEX) == 0 ? 0 : in.getLong();
+      int version = (flags & HAS_VERSION) == 0 ? 0 : in.getInt();
+      String consistency = readText(in);
+      String requestId = readText(in);
+      Map<String, String> trace = GroupProtocol.trace(readMap(in));
+      return new GroupRequest(
+          kind,
+          group,
+          rest(payload, in),
+          consistency,
+          minIndex,
+          requestId,
+          session == null ? null : session.withAfter(after),
+          cluster,
+          (flags & RETRIED) != 0,
+          trace,
+          version);
+    } catch (BufferUnderflowException e) {
+      throw new IllegalArgumentException(
+          "request: truncated (expected: all fields within " + MAX_HEAD_BYTES + " bytes)", e);
+    }
+  }
+
+  /**
+   * Returns the response in a payload, which it keeps.
+   *
+   * @throws IllegalArgumentException if the payload is malformed
+   */
+  static GroupResponse readResponse(byte[] payload) {
+    ByteBuffer in = ByteBuffer.wrap(payload);
+    try {
+      Status status = STATUSES.get(in.get());
+      int flags = in.get();
+      long index = in.getLong();
+      long leader = in.getLong();
+      Cluster cluster = null;
+      if ((flags & HAS_CLUSTER) != 0) {
+        long id = in.getLong();
+        Map<MemberId, PeerUrl> urls = new LinkedHashMap<>();
+        readMap(in).forEach((member, url) -> urls.put(MemberId.parse(member), PeerUrl.parse(url)));
+        cluster = new Cluster(id, urls);
+      }
+      ByteString body = (flags & HAS_BODY) == 0 ? null : rest(payload, in);
+      return new GroupResponse(status, (flags & INDETERMINATE) != 0, body, index, leader, cluster);
+    } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
+      throw new IllegalArgumentException("response: truncated, or with an unknown status", e);
+    }
+  }
+
+  private static ByteString rest(byte[] payload, ByteBuffer in) {
+    int length = payload.length - in.position();
+    // The node charges a command's own size. A view would let it retain a padded head for free.
+    return in.position() > MAX_SHARED_HEAD_BYTES
+        ? ByteString.copyFrom(payload, in.position(), length)
+        : UnsafeByteOperations.unsafeWrap(payload, in.position(), length);
+  }
+
+  private static String readText(ByteBuffer in) {
+    int length = in.getInt();
+    if (length < 0 || length > in.remaining()) {
+      throw new BufferUnderflowException();
+    } else if (length == 0) {
+      return "";
+    }
+    ByteString text = ByteString.copyFrom(in, length);
+    // With replacement characters, different request ids would be the same one.
+    if (!text.isValidUtf8()) {
+      throw new IllegalArgumentException("text: malformed (expected: UTF-8)");
+    }
+    return text.toStringUtf8();
+  }
+
+  private static Map<String, String> readMap(ByteBuffer in) {
+    Map<String, String> map = new LinkedHashMap<>();
+    for (int left = in.getInt(); left > 0; left--) {
+      map.put(readText(in), readText(in));
+    }
+    return map;
+  }
+}

@@ -1,0 +1,153 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.http.multiplex.internal;
+
+import io.raftwire.MemberId;
+import io.raftwire.MessageClass;
+import io.raftwire.PeerChannel;
+import io.raftwire.SendOutcome;
+import io.raftwire.http.internal.peer.PeerSink;
+import io.raftwire.http.internal.remote.RemoteMember;
+import io.raftwire.multiplex.GroupMessage;
+import io.raftwire.multiplex.HostPeer;
+import io.raftwire.raftpb.Message;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Mono;
+
+/** The sending side of a link, from when its host is added or has connected until it is removed. */
+final class LinkPeer implements HostPeer {
+
+  /** What a peer uses of its link, on any thread. */
+  interface Link {
+    RemoteMember member();
+
+    /**
+     * Returns the lane of appends and proposals for MSGAPP, and that of other messages otherwise.
+     */
+    FairLane lane(PeerChannel channel);
+
+    boolean isUp();
+  }
+
+  private record QueueId(long group, PeerChannel channel) {}
+
+  private final MemberId id;
+  private final PeerSink sink;
+  private final Runnable signal;
+
+  // Null once the peer is closed.
+  private volatile @Nullable Link link;
+
+  /**
+   * Creates a peer.
+   *
+   * @param link null for a peer that the caller closes at once
+   * @param resumer runs the publishers that have waited or yielded
+   */
+  LinkPeer(MemberId id, @Nullable Link link, Executor resumer) {
+    this.id = id;
+    this.link = link;
+    this.sink = new PeerSink(id, resumer, resumer);
+    this.signal = sink::signal;
+  }
+
+  @Override
+  public MemberId id() {
+    return id;
+  }
+
+  @Override
+  public boolean isConnected() {
+    Link current = link;
+    return current != null && current.isUp();
+  }
+
+  @Override
+  public long receiveProgress() {
+    Link current = link;
+    return current == null ? 0 : current.member().receiveProgress();
+  }
+
+  @Override
+  public boolean hasCapacity(long group, long bytes) {
+    Link current = link;
+    return current != null
+        && current.isUp()
+        && current.lane(PeerChannel.MSGAPP).hasCapacity(group, bytes);
+  }
+
+  @Override
+  public SendOutcome send(GroupMessage record) {
+    SendOutcome outcome = enqueue(record);
+    Link current = link;
+    if (outcome == SendOutcome.FULL && current != null && current.isUp()) {
+      Message message = record.message();
+      current
+          .member()
+          .refused(channel(message), MessageClass.of(message), message.getSerializedSize());
+    }
+    return outcome;
+  }
+
+  @Override
+  public Mono<Void> send(Publisher<GroupMessage> messages) {
+    Objects.requireNonNull(messages, "messages");
+    return sink.send(
+        messages,
+        this::enqueueOrAwait,
+        record -> new QueueId(record.group(), channel(record.message())),
+        record -> record.message().getType());
+  }
+
+  private SendOutcome enqueueOrAwait(GroupMessage record) {
+    SendOutcome outcome = enqueue(record);
+    Link current = link;
+    if (outcome != SendOutcome.FULL || current == null || !current.isUp()) {
+      return outcome;
+    }
+    current.lane(channel(record.message())).awaitCapacity(signal);
+    // The lane may have been drained before the callback was registered.
+    return enqueue(record);
+  }
+
+  private SendOutcome enqueue(GroupMessage record) {
+    Link current = link;
+    if (current == null) {
+      return SendOutcome.STOPPED;
+    }
+    Message message = record.message();
+    // The transport does not know the members of a group, so it accepts any sender.
+    SendOutcome invalid =
+        PeerSink.validate(
+            message, MessageClass.of(message), MemberId.of(message.getFrom()), current.member());
+    if (invalid != null) {
+      return invalid;
+    }
+    return current.isUp() && current.lane(channel(message)).offer(record)
+        ? SendOutcome.QUEUED
+        : SendOutcome.FULL;
+  }
+
+  private static PeerChannel channel(Message message) {
+    return PeerSink.isBulk(message.getType()) ? PeerChannel.MSGAPP : PeerChannel.MESSAGE;
+  }
+
+  /** Returns a mono that mirrors a transfer, but fails when the peer is closed. */
+  Mono<Void> unlessClosed(Mono<Void> transfer) {
+    return sink.unlessClosed(transfer);
+  }
+
+  /** Resumes the publishers that wait for the link. */
+  void onLinkUp() {
+    sink.signal();
+  }
+
+  /** Refuses further messages, and fails the publishers and transfers on the calling thread. */
+  void close() {
+    link = null;
+    sink.close();
+  }
+}

@@ -1,0 +1,229 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.http.internal.remote;
+
+import io.raftwire.DropReason;
+import io.raftwire.LinkFailure;
+import io.raftwire.MemberId;
+import io.raftwire.MessageClass;
+import io.raftwire.PeerChannel;
+import io.raftwire.PeerRecorder;
+import io.raftwire.PeerUrls;
+import io.raftwire.TransportEvent;
+import io.raftwire.http.config.RaftHttpConfig;
+import io.raftwire.http.internal.server.Callers;
+import io.raftwire.internal.LogLimiter;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The state of one remote member, shared by all channels to it. Thread-safe. */
+public final class RemoteMember implements Callers.KnownCaller {
+
+  private static final Logger log = LoggerFactory.getLogger(RemoteMember.class);
+
+  private final RaftHttpConfig config;
+  private final MemberId id;
+  private final UrlPicker urls;
+  private final PeerRecorder recorder;
+  private final EventBus events;
+  private final MemberStatus status;
+  // Every dial detects these two conditions again, so their events are limited.
+  private final LogLimiter clusterIdLimiter = new LogLimiter();
+  private final LogLimiter versionLimiter = new LogLimiter();
+  private final AtomicBoolean removalReported = new AtomicBoolean();
+  private final LogLimiter dropped = new LogLimiter();
+
+  private final LogLimiter tooLarge = new LogLimiter();
+  private final List<DialledPeer> dialled = new CopyOnWriteArrayList<>();
+
+  private volatile StreamTerms terms;
+  private volatile long receiveProgress;
+  private volatile long lastSeenNanos = System.nanoTime();
+
+  /** Creates the state of a newly added member. */
+  public RemoteMember(RaftHttpConfig config, MemberId id, PeerUrls urls, EventBus events) {
+    this.config = config;
+    this.id = id;
+    this.urls = new UrlPicker(urls);
+    this.recorder = config.recorder().peer(config.id(), id);
+    this.events = events;
+    this.status = new MemberStatus(config.id(), id, recorder, events);
+    this.terms = new StreamTerms(config.maxMessageBytes(), config.linkTimeout(), null, false);
+  }
+
+  /** Returns the transport's configuration. */
+  public RaftHttpConfig config() {
+    return config;
+  }
+
+  /** Returns the id of the local member. */
+  public MemberId local() {
+    return config.id();
+  }
+
+  /** Returns the id of the remote member. */
+  public MemberId id() {
+    return id;
+  }
+
+  /** Returns the picker of the URLs at which the peer is dialled. */
+  public UrlPicker urls() {
+    return urls;
+  }
+
+  /** Returns the recorder of the peer's metrics. */
+  @Override
+  public PeerRecorder recorder() {
+    return recorder;
+  }
+
+  /** Returns the status that tracks whether the peer is active. */
+  public MemberStatus status() {
+    return status;
+  }
+
+  /** Returns the limit on log lines, which all members of the transport share. */
+  public LogLimiter logLimiter() {
+    return events.logLimiter();
+  }
+
+  // ---- handshakes -------------------------------------------------------------------------------
+
+  /** Returns an element for each open stream from the member. The list is live and thread-safe. */
+  public List<DialledPeer> dialled() {
+    return dialled;
+  }
+
+  /** Returns the terms of the member's latest stream request, or else the local settings. */
+  public StreamTerms terms() {
+    return terms;
+  }
+
+  /** Records the terms of an accepted stream request. */
+  public void terms(StreamTerms terms) {
+    this.terms = terms;
+  }
+
+  /** Returns the size of the largest message that both sides accept, in bytes. */
+  public long maxMessageBytes() {
+    return Math.min(config.maxMessageBytes(), terms.maxMessageBytes());
+  }
+
+  /** Logs, rate-limited, that a message exceeds {@link #maxMessageBytes}. */
+  public void tooLarge(int bytes) {
+    tooLarge.warn(
+        log,
+        "{}: did not send a message of {} bytes to peer {}, whose maxMessageBytes is {}; the local"
+            + " one is {} (expected: limits above the size of the message)",
+        config.id(),
+        Integer.toUnsignedLong(bytes),
+        id,
+        terms.maxMessageBytes(),
+        config.maxMessageBytes());
+  }
+
+  // ---- liveness ---------------------------------------------------------------------------------
+
+  /** Records activity from the peer: stream bytes, a request or a response. */
+  @Override
+  public void seen() {
+    lastSeenNanos = System.nanoTime();
+  }
+
+  /**
+   * Returns whether the peer has shown no activity for the given time. This decides whether a
+   * stalled link has failed, because a live peer that does not read is only applying back-pressure.
+   */
+  public boolean isSilentFor(Duration time) {
+    return System.nanoTime() - lastSeenNanos > time.toNanos();
+  }
+
+  /** Returns the bytes that the stream of appends has read, or 0 if it is between two frames. */
+  public long receiveProgress() {
+    return receiveProgress;
+  }
+
+  /** Records the {@link #receiveProgress()}. */
+  public void receiveProgress(long bytes) {
+    receiveProgress = bytes;
+  }
+
+  // ---- reporting --------------------------------------------------------------------------------
+
+  /** Publishes an event about the peer. */
+  public void publish(TransportEvent event) {
+    events.publish(event);
+  }
+
+  /** Reports that messages to the peer may have been lost. */
+  public void unreachable(LinkFailure cause) {
+    events.publish(new TransportEvent.PeerUnreachable(id, cause));
+  }
+
+  /** Records that a message was rejected for lack of capacity. The caller notifies the sender. */
+  public void refused(PeerChannel channel, MessageClass messageClass, long bytes) {
+    recorder.sendFailed(channel);
+    recorder.dropped(channel, messageClass, DropReason.FULL, 1, bytes);
+    logDrops(channel, DropReason.FULL, 1);
+  }
+
+  /** Records and reports that previously accepted messages were dropped. */
+  public void dropped(
+      PeerChannel channel,
+      MessageClass messageClass,
+      DropReason reason,
+      long messages,
+      long bytes) {
+    recorder.dropped(channel, messageClass, reason, messages, bytes);
+    reportDrops(channel, reason, messages, bytes);
+  }
+
+  /** Logs and publishes drops that are already recorded. Does nothing if there are none. */
+  public void reportDrops(PeerChannel channel, DropReason reason, long messages, long bytes) {
+    if (messages > 0) {
+      // A stream that closes is logged by itself, and may have been closed by an orderly shutdown.
+      if (reason != DropReason.STREAM_LOST && !status.mayBeAbsent()) {
+        logDrops(channel, reason, messages);
+      }
+      events.publish(new TransportEvent.MessagesDropped(id, channel, reason, messages, bytes));
+    }
+  }
+
+  private void logDrops(PeerChannel channel, DropReason reason, long messages) {
+    dropped.warn(
+        log,
+        "{}: dropped {} message(s) for peer {} on {} ({})",
+        config.id(),
+        messages,
+        id,
+        channel.label(),
+        reason.label());
+  }
+
+  /** Reports, once only, the peer's response that the local member was removed from the cluster. */
+  public void reportRemoved(LinkFailure cause) {
+    if (!removalReported.getAndSet(true)) {
+      // Each peer may report it; the event's subscriber decides whether that is an error.
+      events.logLimiter().info(log, "{}: peer {} reports that {}", config.id(), id, cause.detail());
+      events.publish(new TransportEvent.MemberRemoved(id, cause));
+    }
+  }
+
+  /** Reports, rate-limited, that the peer belongs to another cluster. */
+  public void clusterIdMismatch(String remote) {
+    if (clusterIdLimiter.tryAcquire()) {
+      events.publish(new TransportEvent.ClusterIdMismatch(id, config.clusterId(), remote));
+    }
+  }
+
+  /** Reports, rate-limited, that the peer's version is incompatible with the local one. */
+  public void incompatibleVersion(String detail) {
+    if (versionLimiter.tryAcquire()) {
+      events.publish(new TransportEvent.IncompatibleVersion(id, detail));
+    }
+  }
+}
