@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the README's counter example as a user would, in separate processes. */
+/** Runs the counter example as a user would, in separate processes. */
 @Timeout(300)
 class CounterTest {
 
@@ -51,14 +51,12 @@ class CounterTest {
   }
 
   @Test
-  void theReadmeShowsThisProgram() throws IOException {
+  void theProgramIsAsShortAsTheListOfExamplesSays() throws IOException {
     String source =
         Files.readString(Path.of("src/main/java/io/raftwire/examples/counter/Counter.java"));
     String program = source.substring(source.indexOf("public class "));
     assertThat(program.lines().filter(line -> !line.isBlank() && !line.contains("@Override")))
         .hasSizeLessThanOrEqualTo(35);
-    assertThat(Files.readString(Path.of("../../README.md")))
-        .contains("```java\n" + program + "```");
   }
 
   @Test
