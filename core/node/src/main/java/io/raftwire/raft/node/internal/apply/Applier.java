@@ -81,6 +81,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
   // A power of two.
   private static final int EXPIRY_STEP_MILLIS = 1024;
 
+  /** The member warns when the same deadline has fired this many times in a row. */
   private static final int SUSPICIOUS_FIRINGS = 100;
   // A later deadline has no representation in milliseconds.
   private static final Instant NEVER = Instant.ofEpochMilli(Long.MAX_VALUE - 1);

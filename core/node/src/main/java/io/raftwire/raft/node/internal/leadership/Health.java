@@ -33,10 +33,16 @@ public final class Health {
 
   private static final Logger log = LoggerFactory.getLogger(Health.class);
 
-  // In election timeouts. The pause covers a leadership transfer, and an election if that fails.
+  /** The election timeouts without progress of the state machine until its member is not ready. */
   private static final int MAX_APPLY_DELAY = 2;
+
+  /** The election timeouts for which a leader waits for its state machine. */
   private static final int MAX_APPLY_STALL = 3;
+
+  /** The election timeouts for which a leader at first waits for replication to a quorum. */
   private static final int MAX_REPLICATION_STALL = 6;
+
+  // In election timeouts. The pause covers a leadership transfer, and an election if that fails.
   private static final int REPLICATION_PAUSE = 6;
   private static final int MAX_BACKOFF_SHIFT = 10;
 

@@ -15,6 +15,9 @@ import org.slf4j.LoggerFactory;
  * applied, the transport, and stored results. In addition, half as much each is for the sessions of
  * callers, the retained request ids, and the further ids that are too recent to be forgotten.
  * Thread-safe.
+ *
+ * <p>One group may take a sixteenth of {@code memoryBytes} for its stored results, and a
+ * thirty-second for its sessions.
  */
 public final class HostMemory {
 

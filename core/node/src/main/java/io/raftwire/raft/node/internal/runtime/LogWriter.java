@@ -37,8 +37,10 @@ public final class LogWriter {
   // As in etcd. An fsync is also slow if it exceeds a shorter election timeout.
   private static final long SLOW_SYNC_NANOS = 1_000_000_000;
 
-  // In election timeouts, beyond the allowance.
+  /** The election timeouts beyond the allowance for which a leader waits for an fsync. */
   private static final int MAX_STALL = 2;
+
+  /** The election timeouts beyond the allowance after which a leader is no longer ready. */
   private static final int MAX_SHARED_STALL = 4;
 
   /** For how long no pending write has completed. */

@@ -19,7 +19,9 @@ public final class StallDetector {
 
   private static final Logger log = LoggerFactory.getLogger(StallDetector.class);
 
+  /** A Raft thread is stalled once it has stood still for this many election timeouts. */
   private static final int ELECTION_TIMEOUTS = 3;
+
   private static final int SAMPLES = 6;
 
   // With the short election timeout of a test, loading classes would otherwise count as a stall.
