@@ -45,12 +45,14 @@ class RocksStoreTest {
   }
 
   @Test
-  void theGuideShowsThisStateMachine() throws IOException {
+  void theGuideShowsAPartOfThisStateMachine() throws IOException {
     String source =
         Files.readString(Path.of("src/test/java/io/raftwire/examples/snippets/RocksStore.java"));
+    String guide = Files.readString(Documents.ROOT.resolve("core/node/ROCKSDB.md"));
+    String block = guide.substring(guide.indexOf("```java\n") + 8, guide.lastIndexOf("```"));
 
-    assertThat(Files.readString(Documents.ROOT.resolve("core/node/ROCKSDB.md")))
-        .contains(source.substring(source.indexOf("final class")));
+    assertThat(block).contains(" apply(");
+    assertThat(source).contains(block.indent(2));
   }
 
   @Test
