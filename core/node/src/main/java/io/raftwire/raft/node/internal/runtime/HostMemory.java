@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  *
  * <p>One group may take a sixteenth of {@code memoryBytes} for its stored results, and a
- * thirty-second for its sessions.
+ * thirty-second for its sessions. A leader holds forwarded commands up to a quarter on a single
+ * node, and up to a sixteenth for each group on a host.
  */
 public final class HostMemory {
 
