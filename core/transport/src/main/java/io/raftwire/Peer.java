@@ -51,7 +51,7 @@ public interface Peer {
   Mono<Void> send(Publisher<Message> messages);
 
   /**
-   * Offers one message without back-pressure, like {@link RaftTransport#send}.
+   * Offers one message without back-pressure, like {@link RaftTransport#offer}.
    *
    * @throws IllegalArgumentException if {@code to} is another member
    */

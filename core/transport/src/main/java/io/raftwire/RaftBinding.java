@@ -102,41 +102,42 @@ public final class RaftBinding implements Disposable {
    */
   public Mono<Void> send(Publisher<Message> messages) {
     Objects.requireNonNull(messages, "messages");
-    return Flux.from(messages).takeUntilOther(disposed.asMono()).doOnNext(this::send).then();
+    return Flux.from(messages).takeUntilOther(disposed.asMono()).doOnNext(this::offer).then();
   }
 
-  /** Routes one message, as {@link #send(Publisher)} does. */
-  public void send(Message message) {
+  /** Routes one message at once, as {@link #send(Publisher)} does. */
+  public void offer(Message message) {
     Objects.requireNonNull(message, "message");
     if (message.getType() == MessageType.MsgSnap) {
       raft.snapshotFile(message.getSnapshot())
           .ifPresentOrElse(
-              file -> sendSnapshot(message, file),
+              file -> offerSnapshot(message, file),
               () -> track(message, transport.sendSnapshot(message)));
       return;
     }
-    SendOutcome outcome = transport.send(message);
+    SendOutcome outcome = transport.offer(message);
     if (!outcome.queued()) {
       report(() -> raft.reportDropped(message, outcome));
     }
   }
 
   /**
-   * Sends a MsgSnap with a body, and reports the result through {@link Raft#reportSnapshot}.
+   * Starts to send a MsgSnap with a body, and reports the result through {@link
+   * Raft#reportSnapshot}.
    *
    * @param body the transport releases each buffer that it emits, but may never subscribe
    */
-  public void sendSnapshot(Message snapshot, Publisher<ByteBuf> body) {
+  public void offerSnapshot(Message snapshot, Publisher<ByteBuf> body) {
     Objects.requireNonNull(snapshot, "snapshot");
     Objects.requireNonNull(body, "body");
     track(snapshot, transport.sendSnapshot(snapshot, body));
   }
 
   /**
-   * Sends a MsgSnap with a file as its body, and reports the result through {@link
+   * Starts to send a MsgSnap with a file as its body, and reports the result through {@link
    * Raft#reportSnapshot}. The file must not change until then.
    */
-  public void sendSnapshot(Message snapshot, Path body) {
+  public void offerSnapshot(Message snapshot, Path body) {
     Objects.requireNonNull(snapshot, "snapshot");
     Objects.requireNonNull(body, "body");
     track(snapshot, transport.sendSnapshot(snapshot, body));

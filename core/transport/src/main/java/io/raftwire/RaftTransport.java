@@ -26,6 +26,9 @@ import reactor.core.publisher.Mono;
  * <p>{@link RaftBinding} connects a whole Raft engine. Delivery is at most once, and in order
  * within one stream.
  *
+ * <p>{@link #offer} acts at once. A method that returns a publisher does nothing until that is
+ * subscribed to.
+ *
  * <p>All methods may be called from any thread, none blocks, and the membership methods are
  * idempotent.
  */
@@ -92,13 +95,13 @@ public interface RaftTransport {
   Flux<TransportEvent> events();
 
   /**
-   * Offers one message to the peer in its {@code to}, without back-pressure. Network failures are
-   * not thrown, because Raft retransmits. A {@code from} of 0 means this member.
+   * Offers one message to the peer in its {@code to}, at once and without back-pressure. Network
+   * failures are not thrown, because Raft retransmits. A {@code from} of 0 means this member.
    *
    * @return whether the message was queued, or why not
    * @see Peer#send(Publisher)
    */
-  SendOutcome send(Message message);
+  SendOutcome offer(Message message);
 
   /**
    * Sends a snapshot whose data is in the message itself, as Go's raftexample expects it. It has

@@ -3,9 +3,9 @@
 package io.raftwire;
 
 /**
- * The result of {@link RaftTransport#send}. Only {@link #QUEUED} means that the transport accepted
+ * The result of {@link RaftTransport#offer}. Only {@link #QUEUED} means that the transport accepted
  * the message. After any other result the caller still owns the message and should report the peer
- * to raft as unreachable, as {@link RaftBinding#send} does.
+ * to raft as unreachable, as {@link RaftBinding#offer} does.
  */
 public enum SendOutcome {
   /** Accepted. A later loss is reported as {@link TransportEvent.PeerUnreachable}. */

@@ -122,7 +122,7 @@ public final class MemoryTransport implements RaftTransport {
   // ---- the transport ---------------------------------------------------------------------------
 
   @Override
-  public SendOutcome send(Message message) {
+  public SendOutcome offer(Message message) {
     if (outcome.queued()) {
       sent.add(message);
     }
@@ -262,7 +262,7 @@ public final class MemoryTransport implements RaftTransport {
       if (message.getTo() != id.value()) {
         throw new IllegalArgumentException("to: " + message.getTo() + " (expected: " + id + ")");
       }
-      return MemoryTransport.this.send(message);
+      return MemoryTransport.this.offer(message);
     }
 
     @Override

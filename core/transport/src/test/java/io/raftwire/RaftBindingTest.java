@@ -51,7 +51,7 @@ class RaftBindingTest {
 
     transport.happen(new TransportEvent.PeerUnreachable(MemberId.of(2), BROKEN));
     transport.outcome = SendOutcome.FULL;
-    binding.send(message(MessageType.MsgApp));
+    binding.offer(message(MessageType.MsgApp));
     assertThat(transport.takesForRemoved(MemberId.of(2))).isFalse();
   }
 
@@ -224,7 +224,7 @@ class RaftBindingTest {
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "QUEUED")
   void aRejectedMessageReportsThePeerUnreachable(SendOutcome outcome) {
     transport.outcome = outcome;
-    bind().send(message(MessageType.MsgApp));
+    bind().offer(message(MessageType.MsgApp));
     assertThat(raft.reports).containsExactly("unreachable 2");
   }
 
@@ -232,9 +232,9 @@ class RaftBindingTest {
   void aSnapshotIsReportedWhenItTerminates() {
     RaftBinding binding = bind();
     List<ByteBuf> body = List.of(Unpooled.buffer(1), Unpooled.buffer(2));
-    binding.send(message(MessageType.MsgSnap));
-    binding.sendSnapshot(message(MessageType.MsgSnap), Flux.fromIterable(body));
-    binding.sendSnapshot(message(MessageType.MsgSnap), Path.of("db"));
+    binding.offer(message(MessageType.MsgSnap));
+    binding.offerSnapshot(message(MessageType.MsgSnap), Flux.fromIterable(body));
+    binding.offerSnapshot(message(MessageType.MsgSnap), Path.of("db"));
     assertThat(transport.transfers).hasSize(3);
     assertThat(body).allMatch(bytes -> bytes.refCnt() == 0);
     assertThat(raft.reports).isEmpty();
@@ -251,7 +251,7 @@ class RaftBindingTest {
   @Test
   void anInFlightSnapshotIsReportedAfterDisposing() {
     RaftBinding binding = bind();
-    binding.send(message(MessageType.MsgSnap));
+    binding.offer(message(MessageType.MsgSnap));
     binding.dispose();
     transport.transfers.get(0).end.tryEmitEmpty();
     assertThat(raft.reports).containsExactly("snapshot 2 FINISH");
@@ -275,8 +275,8 @@ class RaftBindingTest {
     raft.thrown = new IllegalStateException("thrown");
     transport.happen(new TransportEvent.PeerUnreachable(MemberId.of(2), BROKEN));
     transport.outcome = SendOutcome.FULL;
-    binding.send(message(MessageType.MsgApp));
-    binding.send(message(MessageType.MsgSnap));
+    binding.offer(message(MessageType.MsgApp));
+    binding.offer(message(MessageType.MsgSnap));
     transport.transfers.get(0).end.tryEmitEmpty();
     assertThat(raft.reports).isEmpty();
 

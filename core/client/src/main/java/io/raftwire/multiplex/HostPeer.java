@@ -49,7 +49,7 @@ public interface HostPeer {
    * @return whether the message was queued, or why not. Nothing is queued for a host that is not
    *     connected; the result is then {@link SendOutcome#FULL}.
    */
-  SendOutcome send(GroupMessage message);
+  SendOutcome offer(GroupMessage message);
 
   /**
    * Returns false if a group's MsgApp of this many bytes would be refused now, so that an engine

@@ -51,7 +51,7 @@ import reactor.core.scheduler.Scheduler;
  * network.heal(leader);
  * }</pre>
  *
- * Messages are lost silently: {@link #send} returns {@link SendOutcome#QUEUED} and no event is
+ * Messages are lost silently: {@link #offer} returns {@link SendOutcome#QUEUED} and no event is
  * emitted. A snapshot that is dropped, or interrupted by a partition, fails with a {@link
  * LinkException}. A POST from a partitioned peer receives an error response. Partitions are
  * provided to the transport's {@linkplain #recorder recorder}, so every member's dashboard shows
@@ -155,9 +155,9 @@ public final class FaultyTransport implements RaftTransport {
   // ---- outbound ---------------------------------------------------------------------------------
 
   @Override
-  public SendOutcome send(Message message) {
+  public SendOutcome offer(Message message) {
     Objects.requireNonNull(message, "message");
-    return shouldSendNow(message) ? transport.send(message) : SendOutcome.QUEUED;
+    return shouldSendNow(message) ? transport.offer(message) : SendOutcome.QUEUED;
   }
 
   /** Applies the faults. Returns true to send the message now, false if dropped or delayed. */
@@ -180,7 +180,7 @@ public final class FaultyTransport implements RaftTransport {
     scheduler.schedule(
         () -> {
           if (!isPartitionedTo(receiver(message))) {
-            transport.send(message);
+            transport.offer(message);
           }
         },
         delayNanos,

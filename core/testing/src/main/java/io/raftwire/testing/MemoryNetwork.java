@@ -460,7 +460,7 @@ public final class MemoryNetwork implements TransportFactory {
     }
 
     @Override
-    public SendOutcome send(Message message) {
+    public SendOutcome offer(Message message) {
       MemberId to = MemberId.of(message.getTo());
       if (message.getType() == MessageType.MsgSnap) {
         return SendOutcome.SNAPSHOT;

@@ -55,10 +55,10 @@ class FaultyTransportTest {
 
   @Test
   void delegatesWithoutFaults() {
-    network.send(to(TWO, 1));
+    network.offer(to(TWO, 1));
     assertThat(sent()).containsExactly(1L);
     transport.outcome = SendOutcome.FULL;
-    assertThat(network.send(to(TWO, 2))).isEqualTo(SendOutcome.FULL);
+    assertThat(network.offer(to(TWO, 2))).isEqualTo(SendOutcome.FULL);
     assertThat(network.peer(TWO).send(to(TWO, 2))).isEqualTo(SendOutcome.FULL);
     assertThat(network.id()).isEqualTo(transport.id());
     assertThat(network.clusterId()).isEqualTo(transport.clusterId());
@@ -71,8 +71,8 @@ class FaultyTransportTest {
   void aPartitionBlocksBothDirectionsOfOnePeer() {
     List<Long> arrived = arrivals();
     network.partition(TWO);
-    assertThat(network.send(to(TWO, 1))).isEqualTo(SendOutcome.QUEUED);
-    network.send(to(THREE, 2));
+    assertThat(network.offer(to(TWO, 1))).isEqualTo(SendOutcome.QUEUED);
+    network.offer(to(THREE, 2));
     transport.receive(from(TWO, 3));
     transport.receive(from(THREE, 4));
     assertThat(sent()).containsExactly(2L);
@@ -83,7 +83,7 @@ class FaultyTransportTest {
 
     network.heal(TWO);
     assertThat(network.partitionedPeers()).isEmpty();
-    network.send(to(TWO, 5));
+    network.offer(to(TWO, 5));
     transport.receive(from(TWO, 6));
     assertThat(sent()).containsExactly(2L, 5L);
     assertThat(arrived).containsExactly(4L, 6L);
@@ -94,8 +94,8 @@ class FaultyTransportTest {
     List<Long> arrived = arrivals();
     network.partitionTo(TWO);
     network.partitionFrom(THREE);
-    network.send(to(TWO, 1));
-    network.send(to(THREE, 2));
+    network.offer(to(TWO, 1));
+    network.offer(to(THREE, 2));
     transport.receive(from(TWO, 3));
     transport.receive(from(THREE, 4));
     assertThat(sent()).containsExactly(2L);
@@ -107,11 +107,11 @@ class FaultyTransportTest {
     List<Long> arrived = arrivals();
     network.partitionTo(TWO);
     network.pause();
-    network.send(to(THREE, 1));
+    network.offer(to(THREE, 1));
     transport.receive(from(THREE, 2));
     network.resume();
-    network.send(to(TWO, 3));
-    network.send(to(THREE, 4));
+    network.offer(to(TWO, 3));
+    network.offer(to(THREE, 4));
     transport.receive(from(THREE, 5));
     assertThat(sent()).containsExactly(4L);
     assertThat(arrived).containsExactly(5L);
@@ -214,8 +214,8 @@ class FaultyTransportTest {
     network.faults(Faults.none().drop(0.2));
     network.faults(THREE, Faults.none().duplicate(0.1));
     for (int i = 0; i < 10_000; i++) {
-      network.send(to(TWO, 2));
-      network.send(to(THREE, 3));
+      network.offer(to(TWO, 2));
+      network.offer(to(THREE, 3));
     }
     time.advanceTime();
     assertThat(sent().stream().filter(index -> index == 2).count()).isCloseTo(8_000, within(200L));
@@ -230,7 +230,7 @@ class FaultyTransportTest {
       FaultyTransport seeded = FaultyTransport.over(below, time, new Random(seed));
       seeded.faults(Faults.none().drop(0.5));
       for (int i = 0; i < 100; i++) {
-        seeded.send(to(TWO, i));
+        seeded.offer(to(TWO, i));
       }
       runs.add(below.sent.stream().map(Message::getIndex).toList());
     }
@@ -240,7 +240,7 @@ class FaultyTransportTest {
   @Test
   void aDelayKeepsTheOrder() {
     network.faults(TWO, Faults.none().delay(Duration.ofMillis(20)));
-    assertThat(network.send(to(TWO, 1))).isEqualTo(SendOutcome.QUEUED);
+    assertThat(network.offer(to(TWO, 1))).isEqualTo(SendOutcome.QUEUED);
     network.peer(TWO).send(to(TWO, 2));
     time.advanceTimeBy(Duration.ofMillis(10));
     network.peer(TWO).send(Flux.just(to(TWO, 3))).block();
@@ -256,7 +256,7 @@ class FaultyTransportTest {
   void messagesOvertakeEachOther() {
     network.faults(TWO, Faults.none().delay(Duration.ofMillis(5)).reorder(Duration.ofMillis(10)));
     for (int i = 0; i < 100; i++) {
-      network.send(to(TWO, i));
+      network.offer(to(TWO, i));
     }
     time.advanceTimeBy(Duration.ofMillis(5));
     assertThat(sent()).hasSizeLessThan(20);
@@ -268,8 +268,8 @@ class FaultyTransportTest {
   @Test
   void aPartitionDropsDelayedMessages() {
     network.faults(Faults.none().delay(Duration.ofMillis(20)));
-    network.send(to(TWO, 1));
-    network.send(to(THREE, 2));
+    network.offer(to(TWO, 1));
+    network.offer(to(THREE, 2));
     network.partition(TWO);
     time.advanceTimeBy(Duration.ofMillis(20));
     assertThat(sent()).containsExactly(2L);
@@ -278,8 +278,8 @@ class FaultyTransportTest {
   @Test
   void faultsCanBeForSomeTypesOnly() {
     network.faults(TWO, Faults.none().drop(1).only(MessageType.MsgVote, MessageType.MsgPreVote));
-    network.send(to(TWO, 1).toBuilder().setType(MessageType.MsgVote).build());
-    network.send(to(TWO, 2));
+    network.offer(to(TWO, 1).toBuilder().setType(MessageType.MsgVote).build());
+    network.offer(to(TWO, 2));
     assertThat(sent()).containsExactly(2L);
   }
 

@@ -99,7 +99,7 @@ class MemoryHostsTest {
     one.inbound().subscribe(received::add);
     HostPeer back = Objects.requireNonNull(two.peer(ONE));
 
-    assertThat(back.send(HEARTBEAT)).isEqualTo(SendOutcome.QUEUED);
+    assertThat(back.offer(HEARTBEAT)).isEqualTo(SendOutcome.QUEUED);
     assertThat(received).containsExactly(frame(TWO, HEARTBEAT));
     assertThat(two.addPeer(ONE, urls(1))).isSameAs(back);
     assertThat(two.peer(MemberId.of(3))).isNull();
@@ -109,10 +109,10 @@ class MemoryHostsTest {
   void aHostIsFoundAtTheUrlThatHasItsId() {
     host(3).inbound().subscribe(received::add);
     one.addPeer(TWO, urls(3));
-    assertThat(peer.send(HEARTBEAT)).isEqualTo(SendOutcome.FULL);
+    assertThat(peer.offer(HEARTBEAT)).isEqualTo(SendOutcome.FULL);
 
     one.addPeer(TWO, PeerUrls.of("http://host3:1", "http://host2:1"));
-    assertThat(peer.send(HEARTBEAT)).isEqualTo(SendOutcome.QUEUED);
+    assertThat(peer.offer(HEARTBEAT)).isEqualTo(SendOutcome.QUEUED);
     assertThat(received).isEmpty();
     assertThat(two.inbound().blockFirst(TIMEOUT)).isEqualTo(frame(ONE, HEARTBEAT));
   }
@@ -125,10 +125,10 @@ class MemoryHostsTest {
     events.clear();
 
     network.partition(ONE, MemberId.of(3));
-    assertThat(peer.send(HEARTBEAT)).isEqualTo(SendOutcome.QUEUED);
+    assertThat(peer.offer(HEARTBEAT)).isEqualTo(SendOutcome.QUEUED);
     assertThat(ping().block()).isEqualTo(PING);
     network.partition(TWO);
-    assertThat(peer.send(HEARTBEAT)).isEqualTo(SendOutcome.FULL);
+    assertThat(peer.offer(HEARTBEAT)).isEqualTo(SendOutcome.FULL);
     assertThatThrownBy(() -> ping().block()).isInstanceOf(RaftwireException.class);
     network.heal();
     two.stop().block();

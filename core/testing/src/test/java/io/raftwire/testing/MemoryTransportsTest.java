@@ -104,11 +104,11 @@ class MemoryTransportsTest {
   @ValueSource(longs = {0, 1, 3})
   void aMemberWithoutPeersCanRespondToTheSender(long from) {
     connect(one, two);
-    one.send(message(MessageType.MsgProp, from, 2));
+    one.offer(message(MessageType.MsgProp, from, 2));
     assertThat(inbound(two)).map(Message::getFrom).containsExactly(from == 0 ? 1 : from);
     Message response = message(MessageType.MsgAppResp, 2, 1);
 
-    assertThat(two.send(response)).isEqualTo(SendOutcome.QUEUED);
+    assertThat(two.offer(response)).isEqualTo(SendOutcome.QUEUED);
 
     assertThat(inbound(one)).containsExactly(response);
   }
@@ -123,7 +123,7 @@ class MemoryTransportsTest {
     if (snapshot) {
       assertThatThrownBy(one.sendSnapshot(SNAPSHOT)::block).isInstanceOf(LinkException.class);
     } else {
-      one.send(message(MessageType.MsgVote, 1, 2));
+      one.offer(message(MessageType.MsgVote, 1, 2));
     }
 
     assertThat(events).singleElement().isInstanceOf(TransportEvent.MemberRemoved.class);

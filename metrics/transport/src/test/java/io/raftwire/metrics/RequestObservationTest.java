@@ -80,7 +80,7 @@ class RequestObservationTest {
       two.inbound().subscribe();
       two.start().then(one.start()).block(Readings.WAIT);
       // The receiver has no peer and opens no stream, so the message is posted.
-      one.send(snapshot().toBuilder().setType(MessageType.MsgVote).build());
+      one.offer(snapshot().toBuilder().setType(MessageType.MsgVote).build());
       await("the POST of a message")
           .atMost(Readings.WAIT)
           .until(() -> ended.contains("2 pipeline none"));

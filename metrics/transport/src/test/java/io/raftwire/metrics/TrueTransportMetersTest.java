@@ -109,7 +109,7 @@ class TrueTransportMetersTest {
           protected void hookOnSubscribe(Subscription subscription) {}
         };
     receiver.inbound().doOnNext(received::add).subscribe(subscriber);
-    appends.forEach(sender::send);
+    appends.forEach(sender::offer);
     eventually(() -> two.of("raftwire.inbound.stalled").isOne());
     long stalled = System.nanoTime();
     eventually(() -> one.of("raftwire.sent.messages").isEqualTo(10));
@@ -170,7 +170,7 @@ class TrueTransportMetersTest {
       eventually(() -> one.of("raftwire.opened.streams").isEqualTo(4));
 
       List<Message> appends = appends(10);
-      appends.forEach(sender::send);
+      appends.forEach(sender::offer);
       sender
           .sendSnapshot(snapshot(1), Mono.just(Unpooled.wrappedBuffer(new byte[BODY_BYTES])))
           .block(WAIT);
@@ -313,7 +313,7 @@ class TrueTransportMetersTest {
                             .then(Mono.defer(() -> response.status(500).send()))));
     RaftHttpTransport sender = start(1, one, peer, config -> {});
     List<Message> appends = appends(10);
-    appends.forEach(sender::send);
+    appends.forEach(sender::offer);
     long queued = System.nanoTime();
 
     // Without streams, messages take the pipeline, which has four requests in flight.
@@ -361,7 +361,7 @@ class TrueTransportMetersTest {
     one.assertAbsent("raftwire.peer.rtt", "raftwire.clock.difference");
     eventually(
         () -> {
-          sender.send(message(MessageType.MsgHeartbeat).build()); // An accepted POST activates it.
+          sender.offer(message(MessageType.MsgHeartbeat).build()); // An accepted POST activates it.
           one.of("raftwire.peer.rtt").isBetween(0.05, Math.max(0.05, secondsSince(began)));
           one.of("raftwire.clock.difference").isCloseTo(3600, within(secondsSince(began)));
         });

@@ -332,7 +332,7 @@ public final class RaftHttpTransport implements RaftTransport {
   }
 
   @Override
-  public SendOutcome send(Message message) {
+  public SendOutcome offer(Message message) {
     Objects.requireNonNull(message, "message");
     if (lifecycle.state() != State.RUNNING) {
       return SendOutcome.STOPPED;

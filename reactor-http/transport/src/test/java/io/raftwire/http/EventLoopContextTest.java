@@ -66,7 +66,7 @@ class EventLoopContextTest {
           .takeUntil(
               tick ->
                   inheritedByThread.keySet().stream().anyMatch(name -> name.contains("-stream")))
-          .doOnNext(tick -> one.send(heartbeat))
+          .doOnNext(tick -> one.offer(heartbeat))
           .blockLast();
     } finally {
       Mono.when(one.stop(), two.stop()).block();

@@ -537,11 +537,11 @@ class FrozenFormatsTest extends HostFixture {
             .setTo(1);
 
     // Raft would adopt the term of either message.
-    learner.send(
+    learner.offer(
         PeerMessages.of(id(2), id(1), Notice.newBuilder().setQuiescenceValue(99))
             .setTerm(1000)
             .build());
-    learner.send(response.setTerm(100).build());
+    learner.offer(response.setTerm(100).build());
 
     assertThat(get(node.statuses().map(NodeStatus::term).filter(term -> term >= 100).next()))
         .isLessThan(1000);

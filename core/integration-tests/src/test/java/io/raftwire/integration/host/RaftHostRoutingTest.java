@@ -237,7 +237,7 @@ class RaftHostRoutingTest extends HostFixture {
   }
 
   private void send(GroupMessage message) {
-    assertThat(first.send(message)).isEqualTo(SendOutcome.QUEUED);
+    assertThat(first.offer(message)).isEqualTo(SendOutcome.QUEUED);
   }
 
   private void assertOnlyTheNextHeartbeatIsAccepted(long from) {

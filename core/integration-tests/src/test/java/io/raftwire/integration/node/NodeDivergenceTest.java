@@ -65,13 +65,13 @@ class NodeDivergenceTest extends ClusterFixture {
         Message.newBuilder().setFrom(1).setTo(2).setTerm(status.term()).setCommit(index);
     Entry.Builder entry = Entry.newBuilder().setIndex(index + 1).setTerm(status.term());
 
-    cluster.transport(1).send(old.setType(MessageType.MsgHeartbeat).build());
+    cluster.transport(1).offer(old.setType(MessageType.MsgHeartbeat).build());
     old.setType(MessageType.MsgApp).setIndex(index).setLogTerm(status.term());
-    cluster.transport(1).send(old.clone().addEntries(entry).build());
+    cluster.transport(1).offer(old.clone().addEntries(entry).build());
     // A deposed leader's entries may differ from the committed ones.
     long before = status.term() - 1;
     old.setTerm(before).setLogTerm(before).addEntries(entry.setTerm(before));
-    cluster.transport(1).send(old.build());
+    cluster.transport(1).offer(old.build());
 
     assertThat(add(2, 1)).isEqualTo(11);
     assertThat(read(2)).isEqualTo(11);

@@ -216,7 +216,7 @@ public abstract class InProcessHost implements MultiplexTransport {
     }
 
     @Override
-    public SendOutcome send(GroupMessage message) {
+    public SendOutcome offer(GroupMessage message) {
       if (!isOpen()) {
         return SendOutcome.STOPPED;
       }
@@ -232,11 +232,11 @@ public abstract class InProcessHost implements MultiplexTransport {
 
     @Override
     public Mono<Void> send(Publisher<GroupMessage> messages) {
-      return Flux.from(messages).concatMap(this::offer, 0).then();
+      return Flux.from(messages).concatMap(this::sendOne, 0).then();
     }
 
-    private Mono<SendOutcome> offer(GroupMessage message) {
-      return Mono.fromSupplier(() -> send(message))
+    private Mono<SendOutcome> sendOne(GroupMessage message) {
+      return Mono.fromSupplier(() -> offer(message))
           .filter(outcome -> outcome != SendOutcome.FULL)
           .repeatWhenEmpty(attempts -> attempts.concatMap(attempt -> pause().thenReturn(attempt)))
           .handle(

@@ -187,7 +187,7 @@ public abstract class InProcessTransport implements RaftTransport {
         throw new IllegalArgumentException(
             "to: " + MemberId.of(message.getTo()) + " (expected: " + id + ")");
       }
-      return transport.send(message);
+      return transport.offer(message);
     }
 
     @Override

@@ -271,7 +271,7 @@ final class Endpoint {
 
   private void send(Message message) {
     if (posts) {
-      transport.send(message); // A remote has no sink. A dropped message causes a timeout.
+      transport.offer(message); // A remote has no sink. A dropped message causes a timeout.
     } else {
       outbound.emitNext(message, Sinks.EmitFailureHandler.FAIL_FAST);
     }

@@ -40,7 +40,7 @@ class EndpointTest {
             .setTerm(1)
             .setIndex(1)
             .build();
-    losing.inbound().subscribe(message -> losing.send(onlyOneArrived));
+    losing.inbound().subscribe(message -> losing.offer(onlyOneArrived));
     losing.start().block();
     losing.addPeer(MemberId.of(1), PeerUrls.of(localUrl));
     Endpoint sender = new Endpoint(directory, localUrl, peerUrl, List.of("msgapp"));

@@ -46,7 +46,7 @@ record RaftwireTransport(RaftTransport transport) implements Transport {
     ByteString bytes = ByteString.copyFrom(SerializationUtils.serialize(message));
     boolean bulk =
         message instanceof AppendEntriesRequest || message instanceof InstallSnapshotRequest;
-    transport.send(bulk ? Payloads.bulk(to, bytes) : Payloads.urgent(to, bytes));
+    transport.offer(bulk ? Payloads.bulk(to, bytes) : Payloads.urgent(to, bytes));
   }
 
   @Override

@@ -67,12 +67,12 @@ class MemberTest {
     // Neither one of etcd's messages nor a malformed payload may terminate the inbound flux.
     leader
         .transport()
-        .send(
+        .offer(
             Message.newBuilder()
                 .setType(MessageType.MsgHeartbeat)
                 .setTo(other.transport().id().value())
                 .build());
-    leader.transport().send(Payloads.urgent(other.transport().id(), ByteString.copyFromUtf8("x")));
+    leader.transport().offer(Payloads.urgent(other.transport().id(), ByteString.copyFromUtf8("x")));
     List<Member> majority = List.of(leader, other);
     majority.forEach(member -> member.transport().removePeer(lagging.transport().id()));
     for (int i = 0; i < 100; i++) {

@@ -466,7 +466,7 @@ class PrometheusInteropTest {
     void send(Message message) {
       RaftHttpTransport current = transport;
       if (current != null) {
-        current.send(message);
+        current.offer(message);
       }
     }
 

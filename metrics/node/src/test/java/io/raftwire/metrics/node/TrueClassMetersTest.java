@@ -137,7 +137,7 @@ class TrueClassMetersTest {
 
     for (Kind kind : shuffled(kind -> true)) {
       Message message = next(kind, kind.stream);
-      assertThat(peer.send(new GroupMessage(1 + message.getIndex() % 3, 1, message)).queued())
+      assertThat(peer.offer(new GroupMessage(1 + message.getIndex() % 3, 1, message)).queued())
           .isTrue();
     }
     assertMeters();
@@ -194,7 +194,7 @@ class TrueClassMetersTest {
   }
 
   private void send(RaftHttpTransport sender, Message message) {
-    assertThat(sender.send(message).queued()).isTrue();
+    assertThat(sender.offer(message).queued()).isTrue();
     // The next heartbeat would supersede one that is still queued.
     if (message.getType() == MessageType.MsgHeartbeat) {
       assertMeters();

@@ -91,7 +91,7 @@ class CompressionTest {
       HostPeer throughProxy = b.transport.addPeer(a.id, PeerUrls.of(proxy.url()));
       HostPeer peer = a.add(b);
       TestHost.awaitConnected(peer, throughProxy);
-      APPENDS.forEach(append -> peer.send(TestHost.of(7, append)));
+      APPENDS.forEach(append -> peer.offer(TestHost.of(7, append)));
 
       Await.until("all have arrived", () -> received.size() == APPENDS.size());
       assertThat(received).map(GroupMessage::message).containsExactlyElementsOf(APPENDS);

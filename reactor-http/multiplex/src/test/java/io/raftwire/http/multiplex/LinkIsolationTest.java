@@ -81,10 +81,10 @@ class LinkIsolationTest {
       Collection<GroupMessage> received = small.receive();
       Message tooLarge = TestMessages.bulk(large.member, small.member, 0, 4_000_000);
       for (int i = 0; i < 3; i++) {
-        assertThat(peer.send(TestHost.of(1, tooLarge))).isEqualTo(SendOutcome.TOO_LARGE);
+        assertThat(peer.offer(TestHost.of(1, tooLarge))).isEqualTo(SendOutcome.TOO_LARGE);
         // The largest message that fits, after another one that may share its frame.
-        peer.send(TestHost.of(2, TestMessages.bulk(large.member, small.member, i, 60_000)));
-        peer.send(TestHost.of(2, TestMessages.bulk(large.member, small.member, i, 1_999_950)));
+        peer.offer(TestHost.of(2, TestMessages.bulk(large.member, small.member, i, 60_000)));
+        peer.offer(TestHost.of(2, TestMessages.bulk(large.member, small.member, i, 1_999_950)));
       }
 
       Await.until("the other group's messages arrive", () -> received.size() == 6);

@@ -142,7 +142,7 @@ class MultiplexTest {
     GroupMessage vote = message(1, MessageType.MsgVote);
     GroupMessage append = append(-1, 1, PING);
     TestRecorder.PeerRecords records = b.recorder.peer(a.id);
-    peer.send(vote);
+    peer.offer(vote);
     Await.until(
         "it is read",
         () ->
@@ -154,7 +154,7 @@ class MultiplexTest {
         .expectNoEvent(Duration.ofMillis(20))
         .thenRequest(1)
         .expectNext(new Frame(a.id, List.of(vote)))
-        .then(() -> peer.send(append))
+        .then(() -> peer.offer(append))
         .thenRequest(1)
         .expectNext(new Frame(a.id, List.of(append)))
         .then(b::close)
@@ -181,7 +181,7 @@ class MultiplexTest {
   void aMessageThatMayNotBeSentIsRefused() {
     HostPeer peer = a.join(b);
 
-    assertThat(peer.send(message(1, MessageType.MsgHup))).isEqualTo(SendOutcome.LOCAL_TYPE);
+    assertThat(peer.offer(message(1, MessageType.MsgHup))).isEqualTo(SendOutcome.LOCAL_TYPE);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> peer.send(Mono.just(message(1, MessageType.MsgSnap))).block(BOUND))
         .withMessageContaining("MsgSnap is SNAPSHOT");
@@ -196,7 +196,7 @@ class MultiplexTest {
     List<GroupMessage> votes =
         LongStream.range(0, 10_000).mapToObj(group -> message(group, MessageType.MsgVote)).toList();
 
-    assertThat(votes.stream().map(peer::send).distinct().toList())
+    assertThat(votes.stream().map(peer::offer).distinct().toList())
         .containsExactly(SendOutcome.QUEUED);
 
     Await.until("all arrive", () -> received.size() == votes.size());
@@ -225,8 +225,8 @@ class MultiplexTest {
     try {
       Await.until("the flood has begun", () -> arrived.get(0) > 5000);
       for (int i = 1; i <= 10; i++) {
-        assertThat(peer.send(message(1, MessageType.MsgHeartbeat))).isEqualTo(SendOutcome.QUEUED);
-        assertThat(peer.send(append(1, i, bytes(1000)))).isEqualTo(SendOutcome.QUEUED);
+        assertThat(peer.offer(message(1, MessageType.MsgHeartbeat))).isEqualTo(SendOutcome.QUEUED);
+        assertThat(peer.offer(append(1, i, bytes(1000)))).isEqualTo(SendOutcome.QUEUED);
         int count = 2 * i;
         Await.until("both arrive", () -> arrived.get(1) == count);
       }
@@ -354,7 +354,7 @@ class MultiplexTest {
                                   .cause()
                                   .detail()
                                   .contains("host at this URL: a3 (expected: a2)")));
-      assertThat(peer.send(message(1, MessageType.MsgVote))).isEqualTo(SendOutcome.FULL);
+      assertThat(peer.offer(message(1, MessageType.MsgVote))).isEqualTo(SendOutcome.FULL);
       assertThat(peer.hasCapacity(1, 1)).isFalse();
 
       assertThat(a.add(b)).isSameAs(peer);
@@ -393,7 +393,7 @@ class MultiplexTest {
       c.transport.removePeer(d.id);
 
       assertThatThrownBy(endless::join).hasCauseInstanceOf(TransportStoppedException.class);
-      assertThat(peer.send(vote)).isEqualTo(SendOutcome.STOPPED);
+      assertThat(peer.offer(vote)).isEqualTo(SendOutcome.STOPPED);
       assertThat(c.transport.peer(d.id)).isNull();
       Await.until("the queued message arrives", () -> received.contains(vote));
       Await.until(
@@ -409,13 +409,13 @@ class MultiplexTest {
     CompletableFuture<Void> endless = peer.send(Flux.never()).toFuture();
     ByteString data = bytes(100_000);
     IntStream.range(0, 100)
-        .forEach(i -> assertThat(peer.send(append(1, i, data)).queued()).isTrue());
+        .forEach(i -> assertThat(peer.offer(append(1, i, data)).queued()).isTrue());
 
     a.close();
 
     Await.until("all arrive", () -> received.size() == 100);
     assertThatThrownBy(endless::join).hasCauseInstanceOf(TransportStoppedException.class);
-    assertThat(peer.send(append(1, 1, PING))).isEqualTo(SendOutcome.STOPPED);
+    assertThat(peer.offer(append(1, 1, PING))).isEqualTo(SendOutcome.STOPPED);
     assertThatThrownBy(() -> a.add(b).send(Flux.never()).block(BOUND))
         .isInstanceOf(TransportStoppedException.class);
   }

@@ -344,7 +344,7 @@ class BackPressureTest {
     Await.until(
         "later ones arrive",
         () -> {
-          source.transport().send(TestMessages.bulk(source.id(), target.id(), count, 500));
+          source.transport().offer(TestMessages.bulk(source.id(), target.id(), count, 500));
           return numbers(target).contains((long) count);
         });
     assertThat(numbers(target).stream().filter(number -> number < count)).doesNotHaveDuplicates();

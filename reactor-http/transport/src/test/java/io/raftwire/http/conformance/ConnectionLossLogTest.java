@@ -67,7 +67,7 @@ class ConnectionLossLogTest {
       CompletableFuture<?> failure;
       if (connection.equals("pooled")) {
         failure = transport.events().ofType(PeerUnreachable.class).next().toFuture();
-        transport.send(Sample.append(1, 2, 1, 10));
+        transport.offer(Sample.append(1, 2, 1, 10));
       } else {
         failure =
             transport

@@ -143,7 +143,7 @@ class SocketOwnershipTest {
         ServerSocket silent = new ServerSocket(0, 50, LOOPBACK)) {
       RaftHttpTransport transport = start(config().loopResources(loops));
       transport.addPeer(PEER, PeerUrls.of(previous.url()));
-      transport.send(Sample.append(1, 2, 1, 10));
+      transport.offer(Sample.append(1, 2, 1, 10));
       Await.until("posted", () -> transport.peer(PEER).activeSince().isPresent());
       transport.updatePeer(PEER, url("http", silent));
       run(action, transport);
@@ -206,7 +206,7 @@ class SocketOwnershipTest {
 
   private void connect(RaftHttpTransport transport, PeerUrls urls) {
     transport.addPeer(PEER, urls);
-    assertThat(transport.send(Sample.message(MessageType.MsgHeartbeat, 1, 2, 1)))
+    assertThat(transport.offer(Sample.message(MessageType.MsgHeartbeat, 1, 2, 1)))
         .isEqualTo(SendOutcome.QUEUED);
     transport
         .sendSnapshot(Sample.snapshot(1, 2, 1), Mono.just(Unpooled.EMPTY_BUFFER))

@@ -221,7 +221,7 @@ public final class RaftwirePeer implements TestPeer, AutoCloseable {
   }
 
   public SendOutcome offer(Message message) {
-    return transport.send(message);
+    return transport.offer(message);
   }
 
   /** Requests the given number of additional messages. */
@@ -370,7 +370,7 @@ public final class RaftwirePeer implements TestPeer, AutoCloseable {
       transport.sendSnapshot(message).onErrorComplete().subscribe();
       return true;
     }
-    return transport.send(message).queued();
+    return transport.offer(message).queued();
   }
 
   @Override

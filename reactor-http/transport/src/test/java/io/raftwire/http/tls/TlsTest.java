@@ -97,8 +97,8 @@ class TlsTest {
     try (Member one = tls(1, tls, SnapshotStore.refusing());
         Member two = tls(2, tls, store)) {
       connect(one, two);
-      one.transport().send(Sample.append(1, 2, 1, 100_000));
-      one.transport().send(Sample.message(MessageType.MsgHeartbeat, 1, 2, 0));
+      one.transport().offer(Sample.append(1, 2, 1, 100_000));
+      one.transport().offer(Sample.message(MessageType.MsgHeartbeat, 1, 2, 0));
       one.transport().sendSnapshot(Sample.snapshot(1, 2, 9)).block(WAIT);
       await().atMost(WAIT).until(() -> two.inbound().size() == 3);
       assertThat(two.inbound())
@@ -136,7 +136,7 @@ class TlsTest {
           .atMost(WAIT)
           .until(
               () -> {
-                one.transport().send(heartbeat);
+                one.transport().offer(heartbeat);
                 return !two.inbound().isEmpty();
               });
 
@@ -144,7 +144,7 @@ class TlsTest {
       proxy.trickle(100, Duration.ofMillis(50));
       Message large =
           heartbeat.toBuilder().setContext(ByteString.copyFrom(new byte[16_000])).build();
-      one.transport().send(large);
+      one.transport().offer(large);
 
       await().atMost(WAIT).until(() -> two.inbound().contains(large));
     }
@@ -200,8 +200,8 @@ class TlsTest {
       Object before = tls.current();
       files.writeCrls(revocationList(ca, member));
       await().atMost(WAIT).until(() -> tls.current() != before);
-      one.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, 1));
-      one.transport().send(Sample.append(1, 2, 1, 100));
+      one.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, 1));
+      one.transport().offer(Sample.append(1, 2, 1, 100));
       await().atMost(WAIT).until(() -> two.inbound().size() == 2);
       assertThat(one.transport().peer(two.id()).activeSince()).isEqualTo(oneSince);
       assertThat(two.transport().peer(one.id()).activeSince()).isEqualTo(twoSince);
@@ -257,7 +257,7 @@ class TlsTest {
     try (Member one = tls(1, unverified, SnapshotStore.refusing());
         Member two = tls(2, server, SnapshotStore.refusing())) {
       one.transport().addRemote(two.id(), two.urls());
-      one.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, 1));
+      one.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, 1));
       await().atMost(WAIT).until(() -> two.inbound().size() == 1);
     }
   }
@@ -361,7 +361,7 @@ class TlsTest {
               () ->
                   one.events(TransportEvent.PeerInactive.class).stream()
                       .anyMatch(event -> event.peer().equals(two.id())));
-      one.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, 1));
+      one.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, 1));
       await().atMost(WAIT).until(() -> !one.events(TransportEvent.MessagesDropped.class).isEmpty());
       assertThat(one.active(two)).isFalse();
       assertThat(two.inbound()).isEmpty();

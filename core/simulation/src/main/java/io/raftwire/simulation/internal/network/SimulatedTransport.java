@@ -183,7 +183,7 @@ final class SimulatedTransport extends InProcessTransport implements SimulatedEn
   }
 
   @Override
-  public SendOutcome send(Message message) {
+  public SendOutcome offer(Message message) {
     if (!running()) {
       return SendOutcome.STOPPED;
     }

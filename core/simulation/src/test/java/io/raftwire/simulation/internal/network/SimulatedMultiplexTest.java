@@ -81,7 +81,7 @@ class SimulatedMultiplexTest {
     two.inbound().subscribe(frames::add);
     List<GroupMessage> sent =
         LongStream.range(0, 100).mapToObj(group -> message(group, MessageType.MsgApp)).toList();
-    sent.forEach(peer::send);
+    sent.forEach(peer::offer);
     settle();
 
     assertThat(frames).hasSizeLessThan(100).flatMap(Frame::messages).isEqualTo(sent);
@@ -96,7 +96,7 @@ class SimulatedMultiplexTest {
     settle();
     network.link(ONE, TWO).blocked = true;
     settle();
-    assertThat(peer.send(message(0, MessageType.MsgApp))).isEqualTo(SendOutcome.FULL);
+    assertThat(peer.offer(message(0, MessageType.MsgApp))).isEqualTo(SendOutcome.FULL);
     network.link(ONE, TWO).blocked = false;
     settle();
     two.stop().block();

@@ -80,7 +80,7 @@ final class LinkPeer implements HostPeer {
   }
 
   @Override
-  public SendOutcome send(GroupMessage record) {
+  public SendOutcome offer(GroupMessage record) {
     SendOutcome outcome = enqueue(record);
     Link current = link;
     if (outcome == SendOutcome.FULL && current != null && current.isUp()) {

@@ -120,7 +120,7 @@ class MembershipTest {
     try (Member one = Member.create(1, config -> config)) {
       one.transport().addPeer(TWO, NOWHERE);
       Message message = Sample.message(MessageType.MsgAppResp, 1, 2, 1);
-      assertThat(one.transport().send(message)).isEqualTo(SendOutcome.STOPPED);
+      assertThat(one.transport().offer(message)).isEqualTo(SendOutcome.STOPPED);
       assertThat(one.transport().peer(TWO).send(message)).isEqualTo(SendOutcome.STOPPED);
     }
   }
@@ -137,7 +137,7 @@ class MembershipTest {
             new Thread(
                 () -> {
                   SendOutcome outcome;
-                  while ((outcome = one.transport().send(message)) != SendOutcome.UNKNOWN_PEER) {
+                  while ((outcome = one.transport().offer(message)) != SendOutcome.UNKNOWN_PEER) {
                     queued.addAndGet(outcome.queued() ? 1 : 0);
                   }
                 });
@@ -178,7 +178,7 @@ class MembershipTest {
       Flux<Message> messages =
           Flux.range(1, 50).map(index -> Sample.message(MessageType.MsgAppResp, 1, 2, index));
       StepVerifier.create(one.transport().peer(two.id()).send(messages))
-          .then(() -> one.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, 0)))
+          .then(() -> one.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, 0)))
           .expectComplete()
           .verify(WAIT);
       await().atMost(WAIT).until(() -> two.inbound().size() >= 51);
@@ -199,14 +199,14 @@ class MembershipTest {
       assertThat(one.transport().addRemote(two.id(), two.urls())).isFalse();
       assertThat(one.transport().peers()).isEmpty();
       assertThatThrownBy(() -> one.transport().peer(TWO)).isInstanceOf(UnknownPeerException.class);
-      assertThat(one.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, 1)).queued())
+      assertThat(one.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, 1)).queued())
           .isTrue();
       await().atMost(WAIT).until(() -> two.inbound().size() == 1);
       assertThat(one.transport().addPeer(two.id(), two.urls())).isTrue();
       assertThat(one.transport().peers()).hasSize(1);
       two.addPeers(one);
       await().atMost(WAIT).until(() -> one.active(two));
-      one.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, 2));
+      one.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, 2));
       await().atMost(WAIT).until(() -> two.inbound().size() == 2);
       assertThat(recording.log().stream().filter("open 2"::equals)).hasSize(1);
       assertThat(recording.log()).doesNotContain("close 2");
@@ -219,9 +219,9 @@ class MembershipTest {
         Member two = Member.start(2)) {
       // From a POST of a member that has not been added here.
       two.addPeers(one);
-      two.transport().send(Sample.message(MessageType.MsgAppResp, 2, 1, 1));
+      two.transport().offer(Sample.message(MessageType.MsgAppResp, 2, 1, 1));
       await().atMost(WAIT).until(() -> one.inbound().size() == 1);
-      assertThat(one.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, 2)))
+      assertThat(one.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, 2)))
           .isEqualTo(SendOutcome.QUEUED);
       await().atMost(WAIT).until(() -> two.inbound().size() == 1);
       assertThat(one.transport().peers()).isEmpty();
@@ -236,10 +236,10 @@ class MembershipTest {
           assertThat(client.response().status()).isEqualTo(404);
         }
       }
-      assertThat(one.transport().send(Sample.message(MessageType.MsgAppResp, 1, 129, 2)))
+      assertThat(one.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 129, 2)))
           .isEqualTo(SendOutcome.QUEUED);
       for (long id = 130; id <= 131; id++) {
-        assertThat(one.transport().send(Sample.message(MessageType.MsgAppResp, 1, id, 2)))
+        assertThat(one.transport().offer(Sample.message(MessageType.MsgAppResp, 1, id, 2)))
             .isEqualTo(SendOutcome.UNKNOWN_PEER);
       }
     }
@@ -257,7 +257,7 @@ class MembershipTest {
           assertThat(client.response().status()).isEqualTo(204);
         }
       }
-      assertThat(one.transport().send(Sample.message(MessageType.MsgAppResp, 1, 3, 1)))
+      assertThat(one.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 3, 1)))
           .isEqualTo(SendOutcome.UNKNOWN_PEER);
     }
   }
@@ -362,8 +362,8 @@ class MembershipTest {
                   tick -> {
                     long index = sent.incrementAndGet();
                     for (long to = 2; to <= 3; to++) {
-                      one.transport().send(Sample.append(1, to, index, 10));
-                      one.transport().send(Sample.message(MessageType.MsgReadIndex, 1, to, index));
+                      one.transport().offer(Sample.append(1, to, index, 10));
+                      one.transport().offer(Sample.message(MessageType.MsgReadIndex, 1, to, index));
                     }
                   });
       for (int round = 0; round < 20; round++) {

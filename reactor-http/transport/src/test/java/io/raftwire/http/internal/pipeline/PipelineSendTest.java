@@ -56,7 +56,7 @@ class PipelineSendTest {
         Member member = Member.start(0x8e9e05c52164694dL)) {
       member.transport().addPeer(MemberId.of(2), PeerUrls.of(peer.url()));
 
-      assertThat(member.transport().send(message)).isEqualTo(SendOutcome.QUEUED);
+      assertThat(member.transport().offer(message)).isEqualTo(SendOutcome.QUEUED);
 
       await().atMost(WAIT).until(() -> peer.requests("/raft").size() == 1);
       RawServer.Request request = peer.requests("/raft").get(0);
@@ -83,7 +83,7 @@ class PipelineSendTest {
             RawServer.start(RawServer.posts((request, reply) -> reply.send(204, "", "")));
         Member member = Member.start(1)) {
       member.transport().addPeer(MemberId.of(2), PeerUrls.of(peer.url()));
-      member.transport().send(message);
+      member.transport().offer(message);
       await().atMost(WAIT).until(() -> peer.requests("/raft").size() == 1);
       RawServer.Request request = peer.requests("/raft").get(0);
       assertThat(request.headers())
@@ -114,7 +114,7 @@ class PipelineSendTest {
         Member member = Member.start(1)) {
       member.transport().addPeer(MemberId.of(2), PeerUrls.of(peer.url()));
       for (MessageType type : types) {
-        assertThat(member.transport().send(Sample.message(type, 1, 2, 1)).queued()).isTrue();
+        assertThat(member.transport().offer(Sample.message(type, 1, 2, 1)).queued()).isTrue();
       }
       await().atMost(WAIT).until(() -> peer.requests("/raft").size() == types.size());
       List<MessageType> posted = new ArrayList<>();
@@ -142,17 +142,17 @@ class PipelineSendTest {
         Member member = Member.start(1)) {
       member.transport().addPeer(MemberId.of(2), PeerUrls.of(peer.url()));
       for (int i = 1; i <= 4; i++) {
-        member.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, i));
+        member.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, i));
       }
       await().atMost(WAIT).until(() -> inFlight.get() == 4);
       for (int i = 5; i <= 68; i++) {
-        assertThat(member.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, i)))
+        assertThat(member.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, i)))
             .as("message %d", i)
             .isEqualTo(SendOutcome.QUEUED);
       }
-      assertThat(member.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, 69)))
+      assertThat(member.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, 69)))
           .isEqualTo(SendOutcome.FULL);
-      assertThat(member.transport().send(Sample.message(MessageType.MsgVote, 1, 2, 70)))
+      assertThat(member.transport().offer(Sample.message(MessageType.MsgVote, 1, 2, 70)))
           .as("a vote gets in")
           .isEqualTo(SendOutcome.QUEUED);
 
@@ -186,9 +186,9 @@ class PipelineSendTest {
         Member member = Member.start(1, config -> config.linkTimeout(Duration.ofHours(1)))) {
       member.transport().addRemote(to, PeerUrls.of(peer.url()));
       for (int i = 0; i < 20; i++) {
-        assertThat(member.transport().send(Payloads.bulk(to, ByteString.EMPTY)).queued()).isTrue();
+        assertThat(member.transport().offer(Payloads.bulk(to, ByteString.EMPTY)).queued()).isTrue();
       }
-      member.transport().send(Payloads.urgent(to, ByteString.EMPTY));
+      member.transport().offer(Payloads.urgent(to, ByteString.EMPTY));
 
       assertThat(urgent.await(30, TimeUnit.SECONDS)).as("the urgent payload has arrived").isTrue();
       release.countDown();
@@ -211,7 +211,7 @@ class PipelineSendTest {
         Member member = Member.start(1)) {
       member.transport().addPeer(MemberId.of(2), PeerUrls.of(peer.url()));
       Message snapshot = Sample.snapshot(1, 2, -2L);
-      assertThat(member.transport().send(snapshot)).isEqualTo(SendOutcome.SNAPSHOT);
+      assertThat(member.transport().offer(snapshot)).isEqualTo(SendOutcome.SNAPSHOT);
       StepVerifier.create(member.transport().sendSnapshot(snapshot))
           .then(() -> await().atMost(WAIT).until(() -> peer.requests("/raft").size() == 1))
           .then(release::countDown)
@@ -286,7 +286,7 @@ class PipelineSendTest {
                     }));
         Member member = Member.start(1)) {
       member.transport().addPeer(MemberId.of(2), PeerUrls.of(peer.url()));
-      member.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, 1));
+      member.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, 1));
       await()
           .atMost(WAIT)
           .until(() -> !member.events(TransportEvent.ClusterIdMismatch.class).isEmpty());
@@ -294,7 +294,7 @@ class PipelineSendTest {
           .containsExactly(
               new TransportEvent.ClusterIdMismatch(MemberId.of(2), Member.CLUSTER, "beef"));
       version.set(true);
-      member.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, 2));
+      member.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, 2));
       await()
           .atMost(WAIT)
           .until(() -> !member.events(TransportEvent.IncompatibleVersion.class).isEmpty());
@@ -312,7 +312,7 @@ class PipelineSendTest {
       // A remote, so that no stream or probe rotates the URL.
       member.transport().addRemote(MemberId.of(2), PeerUrls.of(dead, peer.url()));
 
-      member.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, 1));
+      member.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, 1));
       await()
           .atMost(WAIT)
           .until(() -> !member.events(TransportEvent.MessagesDropped.class).isEmpty());
@@ -328,7 +328,7 @@ class PipelineSendTest {
           .isEqualTo(Reason.CONNECT);
 
       for (int i = 2; i <= 5; i++) {
-        member.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, i));
+        member.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, i));
       }
       await().atMost(WAIT).until(() -> peer.requests("/raft").size() == 4);
       assertThat(member.droppedMessages()).isEqualTo(1);
@@ -354,7 +354,7 @@ class PipelineSendTest {
         Member member = Member.start(1)) {
       member.transport().addRemote(MemberId.of(2), PeerUrls.of(peer.url()));
       for (int i = 1; i <= 3; i++) {
-        member.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, i));
+        member.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, i));
         int sent = i;
         await()
             .atMost(WAIT)
@@ -399,7 +399,7 @@ class PipelineSendTest {
           assertThat(closed.await(10, TimeUnit.SECONDS)).isTrue();
           await().during(Duration.ofMillis(100)).until(() -> true);
         }
-        member.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, i));
+        member.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, i));
         int sent = i;
         await().atMost(WAIT).until(() -> recording.sent(PeerChannel.PIPELINE) == sent);
       }
@@ -432,7 +432,7 @@ class PipelineSendTest {
         Member member = Member.start(1, config -> config.recorder(recording))) {
       member.transport().addRemote(MemberId.of(2), PeerUrls.of(peer.url()));
       for (int i = 1; i <= 4; i++) {
-        member.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, i));
+        member.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, i));
         int sent = i;
         await()
             .atMost(WAIT)
@@ -450,7 +450,7 @@ class PipelineSendTest {
         Member member = Member.start(1, config -> config.linkTimeout(timeout))) {
       member.transport().addPeer(MemberId.of(2), peer.urls());
       long began = System.nanoTime();
-      member.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, 1));
+      member.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, 1));
       await().atMost(WAIT).until(() -> member.droppedMessages() == 1);
       assertThat(Duration.ofNanos(System.nanoTime() - began))
           .isGreaterThanOrEqualTo(timeout.multipliedBy(2));
@@ -470,12 +470,12 @@ class PipelineSendTest {
         Member member = Member.start(1)) {
       member.transport().addPeer(MemberId.of(2), PeerUrls.of(peer.url()));
       for (int i = 1; i <= 10; i++) {
-        member.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, i));
+        member.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, i));
       }
       await().atMost(WAIT).until(() -> peer.requests("/raft").size() == 4);
       assertThat(member.transport().removePeer(MemberId.of(2))).isTrue();
       await().atMost(WAIT).until(() -> member.droppedMessages() == 10);
-      assertThat(member.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, 11)))
+      assertThat(member.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, 11)))
           .isEqualTo(SendOutcome.UNKNOWN_PEER);
       never.countDown();
     }
@@ -494,7 +494,7 @@ class PipelineSendTest {
         Member member = Member.start(1, config -> config.drainTimeout(Duration.ofHours(1)))) {
       member.transport().addPeer(MemberId.of(2), PeerUrls.of(peer.url()));
       for (int i = 1; i <= 10; i++) {
-        member.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, i));
+        member.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, i));
       }
       await().atMost(WAIT).until(() -> peer.requests("/raft").size() == 4);
       CountDownLatch stopped = new CountDownLatch(1);
@@ -514,7 +514,7 @@ class PipelineSendTest {
         Member member = Member.start(1, config -> config.drainTimeout(Duration.ofMillis(300)))) {
       member.transport().addPeer(MemberId.of(2), PeerUrls.of(peer.url()));
       for (int i = 1; i <= 10; i++) {
-        member.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, i));
+        member.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, i));
       }
       await().atMost(WAIT).until(() -> peer.requests("/raft").size() == 4);
       long began = System.nanoTime();

@@ -49,9 +49,9 @@ class ProposalsTest {
       // Three times the number of queued bytes at which a stream stops being read.
       int sent = 0;
       for (int i = 0; i < 3000; i++) {
-        sent += one.transport().send(proposal).queued() ? 1 : 0;
+        sent += one.transport().offer(proposal).queued() ? 1 : 0;
         if (i % 10 == 0) {
-          one.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, i));
+          one.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, i));
         }
       }
       int expected = sent;

@@ -105,7 +105,7 @@ class MountedRoutesTest {
     // The first member has no stream to write until the second one dials it.
     one.addPeer(two);
     Message posted = Sample.message(MessageType.MsgHeartbeat, 1, 2, 0);
-    one.transport.send(posted);
+    one.transport.offer(posted);
     two.expect(List.of(posted));
 
     connect(one, two);

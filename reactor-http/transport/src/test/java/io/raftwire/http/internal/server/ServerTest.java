@@ -92,7 +92,7 @@ class ServerTest {
           .verify(WAIT);
       assertThatCode(() -> new ServerSocket(free, 1, InetAddress.getLoopbackAddress()).close())
           .doesNotThrowAnyException();
-      assertThat(transport.send(Sample.message(MessageType.MsgAppResp, 1, 2, 1)))
+      assertThat(transport.offer(Sample.message(MessageType.MsgAppResp, 1, 2, 1)))
           .isEqualTo(SendOutcome.STOPPED);
       StepVerifier.create(transport.start()).expectError().verify(WAIT);
       transport.stop().block(WAIT);
@@ -182,10 +182,10 @@ class ServerTest {
               () ->
                   transport.peer(two.id()).activeSince().isPresent()
                       && two.transport().peer(MemberId.of(1)).activeSince().isPresent());
-      two.transport().send(Sample.append(2, 1, 1, 100));
+      two.transport().offer(Sample.append(2, 1, 1, 100));
       two.transport().sendSnapshot(Sample.snapshot(2, 1, 1)).block(WAIT);
       await().atMost(WAIT).until(() -> inbound.size() == 2);
-      transport.send(Sample.append(1, 2, 1, 100));
+      transport.offer(Sample.append(1, 2, 1, 100));
       await().atMost(WAIT).until(() -> two.inbound().size() == 1);
 
       for (Map.Entry<String, String> other :

@@ -252,7 +252,7 @@ class SnapshotInMessageTest {
       Await.until("in flight", () -> received.inFlight.get() == 8);
       Message vote = Sample.message(MessageType.MsgVote, 1, 2, 1);
 
-      sender.transport().send(vote);
+      sender.transport().offer(vote);
 
       Await.until("delivered", () -> !receiver.inbound().isEmpty());
       assertThat(receiver.inbound()).containsExactly(vote);

@@ -301,7 +301,7 @@ class SnapshotTransferTest {
     try (Member sender = Member.start(1, config -> config.recorder(recording));
         Member receiver = receiver(store)) {
       sender.transport().addRemote(receiver.id(), receiver.urls());
-      sender.transport().send(Sample.message(MessageType.MsgAppResp, 1, 2, 1));
+      sender.transport().offer(Sample.message(MessageType.MsgAppResp, 1, 2, 1));
       await().atMost(WAIT).until(() -> !sender.events(TransportEvent.PeerActive.class).isEmpty());
       Message snapshot = Sample.snapshot(1, 2, 7);
       Path missing = directory.resolve("missing");

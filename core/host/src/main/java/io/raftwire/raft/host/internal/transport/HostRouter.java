@@ -369,7 +369,7 @@ public final class HostRouter implements HostTransport {
   public void sendNotice(Message notice) {
     HostPeer host = hostOf(MemberId.of(notice.getTo()));
     if (host != null) {
-      host.send(new GroupMessage(HostMonitor.GROUP, firstCluster.getAsLong(), notice));
+      host.offer(new GroupMessage(HostMonitor.GROUP, firstCluster.getAsLong(), notice));
     }
   }
 
@@ -387,7 +387,7 @@ public final class HostRouter implements HostTransport {
 
   private SendOutcome offer(ReplicaEndpoint from, Message message) {
     HostPeer host = hostOf(MemberId.of(message.getTo()));
-    return host == null ? SendOutcome.UNKNOWN_PEER : host.send(address(from, message));
+    return host == null ? SendOutcome.UNKNOWN_PEER : host.offer(address(from, message));
   }
 
   private @Nullable HostPeer hostOf(MemberId member) {

@@ -127,17 +127,17 @@ public final class MemberTransport implements HostTransport {
 
   @Override
   public void send(ReplicaEndpoint from, Message message) {
-    connection().binding().send(message);
+    connection().binding().offer(message);
   }
 
   @Override
   public void sendNotice(Message notice) {
-    connection().transport().send(notice);
+    connection().transport().offer(notice);
   }
 
   @Override
   public void sendSnapshot(ReplicaEndpoint from, Message snapshot, Flux<ByteBuf> body) {
-    connection().binding().sendSnapshot(snapshot, body);
+    connection().binding().offerSnapshot(snapshot, body);
   }
 
   @Override

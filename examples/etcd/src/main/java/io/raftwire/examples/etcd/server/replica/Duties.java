@@ -159,7 +159,7 @@ public final class Duties {
           .status()
           .leader()
           .flatMap(leader -> Publication.proposal(self, leader, name, versions.lowest().cluster()))
-          .ifPresent(started::send);
+          .ifPresent(started::offer);
     }
   }
 
