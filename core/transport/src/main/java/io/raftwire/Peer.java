@@ -51,13 +51,6 @@ public interface Peer {
   Mono<Void> send(Publisher<Message> messages);
 
   /**
-   * Offers one message without back-pressure, like {@link RaftTransport#offer}.
-   *
-   * @throws IllegalArgumentException if {@code to} is another member
-   */
-  SendOutcome send(Message message);
-
-  /**
    * Returns a count that grows while an append from this peer is arriving, or 0 if none is partly
    * received. An engine can use it to distinguish a slow link from a stalled one. The count may
    * start again with each connection. By default it is always 0.

@@ -258,16 +258,8 @@ public final class MemoryTransport implements RaftTransport {
     }
 
     @Override
-    public SendOutcome send(Message message) {
-      if (message.getTo() != id.value()) {
-        throw new IllegalArgumentException("to: " + message.getTo() + " (expected: " + id + ")");
-      }
-      return MemoryTransport.this.offer(message);
-    }
-
-    @Override
     public Mono<Void> send(Publisher<Message> messages) {
-      return Flux.from(messages).doOnNext(this::send).then();
+      return Flux.from(messages).doOnNext(MemoryTransport.this::offer).then();
     }
   }
 }

@@ -311,13 +311,6 @@ public final class FaultyTransport implements RaftTransport {
       this.peer = peer;
     }
 
-    @Override
-    public SendOutcome send(Message message) {
-      Objects.requireNonNull(message, "message");
-      boolean elsewhere = message.getTo() != id().value(); // which the peer refuses
-      return elsewhere || shouldSendNow(message) ? peer.send(message) : SendOutcome.QUEUED;
-    }
-
     // Delayed messages bypass backpressure: they are dropped if the peer's lane is full.
     @Override
     public Mono<Void> send(Publisher<Message> messages) {

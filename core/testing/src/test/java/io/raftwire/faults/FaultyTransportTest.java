@@ -59,7 +59,6 @@ class FaultyTransportTest {
     assertThat(sent()).containsExactly(1L);
     transport.outcome = SendOutcome.FULL;
     assertThat(network.offer(to(TWO, 2))).isEqualTo(SendOutcome.FULL);
-    assertThat(network.peer(TWO).send(to(TWO, 2))).isEqualTo(SendOutcome.FULL);
     assertThat(network.id()).isEqualTo(transport.id());
     assertThat(network.clusterId()).isEqualTo(transport.clusterId());
     assertThat(network.peer(TWO).urls()).isEqualTo(transport.peer(TWO).urls());
@@ -121,8 +120,6 @@ class FaultyTransportTest {
   void aPartitionAlsoBlocksSendsThroughPeer() {
     Peer two = network.peer(TWO);
     network.partitionTo(TWO);
-    assertThat(two.send(to(TWO, 1))).isEqualTo(SendOutcome.QUEUED);
-    assertThatIllegalArgumentException().isThrownBy(() -> two.send(to(THREE, 1)));
     Flux<Message> messages =
         Flux.range(2, 3)
             .map(
@@ -241,7 +238,7 @@ class FaultyTransportTest {
   void aDelayKeepsTheOrder() {
     network.faults(TWO, Faults.none().delay(Duration.ofMillis(20)));
     assertThat(network.offer(to(TWO, 1))).isEqualTo(SendOutcome.QUEUED);
-    network.peer(TWO).send(to(TWO, 2));
+    network.offer(to(TWO, 2));
     time.advanceTimeBy(Duration.ofMillis(10));
     network.peer(TWO).send(Flux.just(to(TWO, 3))).block();
     time.advanceTimeBy(Duration.ofMillis(9));

@@ -11,7 +11,6 @@ import io.raftwire.Peer;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
-import io.raftwire.SendOutcome;
 import io.raftwire.TransportFactory;
 import io.raftwire.UnknownPeerException;
 import io.raftwire.raftpb.Message;
@@ -181,19 +180,17 @@ public abstract class InProcessTransport implements RaftTransport {
     }
 
     @Override
-    public SendOutcome send(Message message) {
-      Objects.requireNonNull(message, "message");
+    public Mono<Void> send(Publisher<Message> messages) {
+      Objects.requireNonNull(messages, "messages");
+      return Flux.from(messages).doOnNext(this::offer).then();
+    }
+
+    private void offer(Message message) {
       if (message.getTo() != id.value()) {
         throw new IllegalArgumentException(
             "to: " + MemberId.of(message.getTo()) + " (expected: " + id + ")");
       }
-      return transport.offer(message);
-    }
-
-    @Override
-    public Mono<Void> send(Publisher<Message> messages) {
-      Objects.requireNonNull(messages, "messages");
-      return Flux.from(messages).doOnNext(this::send).then();
+      transport.offer(message);
     }
   }
 

@@ -3,7 +3,6 @@
 package io.raftwire.http.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftwire.Delivery;
 import io.raftwire.DropReason;
@@ -394,8 +393,6 @@ class BackPressureTest {
       assertThat(error.get()).isInstanceOf(IllegalArgumentException.class);
       publisher.assertCancelled();
     }
-    assertThatThrownBy(() -> sender.transport().peer(receiver.id()).send(wrong.get(0)))
-        .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test

@@ -36,8 +36,6 @@ public final class HttpPeer extends Remote implements Peer {
   private final StreamReader messageReader;
   private final Prober prober;
 
-  private volatile boolean started;
-
   /** Promotes a remote to a peer, which does not dial until {@link #start} is called. */
   public HttpPeer(Remote remote, StreamLoops loops, Inbox inbox) {
     super(remote);
@@ -51,7 +49,6 @@ public final class HttpPeer extends Remote implements Peer {
 
   @Override
   public void start() {
-    started = true;
     super.start();
     appReader.start();
     messageReader.start();
@@ -62,7 +59,6 @@ public final class HttpPeer extends Remote implements Peer {
   public Mono<Void> stop(Duration drain) {
     return Mono.fromRunnable(
             () -> {
-              started = false;
               sink().close();
               prober.stop();
               appReader.stop();
@@ -122,13 +118,6 @@ public final class HttpPeer extends Remote implements Peer {
   @Override
   public long receiveProgress() {
     return member().receiveProgress();
-  }
-
-  @Override
-  public SendOutcome send(Message message) {
-    Objects.requireNonNull(message, "message");
-    checkAddress(message);
-    return started ? offer(message) : SendOutcome.STOPPED;
   }
 
   @Override

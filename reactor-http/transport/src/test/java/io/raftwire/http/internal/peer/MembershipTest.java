@@ -121,7 +121,6 @@ class MembershipTest {
       one.transport().addPeer(TWO, NOWHERE);
       Message message = Sample.message(MessageType.MsgAppResp, 1, 2, 1);
       assertThat(one.transport().offer(message)).isEqualTo(SendOutcome.STOPPED);
-      assertThat(one.transport().peer(TWO).send(message)).isEqualTo(SendOutcome.STOPPED);
     }
   }
 
