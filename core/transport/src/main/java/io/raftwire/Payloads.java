@@ -13,7 +13,7 @@ import io.raftwire.raftpb.SnapshotMetadata;
  *
  * <pre>{@code
  * transport.peer(id).send(requests.map(bytes -> Payloads.bulk(id, bytes))).subscribe();
- * transport.inbound().filter(Payloads::isPayload).map(Payloads::of).subscribe(engine::receive);
+ * transport.inbound().filter(Payloads::isPayload).map(Payloads::payloadOf).subscribe(engine::receive);
  * }</pre>
  *
  * A payload has the lanes, back-pressure, pipeline, TLS and meters of any other message. It may be
@@ -56,7 +56,8 @@ public final class Payloads {
 
   /**
    * Returns whether a message carries a payload. A receiver checks this first, because a
-   * misconfigured peer may send etcd's messages, for which {@link #of} would terminate its flux.
+   * misconfigured peer may send etcd's messages, for which {@link #payloadOf} would terminate its
+   * flux.
    */
   public static boolean isPayload(Message message) {
     return switch (message.getType()) {
@@ -71,7 +72,7 @@ public final class Payloads {
    *
    * @throws IllegalArgumentException unless it {@linkplain #isPayload carries one}
    */
-  public static ByteString of(Message message) {
+  public static ByteString payloadOf(Message message) {
     if (!isPayload(message)) {
       throw new IllegalArgumentException(
           "message type: " + message.getType() + " (expected: a payload)");

@@ -46,7 +46,7 @@ final class Settings {
             properties.sslBundle(),
             name ->
                 Bundles.member(bundles.getObject(), name)
-                    .verifyClientAddress(properties.verifyClientAddress()));
+                    .withClientAddressVerification(properties.verifyClientAddress()));
     if (tls != null) {
       requireTls("url", urls, "ssl-bundle");
       requireTls("initial-members", members, "ssl-bundle");

@@ -60,7 +60,7 @@ record RaftwireTransport(RaftTransport transport) implements Transport {
   }
 
   private @Nullable RaftMessage read(Message message) {
-    try (ObjectInputStream in = new ObjectInputStream(Payloads.of(message).newInput())) {
+    try (ObjectInputStream in = new ObjectInputStream(Payloads.payloadOf(message).newInput())) {
       in.setObjectInputFilter(ObjectInputFilter.Config.createFilter(ALLOWED));
       return (RaftMessage) in.readObject();
     } catch (IOException | ClassNotFoundException | RuntimeException e) {

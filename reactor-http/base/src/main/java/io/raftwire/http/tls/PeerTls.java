@@ -33,7 +33,13 @@ import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 
 /**
- * The TLS configuration of peer connections. Immutable; transports may share an instance.
+ * The TLS configuration of peer connections. Thread-safe; transports may share an instance. Its
+ * settings are fixed, but {@link #reload} and {@link #update} replace its credentials. A {@code
+ * with} method returns a copy that shares those credentials:
+ *
+ * <pre>{@code
+ * config.tls(tls.withHostNameVerification(false));
+ * }</pre>
  *
  * <p>With PEM files, new connections use the most recently loaded contents. A started transport
  * reloads the files every {@link #checkInterval()}. A client's certificate is checked again for
@@ -132,7 +138,7 @@ public final class PeerTls {
    * Default: true. Use false for peers behind NAT; any certificate from the trusted CA is then
    * accepted.
    */
-  public PeerTls verifyHostName(boolean verify) {
+  public PeerTls withHostNameVerification(boolean verify) {
     return new PeerTls(files, checkInterval, shared, verify, verifyClientAddress);
   }
 
@@ -152,11 +158,11 @@ public final class PeerTls {
    * valid for any address. Clients without a certificate and clients of a Unix domain socket are
    * not affected.
    */
-  public PeerTls verifyClientAddress(boolean verify) {
+  public PeerTls withClientAddressVerification(boolean verify) {
     return new PeerTls(files, checkInterval, shared, verifyHostName, verify);
   }
 
-  /** Returns whether a client's address is {@linkplain #verifyClientAddress verified}. */
+  /** Returns whether a client's address is {@linkplain #withClientAddressVerification verified}. */
   public boolean verifiesClientAddress() {
     return verifyClientAddress;
   }

@@ -57,7 +57,7 @@ class ReloadTest {
     files.identity(before);
     assertThat(tls.reload()).isFalse();
     files.identity(after);
-    assertThat(tls.verifyHostName(false).reload()).as("the files are the same").isTrue();
+    assertThat(tls.withHostNameVerification(false).reload()).as("the files are the same").isTrue();
     assertThat(tls.reload()).isFalse();
     assertThat(Handshake.between(tls, tls).succeeds().serverCertificate())
         .isEqualTo(after.getCertificate());
@@ -87,7 +87,7 @@ class ReloadTest {
     assertThat(tls.reload()).isTrue();
     assertThat(other.reload()).isTrue();
     Handshake.assertMutuallyAccepted(tls, other);
-    assertThat(Handshake.between(left.verifyHostName(false), other).clientRefusal())
+    assertThat(Handshake.between(left.withHostNameVerification(false), other).clientRefusal())
         .as("a member that still trusts only the old CA")
         .contains("unable to find valid certification path");
   }

@@ -148,7 +148,7 @@ public final class RaftHttpClientPort implements ClientPort {
             .linkTimeout(timeout)
             .maxConnections(maxConnections);
     // Clients are behind NAT and proxies, so their certificates do not name their addresses.
-    return tls == null ? config : config.tls(tls.verifyClientAddress(false));
+    return tls == null ? config : config.tls(tls.withClientAddressVerification(false));
   }
 
   @Override

@@ -146,7 +146,7 @@ class CompressionTest {
           .block(BOUND);
 
       Await.until("all have arrived, seed " + seed, () -> b.receivedCount() == payloads.size());
-      assertThat(b.received().stream().map(Payloads::of).toList().equals(payloads))
+      assertThat(b.received().stream().map(Payloads::payloadOf).toList().equals(payloads))
           .as("seed %s", seed)
           .isTrue();
     }

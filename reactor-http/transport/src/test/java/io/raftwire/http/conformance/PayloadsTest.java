@@ -43,7 +43,7 @@ class PayloadsTest {
 
       Await.until("all have arrived", () -> b.receivedCount() == 1000);
       for (MessageType type : List.of(MessageType.MsgBulkPayload, MessageType.MsgUrgentPayload)) {
-        assertThat(b.received().stream().filter(m -> m.getType() == type).map(Payloads::of))
+        assertThat(b.received().stream().filter(m -> m.getType() == type).map(Payloads::payloadOf))
             .containsExactlyElementsOf(payloads);
       }
       assertThat(b.received()).allMatch(message -> message.getFrom() == 1);
@@ -65,7 +65,8 @@ class PayloadsTest {
       a.send(Payloads.urgent(b.id(), ByteString.EMPTY));
 
       Await.until("both have arrived", () -> b.receivedCount() == 2);
-      assertThat(b.received().stream().map(Payloads::of)).containsOnly(text("bulk"), text(""));
+      assertThat(b.received().stream().map(Payloads::payloadOf))
+          .containsOnly(text("bulk"), text(""));
       Await.until("they were posted", () -> a.records(2).sent.get(PeerChannel.PIPELINE).get() == 2);
     }
   }
@@ -112,7 +113,7 @@ class PayloadsTest {
           .block(BOUND);
 
       Await.until("the message has arrived", () -> b.receivedCount() == 1);
-      assertThat(b.received().stream().map(Payloads::of)).containsExactly(text("v7"));
+      assertThat(b.received().stream().map(Payloads::payloadOf)).containsExactly(text("v7"));
       assertThat(b.received()).allMatch(m -> m.getSnapshot().getMetadata().getIndex() == 7);
       assertThat(stored).hasValue(300_000);
     }
@@ -129,14 +130,15 @@ class PayloadsTest {
             Payloads.urgent(to, text("urgent")),
             Payloads.snapshot(to, 7, ByteString.EMPTY));
 
-    assertThat(inbound.filter(Payloads::isPayload).map(Payloads::of).toIterable())
+    assertThat(inbound.filter(Payloads::isPayload).map(Payloads::payloadOf).toIterable())
         .containsExactly(text("bulk"), text("urgent"), ByteString.EMPTY);
   }
 
   @Test
   void anotherMessageHasNoPayload() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Payloads.of(TestMessages.numbered(MemberId.of(1), MemberId.of(2), 1)))
+        .isThrownBy(
+            () -> Payloads.payloadOf(TestMessages.numbered(MemberId.of(1), MemberId.of(2), 1)))
         .withMessage("message type: MsgAppResp (expected: a payload)");
   }
 

@@ -68,7 +68,8 @@ class ClientAddressTest {
 
   @Test
   void verificationCanBeSkipped() throws Exception {
-    try (Member member = start(tls.verifyClientAddress(false).verifyHostName(true))) {
+    try (Member member =
+        start(tls.withClientAddressVerification(false).withHostNameVerification(true))) {
       assertThat(get(member.port(), "/raft/probing", "192.0.2.1")).isEqualTo(200);
     }
   }

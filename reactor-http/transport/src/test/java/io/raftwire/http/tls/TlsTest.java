@@ -252,7 +252,7 @@ class TlsTest {
     assertThat(failure.detail()).contains("127.0.0.1");
     assertThat(failure.reason()).isEqualTo(Reason.CONNECT);
 
-    PeerTls unverified = client.verifyHostName(false);
+    PeerTls unverified = client.withHostNameVerification(false);
     assertThat(unverified.verifiesHostName()).isFalse();
     try (Member one = tls(1, unverified, SnapshotStore.refusing());
         Member two = tls(2, server, SnapshotStore.refusing())) {

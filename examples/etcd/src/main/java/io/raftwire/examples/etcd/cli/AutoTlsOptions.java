@@ -78,7 +78,7 @@ final class AutoTlsOptions {
     settings.accept(server.keyStoreType("JKS"));
     settings.accept(client.keyStoreType("JKS"));
     try {
-      return PeerTls.of(server.build(), client.build()).verifyHostName(false);
+      return PeerTls.of(server.build(), client.build()).withHostNameVerification(false);
     } catch (SSLException e) {
       throw new StartupException("--peer-auto-tls: " + e.getMessage(), e);
     }

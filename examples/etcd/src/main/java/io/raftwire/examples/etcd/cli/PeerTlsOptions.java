@@ -147,7 +147,7 @@ public final class PeerTlsOptions {
         .allowedHostNames(names(allowedHostNames))
         .configure(settings)
         .build()
-        .verifyClientAddress(!skipClientSanVerification);
+        .withClientAddressVerification(!skipClientSanVerification);
   }
 
   // Not split by picocli, which would parse "," as an empty list, and that allows any name.

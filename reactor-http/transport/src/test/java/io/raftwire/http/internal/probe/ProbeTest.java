@@ -124,7 +124,7 @@ class ProbeTest {
     Path pem =
         Files.writeString(
             directory.resolve("peer.pem"), own.getCertificatePEM() + own.getPrivateKeyPEM());
-    PeerTls tls = PeerTls.fromPem(pem, pem).trustedCa(pem).build().verifyHostName(false);
+    PeerTls tls = PeerTls.fromPem(pem, pem).trustedCa(pem).build().withHostNameVerification(false);
     SslContext context = SslContextBuilder.forServer(own.toKeyManagerFactory()).build();
     Sinks.Empty<Void> released = Sinks.empty();
     class HeldWrites extends ChannelOutboundHandlerAdapter {
