@@ -213,10 +213,10 @@ public final class PeerTls {
    * certificate that the application's server has accepted is sufficient.
    *
    * @param session the connection's session, or null if it does not use TLS
-   * @return the reason for rejecting the client, or null if it is authorized
+   * @return the reason for rejecting the client, or empty if it is authorized
    */
-  public @Nullable String refuse(@Nullable SSLSession session) {
-    return current().refuse(session);
+  public Optional<String> refuse(@Nullable SSLSession session) {
+    return Optional.ofNullable(current().refuse(session));
   }
 
   /**

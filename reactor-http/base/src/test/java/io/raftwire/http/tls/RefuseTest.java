@@ -149,15 +149,15 @@ class RefuseTest {
   void everyClientIsAcceptedUnlessCertificatesAreRequired() throws Exception {
     tls = files.tls().clientAuth(false).build();
     assertThat(responseBody(clientWithoutCertificate())).isEqualTo("welcome");
-    assertThat(tls.refuse(null)).isNull();
+    assertThat(tls.refuse(null)).isEmpty();
   }
 
   @Test
   void suppliedContextsUseTheServersClientAuth() throws Exception {
-    assertThat(PeerTls.of(null, null).refuse(null)).isNull();
-    assertThat(PeerTls.of(server(ClientAuth.OPTIONAL), null).refuse(null)).isNull();
+    assertThat(PeerTls.of(null, null).refuse(null)).isEmpty();
+    assertThat(PeerTls.of(server(ClientAuth.OPTIONAL), null).refuse(null)).isEmpty();
     tls = PeerTls.of(server(ClientAuth.REQUIRE), null);
-    assertThat(tls.refuse(null)).startsWith("the connection has no TLS");
+    assertThat(tls.refuse(null).orElseThrow()).startsWith("the connection has no TLS");
     assertThat(responseBody(clientWith(member))).isEqualTo("welcome");
   }
 
@@ -177,8 +177,9 @@ class RefuseTest {
         .handle(
             (request, response) -> {
               AtomicReference<String> refusal = new AtomicReference<>();
-              request.withConnection(connection -> refusal.set(tls.refuse(session(connection))));
-              return response.sendString(Mono.justOrEmpty(refusal.get()).defaultIfEmpty("welcome"));
+              request.withConnection(
+                  connection -> refusal.set(tls.refuse(session(connection)).orElse("welcome")));
+              return response.sendString(Mono.just(refusal.get()));
             });
   }
 

@@ -93,7 +93,8 @@ public final class RequestGuard {
     }
     Channel channel = AcceptedConnection.channel(request);
     SslHandler handler = channel.pipeline().get(SslHandler.class);
-    String refused = tls.refuse(handler == null ? null : handler.engine().getSession());
+    String refused =
+        tls.refuse(handler == null ? null : handler.engine().getSession()).orElse(null);
     if (refused != null) {
       untrusted.warn(
           log, "{}: refused a request from {}: {}", config.id(), channel.remoteAddress(), refused);
