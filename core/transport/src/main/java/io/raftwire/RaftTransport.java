@@ -173,7 +173,12 @@ public interface RaftTransport {
    *
    * @throws UnknownPeerException if there is none
    */
-  Peer peer(MemberId id);
+  default Peer peer(MemberId id) {
+    return findPeer(id).orElseThrow(() -> new UnknownPeerException(id));
+  }
+
+  /** Returns the peer with this id, or empty if there is none. A remote is not a peer. */
+  Optional<Peer> findPeer(MemberId id);
 
   /** Returns a snapshot of the current peers, without remotes. */
   Collection<Peer> peers();

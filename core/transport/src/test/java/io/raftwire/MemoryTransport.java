@@ -192,11 +192,8 @@ public final class MemoryTransport implements RaftTransport {
   }
 
   @Override
-  public Peer peer(MemberId id) {
-    if (!peers.containsKey(id)) {
-      throw new UnknownPeerException(id);
-    }
-    return new MemoryPeer(id);
+  public Optional<Peer> findPeer(MemberId id) {
+    return Optional.of(id).filter(peers::containsKey).map(MemoryPeer::new);
   }
 
   @Override

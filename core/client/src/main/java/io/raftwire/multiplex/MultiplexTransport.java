@@ -76,9 +76,9 @@ public interface MultiplexTransport {
    * Returns a host that was added, or one that has connected to this host by itself. The latter
    * lets a lagging member respond to a leader that it does not know yet.
    *
-   * @return null if there is no such host
+   * @return empty if there is no such host
    */
-  @Nullable HostPeer peer(MemberId host);
+  Optional<HostPeer> findPeer(MemberId host);
 
   /**
    * Returns the received frames, in order for each stream. Without demand, connections are not read

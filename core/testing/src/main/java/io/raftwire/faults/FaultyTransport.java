@@ -292,9 +292,9 @@ public final class FaultyTransport implements RaftTransport {
   // ---- peers -----------------------------------------------------------------------------------
 
   @Override
-  public Peer peer(MemberId id) {
+  public Optional<Peer> findPeer(MemberId id) {
     Objects.requireNonNull(id, "id");
-    return new FaultyPeer(transport.peer(id));
+    return transport.findPeer(id).map(FaultyPeer::new);
   }
 
   @Override

@@ -21,7 +21,6 @@ import io.raftwire.raftpb.MessageType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -97,12 +96,12 @@ class MemoryHostsTest {
   @Test
   void aHostThatHasConnectedByItselfIsAPeer() {
     one.inbound().subscribe(received::add);
-    HostPeer back = Objects.requireNonNull(two.peer(ONE));
+    HostPeer back = two.findPeer(ONE).orElseThrow();
 
     assertThat(back.offer(HEARTBEAT)).isEqualTo(SendOutcome.QUEUED);
     assertThat(received).containsExactly(frame(TWO, HEARTBEAT));
     assertThat(two.addPeer(ONE, urls(1))).isSameAs(back);
-    assertThat(two.peer(MemberId.of(3))).isNull();
+    assertThat(two.findPeer(MemberId.of(3))).isEmpty();
   }
 
   @Test

@@ -410,13 +410,9 @@ public final class RaftHttpTransport implements RaftTransport {
   }
 
   @Override
-  public Peer peer(MemberId id) {
+  public Optional<Peer> findPeer(MemberId id) {
     Objects.requireNonNull(id, "id");
-    Peer peer = members.peer(id);
-    if (peer == null) {
-      throw new UnknownPeerException(id);
-    }
-    return peer;
+    return Optional.ofNullable(members.peer(id));
   }
 
   @Override

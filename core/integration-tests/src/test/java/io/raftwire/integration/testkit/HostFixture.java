@@ -51,7 +51,6 @@ import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -394,8 +393,8 @@ public abstract class HostFixture {
       }
 
       @Override
-      public @Nullable HostPeer peer(MemberId host) {
-        return real.peer(host);
+      public Optional<HostPeer> findPeer(MemberId host) {
+        return real.findPeer(host);
       }
 
       @Override

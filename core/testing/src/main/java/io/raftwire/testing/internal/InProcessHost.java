@@ -146,8 +146,8 @@ public abstract class InProcessHost implements MultiplexTransport {
   }
 
   @Override
-  public @Nullable HostPeer peer(MemberId host) {
-    return peers.get(host);
+  public Optional<HostPeer> findPeer(MemberId host) {
+    return Optional.ofNullable(peers.get(host));
   }
 
   @Override

@@ -12,7 +12,6 @@ import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.TransportFactory;
-import io.raftwire.UnknownPeerException;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.nio.file.Files;
@@ -139,13 +138,10 @@ public abstract class InProcessTransport implements RaftTransport {
   }
 
   @Override
-  public Peer peer(MemberId member) {
+  public Optional<Peer> findPeer(MemberId member) {
     Objects.requireNonNull(member, "member");
-    PeerUrls urls = peers.get(member);
-    if (urls == null) {
-      throw new UnknownPeerException(member);
-    }
-    return new InProcessPeer(this, member, urls);
+    return Optional.ofNullable(peers.get(member))
+        .map(urls -> new InProcessPeer(this, member, urls));
   }
 
   @Override

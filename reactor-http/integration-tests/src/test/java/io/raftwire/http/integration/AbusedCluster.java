@@ -41,7 +41,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -125,8 +124,8 @@ final class AbusedCluster {
     }
 
     @Override
-    public @Nullable HostPeer peer(MemberId id) {
-      return host.peer(id);
+    public Optional<HostPeer> findPeer(MemberId id) {
+      return host.findPeer(id);
     }
 
     @Override

@@ -41,7 +41,6 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -168,8 +167,8 @@ public final class HttpMultiplexTransport implements MultiplexTransport {
   }
 
   @Override
-  public @Nullable HostPeer peer(MemberId host) {
-    return hosts.peer(host);
+  public Optional<HostPeer> findPeer(MemberId host) {
+    return hosts.findPeer(host);
   }
 
   @Override

@@ -134,7 +134,9 @@ class MultiplexHostileTest {
         TestHost foreign = new TestHost(6, 64 << 20, "bern", config -> {})) {
       for (TestHost accepted : List.of(same, unnamed)) {
         named.add(accepted);
-        Await.until("they connect", () -> named.transport.peer(accepted.id).isConnected());
+        Await.until(
+            "they connect",
+            () -> named.transport.findPeer(accepted.id).orElseThrow().isConnected());
       }
 
       foreign.add(named);
@@ -147,7 +149,7 @@ class MultiplexHostileTest {
                       event ->
                           event instanceof TransportEvent.PeerInactive inactive
                               && inactive.cause().detail().contains("clusterName at this URL")));
-      assertThat(named.transport.peer(foreign.id)).isNull();
+      assertThat(named.transport.findPeer(foreign.id)).isEmpty();
     }
   }
 
@@ -198,7 +200,7 @@ class MultiplexHostileTest {
       assertThat(client.head().first()).startsWith("HTTP/1.1 " + status);
     }
     assertThat(other.heads()).isEmpty();
-    assertThat(host.transport.peer(MemberId.of(0xa2))).isNull();
+    assertThat(host.transport.findPeer(MemberId.of(0xa2))).isEmpty();
   }
 
   @Test
@@ -266,12 +268,13 @@ class MultiplexHostileTest {
             new TestHost(3, 4 << 20, config -> config.linkTimeout(Duration.ofSeconds(1)));
         TestHost unknown = new TestHost(4)) {
       unknown.add(one);
-      Await.until("it has connected", () -> one.transport.peer(unknown.id) != null);
+      Await.until("it has connected", () -> one.transport.findPeer(unknown.id).isPresent());
       GroupMessage large =
           TestHost.of(7, TestMessages.bulk(one.member, unknown.member, 0, 100_000));
       Disposable flood =
           one.transport
-              .peer(unknown.id)
+              .findPeer(unknown.id)
+              .orElseThrow()
               .send(Mono.just(large).repeat())
               .subscribe(done -> {}, stopped -> {});
 

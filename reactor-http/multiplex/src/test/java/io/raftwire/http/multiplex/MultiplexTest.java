@@ -322,7 +322,7 @@ class MultiplexTest {
       awaitConnected(
           a.transport.addPeer(b.id, PeerUrls.of(c.url().toString(), b.url().toString())));
 
-      assertThat(c.transport.peer(a.id)).isNull();
+      assertThat(c.transport.findPeer(a.id)).isEmpty();
     }
   }
 
@@ -370,7 +370,11 @@ class MultiplexTest {
     b.transport
         .inbound()
         .concatMap(
-            frame -> b.transport.peer(frame.host()).send(Flux.fromIterable(frame.messages())))
+            frame ->
+                b.transport
+                    .findPeer(frame.host())
+                    .orElseThrow()
+                    .send(Flux.fromIterable(frame.messages())))
         .subscribe();
     Collection<GroupMessage> received = a.receive();
 
@@ -394,10 +398,11 @@ class MultiplexTest {
 
       assertThatThrownBy(endless::join).hasCauseInstanceOf(TransportStoppedException.class);
       assertThat(peer.offer(vote)).isEqualTo(SendOutcome.STOPPED);
-      assertThat(c.transport.peer(d.id)).isNull();
+      assertThat(c.transport.findPeer(d.id)).isEmpty();
       Await.until("the queued message arrives", () -> received.contains(vote));
       Await.until(
-          "no connection", () -> d.transport.peer(c.id) == null && sockets(c) + sockets(d) == 0);
+          "no connection",
+          () -> d.transport.findPeer(c.id).isEmpty() && sockets(c) + sockets(d) == 0);
       awaitConnected(c.add(d));
     }
   }
@@ -446,6 +451,6 @@ class MultiplexTest {
   @Test
   void aControlRequestNeedsNoPeer() {
     assertThat(a.transport.request(b.url(), PING).single().block(BOUND)).isEqualTo(PING);
-    assertThat(b.transport.peer(a.id)).isNull();
+    assertThat(b.transport.findPeer(a.id)).isEmpty();
   }
 }

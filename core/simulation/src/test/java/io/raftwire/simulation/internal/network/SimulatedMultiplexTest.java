@@ -22,7 +22,6 @@ import io.raftwire.simulation.internal.kernel.SimulatedProcess;
 import io.raftwire.simulation.internal.kernel.SimulationLoop;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -85,7 +84,7 @@ class SimulatedMultiplexTest {
     settle();
 
     assertThat(frames).hasSizeLessThan(100).flatMap(Frame::messages).isEqualTo(sent);
-    assertThat(Objects.requireNonNull(two.peer(ONE)).isConnected()).isTrue();
+    assertThat(two.findPeer(ONE).orElseThrow().isConnected()).isTrue();
   }
 
   @Test

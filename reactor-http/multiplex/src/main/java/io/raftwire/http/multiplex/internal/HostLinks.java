@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -199,10 +200,10 @@ public final class HostLinks implements Callers {
     }
   }
 
-  /** Implements {@link MultiplexTransport#peer}. */
-  public @Nullable HostPeer peer(MemberId id) {
+  /** Implements {@link MultiplexTransport#findPeer}. */
+  public Optional<HostPeer> findPeer(MemberId id) {
     HostLink host = hosts.get(id);
-    return host != null && host.isInUse() ? host.peer() : null;
+    return host != null && host.isInUse() ? Optional.of(host.peer()) : Optional.empty();
   }
 
   /** Implements {@link MultiplexTransport#sendSnapshot}. */

@@ -391,7 +391,7 @@ public final class HostRouter implements HostTransport {
   }
 
   private @Nullable HostPeer hostOf(MemberId member) {
-    return transport().peer(RaftHost.hostOf(member));
+    return transport().findPeer(RaftHost.hostOf(member)).orElse(null);
   }
 
   private static GroupMessage address(ReplicaEndpoint from, Message message) {

@@ -148,18 +148,12 @@ public final class MemberTransport implements HostTransport {
   @Override
   public long receiveProgress(MemberId from) {
     // A member that is still replaying its log has a leader that is not its peer yet.
-    for (Peer peer : connection().transport().peers()) {
-      if (peer.id().equals(from)) {
-        return peer.receiveProgress();
-      }
-    }
-    return 0;
+    return connection().transport().findPeer(from).map(Peer::receiveProgress).orElse(0L);
   }
 
   @Override
   public boolean isConnected(MemberId member) {
-    return connection().transport().peers().stream()
-        .anyMatch(peer -> peer.id().equals(member) && peer.activeSince().isPresent());
+    return connection().transport().findPeer(member).flatMap(Peer::activeSince).isPresent();
   }
 
   @Override
