@@ -74,7 +74,10 @@ public final class PeerResponses {
         PeerHeaders.clusterId(headers).equals(member.config().clusterId().toString());
     if (status.equals(removed) && fromCluster) {
       LinkFailure failure =
-          failure(channel, Reason.REMOVED, "this member was removed from the cluster");
+          failure(
+              channel,
+              Reason.REMOVED,
+              "the local member " + member.local() + " was removed from the cluster");
       member.reportRemoved(failure);
       return failure;
     }
