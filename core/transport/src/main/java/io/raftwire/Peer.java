@@ -41,12 +41,12 @@ public interface Peer {
    * time. A Raft engine must never wait for one peer, and uses {@link RaftBinding#send(Publisher)}
    * instead.
    *
-   * @param messages messages whose {@code to} is this peer; a {@code from} of 0 means this member
+   * @param messages a {@code to} of 0 means this peer, and a {@code from} of 0 means this member
    * @return a cold {@code Mono} that completes when the last message has been queued. It fails with
    *     the publisher's error, with {@link IllegalArgumentException} for a message that has another
-   *     recipient or may not be sent (see {@link SendOutcome}), or with {@link
-   *     TransportStoppedException} once the peer is removed or the transport stopped. Cancelling it
-   *     cancels the publisher.
+   *     recipient or may not be sent (see {@link SendOutcome}), with {@link UnknownPeerException}
+   *     once the peer is removed, or with {@link TransportStoppedException} once the transport has
+   *     stopped. Cancelling it cancels the publisher.
    */
   Mono<Void> send(Publisher<Message> messages);
 

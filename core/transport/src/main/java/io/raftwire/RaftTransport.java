@@ -162,7 +162,8 @@ public interface RaftTransport {
   boolean updatePeer(MemberId id, PeerUrls urls);
 
   /**
-   * Removes a peer or remote, closes its channels and drops its queued messages.
+   * Removes a peer or remote, closes its channels and drops its queued messages. Its publishers
+   * fail with {@link UnknownPeerException}.
    *
    * @return whether it existed
    */

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire;
 
-/** Signals that an id is not a peer of this transport. */
+/** Signals that an id is not a peer of this transport, or no longer one. */
 public final class UnknownPeerException extends RaftwireException {
 
   private static final long serialVersionUID = 1L;
@@ -11,7 +11,7 @@ public final class UnknownPeerException extends RaftwireException {
 
   /** Creates an exception for the unknown id. */
   public UnknownPeerException(MemberId peer) {
-    super("unknown peer " + peer + " (expected: the id of a peer that was added)");
+    super("unknown peer " + peer + " (expected: a peer that was added, and not removed)");
     this.peer = peer.value();
   }
 

@@ -6,6 +6,7 @@ import io.raftwire.MemberId;
 import io.raftwire.SendOutcome;
 import io.raftwire.TransportEvent;
 import io.raftwire.TransportStoppedException;
+import io.raftwire.UnknownPeerException;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Mono;
 
@@ -38,8 +39,8 @@ public interface HostPeer {
    *
    * @return a cold {@code Mono} that completes when the last message has been queued. It fails with
    *     the publisher's error, with an {@link IllegalArgumentException} for a message that may not
-   *     be sent (see {@link SendOutcome}), or with a {@link TransportStoppedException} once the
-   *     peer is removed or the transport has stopped.
+   *     be sent (see {@link SendOutcome}), with an {@link UnknownPeerException} once the peer is
+   *     removed, or with a {@link TransportStoppedException} once the transport has stopped.
    */
   Mono<Void> send(Publisher<GroupMessage> messages);
 

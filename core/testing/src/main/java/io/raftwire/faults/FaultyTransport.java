@@ -315,7 +315,13 @@ public final class FaultyTransport implements RaftTransport {
     @Override
     public Mono<Void> send(Publisher<Message> messages) {
       Objects.requireNonNull(messages, "messages");
-      return peer.send(Flux.from(messages).filter(FaultyTransport.this::shouldSendNow));
+      return peer.send(
+          Flux.from(messages).map(this::addressed).filter(FaultyTransport.this::shouldSendNow));
+    }
+
+    // The faults depend on the recipient.
+    private Message addressed(Message message) {
+      return message.getTo() == 0 ? message.toBuilder().setTo(id().value()).build() : message;
     }
 
     @Override

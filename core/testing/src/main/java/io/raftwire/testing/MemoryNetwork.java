@@ -626,7 +626,7 @@ public final class MemoryNetwork implements TransportFactory {
         other.dial(this);
       }
       remotes.remove(peer);
-      return peers.remove(peer) != null;
+      return dropPeer(peer);
     }
   }
 }

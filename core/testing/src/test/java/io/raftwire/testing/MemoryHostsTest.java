@@ -11,7 +11,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.SendOutcome;
 import io.raftwire.TransportRecorder;
-import io.raftwire.TransportStoppedException;
+import io.raftwire.UnknownPeerException;
 import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.multiplex.HostPeer;
 import io.raftwire.multiplex.MultiplexTransport;
@@ -151,9 +151,13 @@ class MemoryHostsTest {
         .verify(TIMEOUT);
     assertThat(received).containsExactly(frame(ONE, HEARTBEAT));
 
-    one.removePeer(TWO);
+    StepVerifier.create(peer.send(Flux.never()))
+        .then(() -> one.removePeer(TWO))
+        .expectError(UnknownPeerException.class)
+        .verify(TIMEOUT);
     assertThatThrownBy(() -> peer.send(Mono.just(HEARTBEAT)).block())
-        .isInstanceOf(TransportStoppedException.class);
+        .isInstanceOf(UnknownPeerException.class);
+    assertThat(peer.offer(HEARTBEAT)).isEqualTo(SendOutcome.UNKNOWN_PEER);
   }
 
   @Test

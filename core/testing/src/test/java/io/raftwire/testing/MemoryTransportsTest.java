@@ -11,6 +11,7 @@ import io.netty.buffer.Unpooled;
 import io.raftwire.ClusterId;
 import io.raftwire.LinkException;
 import io.raftwire.MemberId;
+import io.raftwire.Peer;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.SendOutcome;
@@ -26,6 +27,7 @@ import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -160,6 +162,41 @@ class MemoryTransportsTest {
             maxMessageBytes,
             null,
             null));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRemovalFailsRunningAndLaterPublishers(boolean faulty) {
+    connect(one, two);
+    RaftTransport sender = faulty ? FaultyTransport.over(one) : one;
+    Peer peer = sender.peer(TWO);
+    CompletableFuture<Void> running = peer.send(Mono.never()).toFuture();
+
+    sender.removePeer(TWO);
+
+    assertThat(sender.findPeer(TWO)).isEmpty();
+    assertThatThrownBy(() -> running.getNow(null)).hasCauseInstanceOf(UnknownPeerException.class);
+    sender.addPeer(TWO, urls(TWO));
+    assertThatThrownBy(peer.send(Mono.empty())::block).isInstanceOf(UnknownPeerException.class);
+    assertThat(sender.peer(TWO).send(Mono.empty()).toFuture()).isCompleted();
+  }
+
+  @Test
+  void aMessageWithoutARecipientGoesToThePeer() {
+    connect(one, two);
+    List<Message> received = inbound(two);
+    one.peer(TWO).send(Mono.just(message(MessageType.MsgApp, 0, 0))).block();
+    assertThat(received).containsExactly(message(MessageType.MsgApp, 1, 2));
+  }
+
+  @Test
+  void aPartitionAppliesToAMessageWithoutARecipient() {
+    connect(one, two);
+    List<Message> received = inbound(two);
+    FaultyTransport faulty = FaultyTransport.over(one);
+    faulty.partitionTo(TWO);
+    faulty.peer(TWO).send(Mono.just(message(MessageType.MsgApp, 0, 0))).block();
+    assertThat(received).isEmpty();
   }
 
   private static void connect(RaftTransport sender, RaftTransport receiver) {

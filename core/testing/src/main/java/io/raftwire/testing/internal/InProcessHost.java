@@ -11,6 +11,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.SendOutcome;
 import io.raftwire.TransportEvent;
 import io.raftwire.TransportStoppedException;
+import io.raftwire.UnknownPeerException;
 import io.raftwire.group.GroupService;
 import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.multiplex.HostPeer;
@@ -140,7 +141,11 @@ public abstract class InProcessHost implements MultiplexTransport {
 
   @Override
   public void removePeer(MemberId host) {
-    if (peers.computeIfPresent(host, (id, peer) -> peer.added ? null : peer) == null) {
+    Remote peer = peers.get(host);
+    if (peer != null && peer.added && peers.remove(host, peer)) {
+      peer.removal.tryEmitError(new UnknownPeerException(host));
+    }
+    if (peer == null || peer.added) {
       peersChanged();
     }
   }
@@ -163,6 +168,7 @@ public abstract class InProcessHost implements MultiplexTransport {
   /** A host that was added, or that has connected by itself. */
   public final class Remote implements HostPeer {
     private final MemberId id;
+    private final Sinks.Empty<Void> removal = Sinks.empty();
     private volatile PeerUrls urls;
     private volatile boolean added;
     private boolean active;
@@ -218,7 +224,7 @@ public abstract class InProcessHost implements MultiplexTransport {
     @Override
     public SendOutcome offer(GroupMessage message) {
       if (!isOpen()) {
-        return SendOutcome.STOPPED;
+        return running() ? SendOutcome.UNKNOWN_PEER : SendOutcome.STOPPED;
       }
       MessageClass type = MessageClass.of(message.message());
       if (type == MessageClass.LOCAL || type == MessageClass.SNAPSHOT) {
@@ -232,7 +238,8 @@ public abstract class InProcessHost implements MultiplexTransport {
 
     @Override
     public Mono<Void> send(Publisher<GroupMessage> messages) {
-      return Flux.from(messages).concatMap(this::sendOne, 0).then();
+      return Mono.firstWithSignal(
+          removal.asMono(), Flux.from(messages).concatMap(this::sendOne, 0).then());
     }
 
     private Mono<SendOutcome> sendOne(GroupMessage message) {
@@ -243,6 +250,8 @@ public abstract class InProcessHost implements MultiplexTransport {
               (outcome, sink) -> {
                 if (outcome == SendOutcome.STOPPED) {
                   sink.error(new TransportStoppedException("send"));
+                } else if (outcome == SendOutcome.UNKNOWN_PEER) {
+                  sink.error(new UnknownPeerException(id));
                 } else if (!outcome.queued()) {
                   sink.error(new IllegalArgumentException("message: " + outcome));
                 }

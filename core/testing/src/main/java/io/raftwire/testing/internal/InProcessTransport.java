@@ -12,6 +12,7 @@ import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.TransportFactory;
+import io.raftwire.UnknownPeerException;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
 import org.reactivestreams.Publisher;
@@ -39,6 +41,8 @@ public abstract class InProcessTransport implements RaftTransport {
   protected final Map<MemberId, PeerUrls> remotes = new ConcurrentSkipListMap<>();
   public final Sinks.Many<Delivery> inbound = Sinks.many().unicast().onBackpressureBuffer();
   public final Sinks.Many<Delivery> proposals = Sinks.many().unicast().onBackpressureBuffer();
+  // Each one fails the publishers of a peer that was looked up, when that peer is removed.
+  private final Map<MemberId, Sinks.Empty<Void>> removals = new ConcurrentHashMap<>();
   private volatile Predicate<MemberId> removed = member -> false;
 
   protected InProcessTransport(TransportFactory.Context context) {
@@ -140,15 +144,27 @@ public abstract class InProcessTransport implements RaftTransport {
   @Override
   public Optional<Peer> findPeer(MemberId member) {
     Objects.requireNonNull(member, "member");
-    return Optional.ofNullable(peers.get(member))
-        .map(urls -> new InProcessPeer(this, member, urls));
+    Sinks.Empty<Void> removal =
+        removals.computeIfAbsent(member, id -> peers.containsKey(id) ? Sinks.empty() : null);
+    PeerUrls urls = peers.get(member);
+    return removal == null || urls == null
+        ? Optional.empty()
+        : Optional.of(new InProcessPeer(this, member, urls, removal.asMono()));
+  }
+
+  /** Removes a peer and fails its publishers. Returns whether it existed. */
+  protected final boolean dropPeer(MemberId member) {
+    boolean existed = peers.remove(member) != null;
+    Sinks.Empty<Void> removal = removals.remove(member);
+    if (removal != null) {
+      removal.tryEmitError(new UnknownPeerException(member));
+    }
+    return existed;
   }
 
   @Override
   public Collection<Peer> peers() {
-    return peers.entrySet().stream()
-        .<Peer>map(peer -> new InProcessPeer(this, peer.getKey(), peer.getValue()))
-        .toList();
+    return peers.keySet().stream().map(this::findPeer).flatMap(Optional::stream).toList();
   }
 
   @Override
@@ -162,7 +178,8 @@ public abstract class InProcessTransport implements RaftTransport {
     return context.maxMessageBytes();
   }
 
-  private record InProcessPeer(InProcessTransport transport, MemberId id, PeerUrls urls)
+  private record InProcessPeer(
+      InProcessTransport transport, MemberId id, PeerUrls urls, Mono<Void> removal)
       implements Peer {
 
     @Override
@@ -178,15 +195,15 @@ public abstract class InProcessTransport implements RaftTransport {
     @Override
     public Mono<Void> send(Publisher<Message> messages) {
       Objects.requireNonNull(messages, "messages");
-      return Flux.from(messages).doOnNext(this::offer).then();
+      return Mono.firstWithSignal(removal, Flux.from(messages).doOnNext(this::offer).then());
     }
 
     private void offer(Message message) {
-      if (message.getTo() != id.value()) {
+      if (message.getTo() != 0 && message.getTo() != id.value()) {
         throw new IllegalArgumentException(
             "to: " + MemberId.of(message.getTo()) + " (expected: " + id + ")");
       }
-      transport.offer(message);
+      transport.offer(message.toBuilder().setTo(id.value()).build());
     }
   }
 

@@ -396,8 +396,10 @@ class MultiplexTest {
 
       c.transport.removePeer(d.id);
 
-      assertThatThrownBy(endless::join).hasCauseInstanceOf(TransportStoppedException.class);
-      assertThat(peer.offer(vote)).isEqualTo(SendOutcome.STOPPED);
+      assertThatThrownBy(endless::join).hasCauseInstanceOf(UnknownPeerException.class);
+      assertThatThrownBy(peer.send(Mono.just(vote))::block)
+          .isInstanceOf(UnknownPeerException.class);
+      assertThat(peer.offer(vote)).isEqualTo(SendOutcome.UNKNOWN_PEER);
       assertThat(c.transport.findPeer(d.id)).isEmpty();
       Await.until("the queued message arrives", () -> received.contains(vote));
       Await.until(

@@ -10,7 +10,7 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
 import io.raftwire.RaftTransport.Selection;
 import io.raftwire.TransportEvent;
-import io.raftwire.TransportStoppedException;
+import io.raftwire.UnknownPeerException;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.testkit.Await;
 import io.raftwire.http.testkit.Member;
@@ -402,7 +402,7 @@ class BackPressureTest {
     send(publisher.flux()).doOnError(error::set).onErrorComplete().subscribe();
     sender.transport().removePeer(receiver.id());
     Await.until("it fails", () -> error.get() != null);
-    assertThat(error.get()).isInstanceOf(TransportStoppedException.class);
+    assertThat(error.get()).isInstanceOf(UnknownPeerException.class);
     publisher.assertCancelled();
   }
 

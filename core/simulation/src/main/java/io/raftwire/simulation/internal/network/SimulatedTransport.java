@@ -238,6 +238,6 @@ final class SimulatedTransport extends InProcessTransport implements SimulatedEn
 
   @Override
   public boolean removePeer(MemberId member) {
-    return peers.remove(member) != null || remotes.remove(member) != null;
+    return dropPeer(member) || remotes.remove(member) != null;
   }
 }

@@ -440,7 +440,7 @@ final class HostLink implements LinkPeer.Link {
   /**
    * Removes the host as a peer, on any thread. The link stays until it has expired.
    *
-   * @return the peer, which the caller closes; null if the host is not added
+   * @return the peer, which the caller removes; null if the host is not added
    */
   @Nullable LinkPeer remove() {
     if (configured == null) {

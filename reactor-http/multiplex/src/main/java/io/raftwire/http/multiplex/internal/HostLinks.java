@@ -163,7 +163,7 @@ public final class HostLinks implements Callers {
         }
       }
     }
-    expired.forEach(LinkPeer::close);
+    expired.forEach(all ? LinkPeer::close : LinkPeer::remove);
   }
 
   // ---- peers ------------------------------------------------------------------------------------
@@ -196,7 +196,7 @@ public final class HostLinks implements Callers {
       removed = host == null || stopped ? null : host.remove();
     }
     if (removed != null) {
-      removed.close();
+      removed.remove();
     }
   }
 

@@ -40,6 +40,7 @@ final class LinkPeer implements HostPeer {
 
   // Null once the peer is closed.
   private volatile @Nullable Link link;
+  private volatile boolean removed;
 
   /**
    * Creates a peer.
@@ -89,7 +90,7 @@ final class LinkPeer implements HostPeer {
           .member()
           .refused(channel(message), MessageClass.of(message), message.getSerializedSize());
     }
-    return outcome;
+    return outcome == SendOutcome.STOPPED && removed ? SendOutcome.UNKNOWN_PEER : outcome;
   }
 
   @Override
@@ -143,6 +144,13 @@ final class LinkPeer implements HostPeer {
   /** Resumes the publishers that wait for the link. */
   void onLinkUp() {
     sink.signal();
+  }
+
+  /** Closes the peer because its host was removed or has expired, while the transport runs. */
+  void remove() {
+    removed = true;
+    sink.markRemoved();
+    close();
   }
 
   /** Refuses further messages, and fails the publishers and transfers on the calling thread. */

@@ -127,14 +127,18 @@ public final class HttpPeer extends Remote implements Peer {
   }
 
   private SendOutcome enqueueIfActive(Message message) {
-    checkAddress(message);
-    return member().status().active() ? enqueue(message) : SendOutcome.FULL;
+    Message addressed = addressed(message);
+    return member().status().active() ? enqueue(addressed) : SendOutcome.FULL;
   }
 
-  private void checkAddress(Message message) {
+  private Message addressed(Message message) {
+    if (message.getTo() == 0) {
+      return message.toBuilder().setTo(id().value()).build();
+    }
     if (message.getTo() != id().value()) {
       throw new IllegalArgumentException(
           "message to " + MemberId.of(message.getTo()) + " (expected: to " + id() + ")");
     }
+    return message;
   }
 }

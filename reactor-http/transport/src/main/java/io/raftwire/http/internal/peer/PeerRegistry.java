@@ -159,6 +159,7 @@ public final class PeerRegistry implements Callers {
     if (member == null) {
       return false;
     }
+    member.sink().markRemoved();
     member
         .stop(Duration.ZERO)
         .subscribe(

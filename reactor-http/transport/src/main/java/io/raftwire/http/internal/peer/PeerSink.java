@@ -10,6 +10,7 @@ import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import io.raftwire.SendOutcome;
 import io.raftwire.TransportStoppedException;
+import io.raftwire.UnknownPeerException;
 import io.raftwire.http.internal.queue.Admission;
 import io.raftwire.http.internal.remote.RemoteMember;
 import io.raftwire.raftpb.Message;
@@ -54,6 +55,7 @@ public final class PeerSink {
   private final Scheduler yielding;
   private final List<Waiter> waiters = new CopyOnWriteArrayList<>();
   private final Sinks.Empty<Void> closed = Sinks.empty();
+  private volatile boolean removed;
 
   /**
    * Creates the sink of a peer.
@@ -121,19 +123,31 @@ public final class PeerSink {
                 NullErrorGuard.from(messages)
                     .concatMap(new Sender<>(enqueue, lane, type)::send, PREFETCH)
                     .then()),
-        () -> new TransportStoppedException("send to peer " + peer));
+        () ->
+            removed
+                ? new UnknownPeerException(peer)
+                : new TransportStoppedException("send to peer " + peer));
   }
 
   /** Returns a mono that mirrors a snapshot transfer, but fails when the sink is closed. */
   public Mono<Void> unlessClosed(Mono<Void> transfer) {
-    LinkFailure removed =
-        LinkFailure.of(PeerChannel.SNAPSHOT, "post", Reason.LOCAL, "the peer was removed");
-    return unlessClosed(transfer, () -> new LinkException(peer, removed));
+    return unlessClosed(
+        transfer,
+        () -> {
+          String detail = removed ? "the peer was removed" : "the transport has stopped";
+          return new LinkException(
+              peer, LinkFailure.of(PeerChannel.SNAPSHOT, "post", Reason.LOCAL, detail));
+        });
   }
 
   private Mono<Void> unlessClosed(Mono<Void> work, Supplier<RuntimeException> failure) {
     // The close signal comes first, because subscribing to the work may already send messages.
     return Mono.firstWithSignal(closed.asMono().then(Mono.error(failure)), work);
+  }
+
+  /** Notes that the coming {@link #close} is the peer's removal, and not the transport's stop. */
+  public void markRemoved() {
+    removed = true;
   }
 
   /** Fails the publishers and the snapshot transfers. */

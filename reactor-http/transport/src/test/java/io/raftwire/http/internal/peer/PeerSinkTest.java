@@ -9,7 +9,7 @@ import io.raftwire.MemberId;
 import io.raftwire.Peer;
 import io.raftwire.PeerUrls;
 import io.raftwire.SendOutcome;
-import io.raftwire.TransportStoppedException;
+import io.raftwire.UnknownPeerException;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.testkit.Await;
@@ -154,12 +154,20 @@ class PeerSinkTest {
   }
 
   @Test
+  void aMessageWithoutARecipientGoesToThePeer() {
+    Peer peer = addPeer();
+    receiver.addPeer(sender.id(), sender.advertisedUrls().orElseThrow());
+    CompletableFuture<Message> received = receiver.inbound().next().toFuture();
+    peer.send(Mono.just(HEARTBEAT.toBuilder().clearTo().clearFrom().build())).block();
+    assertThat(received.join()).isEqualTo(HEARTBEAT);
+  }
+
+  @Test
   void aRemovedPeerFailsWithoutSubscribing() {
     Peer peer = addPeer();
     sender.removePeer(peer.id());
     PublisherProbe<Message> messages = PublisherProbe.empty();
-    assertThatThrownBy(peer.send(messages.flux())::block)
-        .isInstanceOf(TransportStoppedException.class);
+    assertThatThrownBy(peer.send(messages.flux())::block).isInstanceOf(UnknownPeerException.class);
     messages.assertWasNotSubscribed();
   }
 
