@@ -11,7 +11,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.RaftwireException;
 import io.raftwire.SendOutcome;
 import io.raftwire.TransportRecorder;
-import io.raftwire.TransportStoppedException;
+import io.raftwire.UnknownPeerException;
 import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.multiplex.HostPeer;
 import io.raftwire.multiplex.MultiplexTransport;
@@ -21,7 +21,6 @@ import io.raftwire.raftpb.MessageType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -97,22 +96,22 @@ class MemoryHostsTest {
   @Test
   void aHostThatHasConnectedByItselfIsAPeer() {
     one.inbound().subscribe(received::add);
-    HostPeer back = Objects.requireNonNull(two.peer(ONE));
+    HostPeer back = two.findPeer(ONE).orElseThrow();
 
-    assertThat(back.send(HEARTBEAT)).isEqualTo(SendOutcome.QUEUED);
+    assertThat(back.offer(HEARTBEAT)).isEqualTo(SendOutcome.QUEUED);
     assertThat(received).containsExactly(frame(TWO, HEARTBEAT));
     assertThat(two.addPeer(ONE, urls(1))).isSameAs(back);
-    assertThat(two.peer(MemberId.of(3))).isNull();
+    assertThat(two.findPeer(MemberId.of(3))).isEmpty();
   }
 
   @Test
   void aHostIsFoundAtTheUrlThatHasItsId() {
     host(3).inbound().subscribe(received::add);
     one.addPeer(TWO, urls(3));
-    assertThat(peer.send(HEARTBEAT)).isEqualTo(SendOutcome.FULL);
+    assertThat(peer.offer(HEARTBEAT)).isEqualTo(SendOutcome.FULL);
 
     one.addPeer(TWO, PeerUrls.of("http://host3:1", "http://host2:1"));
-    assertThat(peer.send(HEARTBEAT)).isEqualTo(SendOutcome.QUEUED);
+    assertThat(peer.offer(HEARTBEAT)).isEqualTo(SendOutcome.QUEUED);
     assertThat(received).isEmpty();
     assertThat(two.inbound().blockFirst(TIMEOUT)).isEqualTo(frame(ONE, HEARTBEAT));
   }
@@ -125,10 +124,10 @@ class MemoryHostsTest {
     events.clear();
 
     network.partition(ONE, MemberId.of(3));
-    assertThat(peer.send(HEARTBEAT)).isEqualTo(SendOutcome.QUEUED);
+    assertThat(peer.offer(HEARTBEAT)).isEqualTo(SendOutcome.QUEUED);
     assertThat(ping().block()).isEqualTo(PING);
     network.partition(TWO);
-    assertThat(peer.send(HEARTBEAT)).isEqualTo(SendOutcome.FULL);
+    assertThat(peer.offer(HEARTBEAT)).isEqualTo(SendOutcome.FULL);
     assertThatThrownBy(() -> ping().block()).isInstanceOf(RaftwireException.class);
     network.heal();
     two.stop().block();
@@ -152,9 +151,13 @@ class MemoryHostsTest {
         .verify(TIMEOUT);
     assertThat(received).containsExactly(frame(ONE, HEARTBEAT));
 
-    one.removePeer(TWO);
+    StepVerifier.create(peer.send(Flux.never()))
+        .then(() -> one.removePeer(TWO))
+        .expectError(UnknownPeerException.class)
+        .verify(TIMEOUT);
     assertThatThrownBy(() -> peer.send(Mono.just(HEARTBEAT)).block())
-        .isInstanceOf(TransportStoppedException.class);
+        .isInstanceOf(UnknownPeerException.class);
+    assertThat(peer.offer(HEARTBEAT)).isEqualTo(SendOutcome.UNKNOWN_PEER);
   }
 
   @Test

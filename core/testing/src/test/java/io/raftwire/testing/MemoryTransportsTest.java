@@ -11,6 +11,7 @@ import io.netty.buffer.Unpooled;
 import io.raftwire.ClusterId;
 import io.raftwire.LinkException;
 import io.raftwire.MemberId;
+import io.raftwire.Peer;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
 import io.raftwire.SendOutcome;
@@ -26,6 +27,7 @@ import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -104,11 +106,11 @@ class MemoryTransportsTest {
   @ValueSource(longs = {0, 1, 3})
   void aMemberWithoutPeersCanRespondToTheSender(long from) {
     connect(one, two);
-    one.send(message(MessageType.MsgProp, from, 2));
+    one.offer(message(MessageType.MsgProp, from, 2));
     assertThat(inbound(two)).map(Message::getFrom).containsExactly(from == 0 ? 1 : from);
     Message response = message(MessageType.MsgAppResp, 2, 1);
 
-    assertThat(two.send(response)).isEqualTo(SendOutcome.QUEUED);
+    assertThat(two.offer(response)).isEqualTo(SendOutcome.QUEUED);
 
     assertThat(inbound(one)).containsExactly(response);
   }
@@ -123,7 +125,7 @@ class MemoryTransportsTest {
     if (snapshot) {
       assertThatThrownBy(one.sendSnapshot(SNAPSHOT)::block).isInstanceOf(LinkException.class);
     } else {
-      one.send(message(MessageType.MsgVote, 1, 2));
+      one.offer(message(MessageType.MsgVote, 1, 2));
     }
 
     assertThat(events).singleElement().isInstanceOf(TransportEvent.MemberRemoved.class);
@@ -160,6 +162,41 @@ class MemoryTransportsTest {
             maxMessageBytes,
             null,
             null));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRemovalFailsRunningAndLaterPublishers(boolean faulty) {
+    connect(one, two);
+    RaftTransport sender = faulty ? FaultyTransport.over(one) : one;
+    Peer peer = sender.peer(TWO);
+    CompletableFuture<Void> running = peer.send(Mono.never()).toFuture();
+
+    sender.removePeer(TWO);
+
+    assertThat(sender.findPeer(TWO)).isEmpty();
+    assertThatThrownBy(() -> running.getNow(null)).hasCauseInstanceOf(UnknownPeerException.class);
+    sender.addPeer(TWO, urls(TWO));
+    assertThatThrownBy(peer.send(Mono.empty())::block).isInstanceOf(UnknownPeerException.class);
+    assertThat(sender.peer(TWO).send(Mono.empty()).toFuture()).isCompleted();
+  }
+
+  @Test
+  void aMessageWithoutARecipientGoesToThePeer() {
+    connect(one, two);
+    List<Message> received = inbound(two);
+    one.peer(TWO).send(Mono.just(message(MessageType.MsgApp, 0, 0))).block();
+    assertThat(received).containsExactly(message(MessageType.MsgApp, 1, 2));
+  }
+
+  @Test
+  void aPartitionAppliesToAMessageWithoutARecipient() {
+    connect(one, two);
+    List<Message> received = inbound(two);
+    FaultyTransport faulty = FaultyTransport.over(one);
+    faulty.partitionTo(TWO);
+    faulty.peer(TWO).send(Mono.just(message(MessageType.MsgApp, 0, 0))).block();
+    assertThat(received).isEmpty();
   }
 
   private static void connect(RaftTransport sender, RaftTransport receiver) {

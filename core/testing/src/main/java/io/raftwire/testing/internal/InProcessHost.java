@@ -11,6 +11,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.SendOutcome;
 import io.raftwire.TransportEvent;
 import io.raftwire.TransportStoppedException;
+import io.raftwire.UnknownPeerException;
 import io.raftwire.group.GroupService;
 import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.multiplex.HostPeer;
@@ -140,14 +141,18 @@ public abstract class InProcessHost implements MultiplexTransport {
 
   @Override
   public void removePeer(MemberId host) {
-    if (peers.computeIfPresent(host, (id, peer) -> peer.added ? null : peer) == null) {
+    Remote peer = peers.get(host);
+    if (peer != null && peer.added && peers.remove(host, peer)) {
+      peer.removal.tryEmitError(new UnknownPeerException(host));
+    }
+    if (peer == null || peer.added) {
       peersChanged();
     }
   }
 
   @Override
-  public @Nullable HostPeer peer(MemberId host) {
-    return peers.get(host);
+  public Optional<HostPeer> findPeer(MemberId host) {
+    return Optional.ofNullable(peers.get(host));
   }
 
   @Override
@@ -163,6 +168,7 @@ public abstract class InProcessHost implements MultiplexTransport {
   /** A host that was added, or that has connected by itself. */
   public final class Remote implements HostPeer {
     private final MemberId id;
+    private final Sinks.Empty<Void> removal = Sinks.empty();
     private volatile PeerUrls urls;
     private volatile boolean added;
     private boolean active;
@@ -216,9 +222,9 @@ public abstract class InProcessHost implements MultiplexTransport {
     }
 
     @Override
-    public SendOutcome send(GroupMessage message) {
+    public SendOutcome offer(GroupMessage message) {
       if (!isOpen()) {
-        return SendOutcome.STOPPED;
+        return running() ? SendOutcome.UNKNOWN_PEER : SendOutcome.STOPPED;
       }
       MessageClass type = MessageClass.of(message.message());
       if (type == MessageClass.LOCAL || type == MessageClass.SNAPSHOT) {
@@ -232,17 +238,20 @@ public abstract class InProcessHost implements MultiplexTransport {
 
     @Override
     public Mono<Void> send(Publisher<GroupMessage> messages) {
-      return Flux.from(messages).concatMap(this::offer, 0).then();
+      return Mono.firstWithSignal(
+          removal.asMono(), Flux.from(messages).concatMap(this::sendOne, 0).then());
     }
 
-    private Mono<SendOutcome> offer(GroupMessage message) {
-      return Mono.fromSupplier(() -> send(message))
+    private Mono<SendOutcome> sendOne(GroupMessage message) {
+      return Mono.fromSupplier(() -> offer(message))
           .filter(outcome -> outcome != SendOutcome.FULL)
           .repeatWhenEmpty(attempts -> attempts.concatMap(attempt -> pause().thenReturn(attempt)))
           .handle(
               (outcome, sink) -> {
                 if (outcome == SendOutcome.STOPPED) {
                   sink.error(new TransportStoppedException("send"));
+                } else if (outcome == SendOutcome.UNKNOWN_PEER) {
+                  sink.error(new UnknownPeerException(id));
                 } else if (!outcome.queued()) {
                   sink.error(new IllegalArgumentException("message: " + outcome));
                 }

@@ -3,7 +3,6 @@
 package io.raftwire.http.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftwire.Delivery;
 import io.raftwire.DropReason;
@@ -11,7 +10,7 @@ import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
 import io.raftwire.RaftTransport.Selection;
 import io.raftwire.TransportEvent;
-import io.raftwire.TransportStoppedException;
+import io.raftwire.UnknownPeerException;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.testkit.Await;
 import io.raftwire.http.testkit.Member;
@@ -344,7 +343,7 @@ class BackPressureTest {
     Await.until(
         "later ones arrive",
         () -> {
-          source.transport().send(TestMessages.bulk(source.id(), target.id(), count, 500));
+          source.transport().offer(TestMessages.bulk(source.id(), target.id(), count, 500));
           return numbers(target).contains((long) count);
         });
     assertThat(numbers(target).stream().filter(number -> number < count)).doesNotHaveDuplicates();
@@ -394,8 +393,6 @@ class BackPressureTest {
       assertThat(error.get()).isInstanceOf(IllegalArgumentException.class);
       publisher.assertCancelled();
     }
-    assertThatThrownBy(() -> sender.transport().peer(receiver.id()).send(wrong.get(0)))
-        .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
@@ -405,7 +402,7 @@ class BackPressureTest {
     send(publisher.flux()).doOnError(error::set).onErrorComplete().subscribe();
     sender.transport().removePeer(receiver.id());
     Await.until("it fails", () -> error.get() != null);
-    assertThat(error.get()).isInstanceOf(TransportStoppedException.class);
+    assertThat(error.get()).isInstanceOf(UnknownPeerException.class);
     publisher.assertCancelled();
   }
 

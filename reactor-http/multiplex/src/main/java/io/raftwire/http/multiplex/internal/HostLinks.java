@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -162,7 +163,7 @@ public final class HostLinks implements Callers {
         }
       }
     }
-    expired.forEach(LinkPeer::close);
+    expired.forEach(all ? LinkPeer::close : LinkPeer::remove);
   }
 
   // ---- peers ------------------------------------------------------------------------------------
@@ -195,14 +196,14 @@ public final class HostLinks implements Callers {
       removed = host == null || stopped ? null : host.remove();
     }
     if (removed != null) {
-      removed.close();
+      removed.remove();
     }
   }
 
-  /** Implements {@link MultiplexTransport#peer}. */
-  public @Nullable HostPeer peer(MemberId id) {
+  /** Implements {@link MultiplexTransport#findPeer}. */
+  public Optional<HostPeer> findPeer(MemberId id) {
     HostLink host = hosts.get(id);
-    return host != null && host.isInUse() ? host.peer() : null;
+    return host != null && host.isInUse() ? Optional.of(host.peer()) : Optional.empty();
   }
 
   /** Implements {@link MultiplexTransport#sendSnapshot}. */

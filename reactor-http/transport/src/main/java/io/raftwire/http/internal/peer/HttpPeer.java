@@ -36,8 +36,6 @@ public final class HttpPeer extends Remote implements Peer {
   private final StreamReader messageReader;
   private final Prober prober;
 
-  private volatile boolean started;
-
   /** Promotes a remote to a peer, which does not dial until {@link #start} is called. */
   public HttpPeer(Remote remote, StreamLoops loops, Inbox inbox) {
     super(remote);
@@ -51,7 +49,6 @@ public final class HttpPeer extends Remote implements Peer {
 
   @Override
   public void start() {
-    started = true;
     super.start();
     appReader.start();
     messageReader.start();
@@ -62,7 +59,6 @@ public final class HttpPeer extends Remote implements Peer {
   public Mono<Void> stop(Duration drain) {
     return Mono.fromRunnable(
             () -> {
-              started = false;
               sink().close();
               prober.stop();
               appReader.stop();
@@ -125,27 +121,24 @@ public final class HttpPeer extends Remote implements Peer {
   }
 
   @Override
-  public SendOutcome send(Message message) {
-    Objects.requireNonNull(message, "message");
-    checkAddress(message);
-    return started ? offer(message) : SendOutcome.STOPPED;
-  }
-
-  @Override
   public Mono<Void> send(Publisher<Message> messages) {
     Objects.requireNonNull(messages, "messages");
     return sink().send(messages, this::enqueueIfActive, this::lane, Message::getType);
   }
 
   private SendOutcome enqueueIfActive(Message message) {
-    checkAddress(message);
-    return member().status().active() ? enqueue(message) : SendOutcome.FULL;
+    Message addressed = addressed(message);
+    return member().status().active() ? enqueue(addressed) : SendOutcome.FULL;
   }
 
-  private void checkAddress(Message message) {
+  private Message addressed(Message message) {
+    if (message.getTo() == 0) {
+      return message.toBuilder().setTo(id().value()).build();
+    }
     if (message.getTo() != id().value()) {
       throw new IllegalArgumentException(
           "message to " + MemberId.of(message.getTo()) + " (expected: to " + id() + ")");
     }
+    return message;
   }
 }
