@@ -22,7 +22,7 @@ import java.util.function.IntUnaryOperator;
  * @param heartbeatTicks the heartbeat interval in ticks
  * @param asyncStorageWrites whether entries are persisted and applied asynchronously, through local
  *     storage messages; see {@link Ready}
- * @param maxMessageBytes the maximum size of the entries in one append; a larger entry is sent
+ * @param maxAppendBytes the maximum size of the entries in one append; a larger entry is sent
  *     alone
  * @param maxApplyingBytes the maximum size of committed entries returned but not yet applied
  * @param maxUncommittedBytes the maximum size of the leader's uncommitted entries; further
@@ -72,7 +72,7 @@ public record RaftConfig(
     int electionTicks,
     int heartbeatTicks,
     boolean asyncStorageWrites,
-    long maxMessageBytes,
+    long maxAppendBytes,
     long maxApplyingBytes,
     long maxUncommittedBytes,
     int maxInflightMessages,
@@ -106,15 +106,15 @@ public record RaftConfig(
         "electionTicks",
         electionTicks,
         "more than heartbeatTicks, " + heartbeatTicks);
-    check(maxMessageBytes >= 0, "maxMessageBytes", maxMessageBytes, "at least 0");
+    check(maxAppendBytes >= 0, "maxAppendBytes", maxAppendBytes, "at least 0");
     check(maxApplyingBytes > 0, "maxApplyingBytes", maxApplyingBytes, "at least 1");
     check(maxUncommittedBytes > 0, "maxUncommittedBytes", maxUncommittedBytes, "at least 1");
     check(maxInflightMessages > 0, "maxInflightMessages", maxInflightMessages, "at least 1");
     check(
-        maxInflightBytes > 0 && maxInflightBytes >= maxMessageBytes,
+        maxInflightBytes > 0 && maxInflightBytes >= maxAppendBytes,
         "maxInflightBytes",
         maxInflightBytes,
-        "at least maxMessageBytes, " + maxMessageBytes);
+        "at least maxAppendBytes, " + maxAppendBytes);
     check(
         checkQuorum || readOnlyOption != ReadOnlyOption.LEASE_BASED,
         "readOnlyOption",
@@ -144,7 +144,7 @@ public record RaftConfig(
     private int electionTicks = 10;
     private int heartbeatTicks = 1;
     private boolean asyncStorageWrites;
-    private long maxMessageBytes = 1 << 20;
+    private long maxAppendBytes = 1 << 20;
     private long maxApplyingBytes = 1 << 20;
     private long maxUncommittedBytes = NO_LIMIT;
     private int maxInflightMessages = 512;
@@ -198,9 +198,9 @@ public record RaftConfig(
       return this;
     }
 
-    /** See {@link RaftConfig#maxMessageBytes()}. */
-    public Builder maxMessageBytes(long value) {
-      maxMessageBytes = value;
+    /** See {@link RaftConfig#maxAppendBytes()}. */
+    public Builder maxAppendBytes(long value) {
+      maxAppendBytes = value;
       return this;
     }
 
@@ -314,7 +314,7 @@ public record RaftConfig(
           electionTicks,
           heartbeatTicks,
           asyncStorageWrites,
-          maxMessageBytes,
+          maxAppendBytes,
           maxApplyingBytes,
           maxUncommittedBytes,
           maxInflightMessages,

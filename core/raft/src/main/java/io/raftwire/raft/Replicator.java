@@ -144,7 +144,7 @@ final class Replicator {
         peer.hasBacklog()
             ? core.pacer().acquire(to, peer.next(), peer.appendBytes())
             : Long.MAX_VALUE;
-    return paced == 0 ? -1 : Math.min(paced, core.config().maxMessageBytes());
+    return paced == 0 ? -1 : Math.min(paced, core.config().maxAppendBytes());
   }
 
   private boolean sendSnapshot(long to, Progress peer) {

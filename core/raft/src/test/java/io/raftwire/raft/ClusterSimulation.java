@@ -102,7 +102,7 @@ final class ClusterSimulation {
         .thrifty(thrifty)
         .checkQuorum(checkQuorum)
         .stepDownOnRemoval(stepDownOnRemoval)
-        .maxMessageBytes(limit)
+        .maxAppendBytes(limit)
         .maxApplyingBytes(limit)
         .maxInflightMessages(1 + random.nextInt(10))
         .build();

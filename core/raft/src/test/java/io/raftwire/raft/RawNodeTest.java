@@ -694,11 +694,11 @@ class RawNodeTest {
             "id: 0", config -> RaftConfig.builder(0, new MemoryStorage(), bound -> 0),
             "electionTicks: 1", config -> config.electionTicks(1),
             "heartbeatTicks: 0", config -> config.heartbeatTicks(0),
-            "maxMessageBytes: -1", config -> config.maxMessageBytes(-1),
+            "maxAppendBytes: -1", config -> config.maxAppendBytes(-1),
             "maxApplyingBytes: 0", config -> config.maxApplyingBytes(0),
             "maxUncommittedBytes: 0", config -> config.maxUncommittedBytes(0),
             "maxInflightMessages: 0", config -> config.maxInflightMessages(0),
-            "maxInflightBytes: 0", config -> config.maxMessageBytes(0).maxInflightBytes(0),
+            "maxInflightBytes: 0", config -> config.maxAppendBytes(0).maxInflightBytes(0),
             "readOnlyOption",
                 config -> config.checkQuorum(false).readOnlyOption(ReadOnlyOption.LEASE_BASED));
     faults.forEach(

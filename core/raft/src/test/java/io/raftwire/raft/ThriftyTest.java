@@ -193,7 +193,7 @@ class ThriftyTest {
 
   @Test
   void aMemberThatCatchesUpIsLimitedOnlyByFlowControl() {
-    start(config -> config.maxMessageBytes(0).maxInflightMessages(2));
+    start(config -> config.maxAppendBytes(0).maxInflightMessages(2));
     writeWithMember2(3);
     writeWithMember2(4);
     leader.node.sendDeferredAppends();

@@ -89,7 +89,7 @@ final class DriverLoop {
     this.tasks = tasks;
     this.output = output;
     node = new RawNode(config);
-    proposals = new ProposalQueue(node, config.maxMessageBytes());
+    proposals = new ProposalQueue(node, config.maxAppendBytes());
     followers = new Followers(node, config, logSize);
     commits = new ApplyQueue(node, output);
   }

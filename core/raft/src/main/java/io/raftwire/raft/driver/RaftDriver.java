@@ -171,10 +171,10 @@ public final class RaftDriver implements Raft {
           "id of the transport: %s (expected: %s)".formatted(transport.id(), id));
     }
     // The batch's size omits the tags and lengths of its entries.
-    if ((transport.maxMessageBytes() - APPEND_OVERHEAD_BYTES) / 2 < config.maxMessageBytes()) {
+    if ((transport.maxMessageBytes() - APPEND_OVERHEAD_BYTES) / 2 < config.maxAppendBytes()) {
       throw new IllegalArgumentException(
-          "maxMessageBytes of the transport: %s (expected: more than twice that of RaftConfig, %s)"
-              .formatted(transport.maxMessageBytes(), config.maxMessageBytes()));
+          "maxMessageBytes of the transport: %s (expected: more than twice maxAppendBytes, %s)"
+              .formatted(transport.maxMessageBytes(), config.maxAppendBytes()));
     }
     RaftBinding binding = RaftBinding.bind(this, transport, INBOUND_CONCURRENCY);
     bindings.add(binding);
@@ -723,7 +723,7 @@ public final class RaftDriver implements Raft {
           RaftConfig.builder(id.value(), storage, n -> ThreadLocalRandom.current().nextInt(n))
               .asyncStorageWrites(true)
               .stepDownOnRemoval(true)
-              .maxMessageBytes(256 << 10)
+              .maxAppendBytes(256 << 10)
               .maxInflightBytes(4 << 20)
               .catchUpByPreVote(true)
               .emptyProbes(true)

@@ -435,7 +435,7 @@ class RaftDriverTest {
     assertThatThrownBy(
             () ->
                 large
-                    .config(c -> c.maxMessageBytes(8 << 20).maxInflightBytes(8 << 20))
+                    .config(c -> c.maxAppendBytes(8 << 20).maxInflightBytes(8 << 20))
                     .build()
                     .bind(new MemoryTransport()))
         .hasMessageStartingWith("maxMessageBytes of the transport: 16777216");

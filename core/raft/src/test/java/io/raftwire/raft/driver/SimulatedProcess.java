@@ -93,7 +93,7 @@ final class SimulatedProcess {
         .piggyback(cluster.piggyback)
         .listener(this::observe);
     if (cluster.oneIn(3)) {
-      config.maxMessageBytes(cluster.oneOf(1, 100)).maxApplyingBytes(cluster.oneOf(1, 1 << 20));
+      config.maxAppendBytes(cluster.oneOf(1, 100)).maxApplyingBytes(cluster.oneOf(1, 1 << 20));
     }
   }
 

@@ -48,7 +48,7 @@ final class ScenarioNode {
         RaftConfig.builder(id, new NewestSnapshot(), bound -> 0)
             .electionTicks(ELECTION_TICKS)
             .heartbeatTicks(HEARTBEAT_TICKS)
-            .maxMessageBytes(RaftConfig.NO_LIMIT)
+            .maxAppendBytes(RaftConfig.NO_LIMIT)
             .listener(event -> EventText.log(id, event, output));
     settings.accept(builder);
     config = builder.build();

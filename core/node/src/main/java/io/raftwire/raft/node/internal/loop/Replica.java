@@ -257,7 +257,7 @@ final class Replica {
             .applied(applied)
             .electionTicks(node.electionTicks())
             .asyncStorageWrites(true)
-            .maxMessageBytes(node.settings().batchBytes())
+            .maxAppendBytes(node.settings().batchBytes())
             .maxApplyingBytes(Math.min(node.settings().groupBytes(), 1 << 20))
             .maxUncommittedBytes(node.settings().groupBytes())
             .maxInflightBytes(
