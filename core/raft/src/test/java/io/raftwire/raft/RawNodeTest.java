@@ -710,6 +710,16 @@ class RawNodeTest {
   }
 
   @Test
+  void aBuilderDoesNotChangeAConfigurationThatItHasBuilt() {
+    RaftConfig.Builder builder = RaftConfig.builder(1, new MemoryStorage(), bound -> 0);
+    RaftConfig built = builder.electionTicks(20).build();
+
+    builder.electionTicks(30);
+
+    assertThat(built.electionTicks()).isEqualTo(20);
+  }
+
+  @Test
   void onlyASimpleChangeHasTheOldFormat() {
     ConfChange old = removal(2).toBuilder().setContext(DATA).build();
     ConfChangeV2 change = ConfChanges.toV2(old);
