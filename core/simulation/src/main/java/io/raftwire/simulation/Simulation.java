@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * Simulation.of(Sum::new, Codec.LONG, Codec.LONG)
- *     .commands(random -> random.nextLong(100))
- *     .state(Sum::value)
+ *     .withCommands(random -> random.nextLong(100))
+ *     .withState(Sum::value)
  *     .run(1, 100)
  *     .assertNoViolations();
  * }</pre>
@@ -84,7 +84,8 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
   }
 
   /**
-   * Returns a simulation of your state machine. It needs {@link #commands} and {@link #state}.
+   * Returns a simulation of your state machine. It needs {@link #withCommands} and {@link
+   * #withState}.
    *
    * @param stateMachines returns a new instance in its initial state, for each start of a node
    * @param commands encodes commands
@@ -136,30 +137,30 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
   }
 
   /**
-   * Sets the workload.
+   * Returns a copy with a workload.
    *
    * @param commands returns the next command, using no other source of randomness
    */
-  public Simulation<C, R, S> commands(Function<RandomGenerator, C> commands) {
+  public Simulation<C, R, S> withCommands(Function<RandomGenerator, C> commands) {
     Objects.requireNonNull(commands, "commands");
     return new Simulation<>(machines, commands, state, scenario, mayReadClock, threads, trace);
   }
 
   /**
-   * Sets how replicas are compared.
+   * Returns a copy that compares replicas by a view of their state.
    *
    * @param state returns a view of the whole state, which is compared with {@code equals}. Maps and
    *     collections are copied; any other object that changes later is a violation. Called after
    *     each batch of commands, after each restore, and for reads.
    */
-  public Simulation<C, R, S> state(Function<S, Object> state) {
+  public Simulation<C, R, S> withState(Function<S, Object> state) {
     Objects.requireNonNull(state, "state");
     return new Simulation<>(machines, commands, state, scenario, mayReadClock, threads, trace);
   }
 
   /**
-   * Allows the state machine to read the system's clocks, for one that only logs or measures with
-   * them.
+   * Returns a copy that allows the state machine to read the system's clocks, for one that only
+   * logs or measures with them.
    *
    * <p>Otherwise a run fails if the state machine's constructors, {@code apply}, {@code
    * onDeadline}, {@code nextDeadline}, {@code flush} or {@code restore} can reach a call such as
@@ -167,12 +168,15 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
    * search reads the class files in the state machine's own jar or directory. It does not follow a
    * call of another object's interface to the implementations.
    */
-  public Simulation<C, R, S> allowSystemClock() {
+  public Simulation<C, R, S> withSystemClock() {
     return new Simulation<>(machines, commands, state, scenario, true, threads, trace);
   }
 
-  /** Sets how many seeds run at the same time, which does not change the report. Default 1. */
-  public Simulation<C, R, S> threads(int threads) {
+  /**
+   * Returns a copy that runs this many seeds at the same time, which does not change the report.
+   * Default 1.
+   */
+  public Simulation<C, R, S> withThreads(int threads) {
     if (threads < 1) {
       throw new IllegalArgumentException("threads: " + threads + " (expected: at least 1)");
     }
@@ -180,10 +184,10 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
   }
 
   /**
-   * Sets a consumer of one line per message, request and fault, such as {@code
+   * Returns a copy with a consumer of one line per message, request and fault, such as {@code
    * System.out::println}. It does not change the runs, which then take place one at a time.
    */
-  public Simulation<C, R, S> trace(Consumer<String> lines) {
+  public Simulation<C, R, S> withTrace(Consumer<String> lines) {
     Objects.requireNonNull(lines, "lines");
     return new Simulation<>(machines, commands, state, scenario, mayReadClock, threads, lines);
   }
@@ -196,7 +200,7 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
    * starts.
    *
    * @param runs at least 1
-   * @throws IllegalStateException if {@link #commands} or {@link #state} is missing
+   * @throws IllegalStateException if {@link #withCommands} or {@link #withState} is missing
    */
   public Report run(long firstSeed, int runs) {
     if (runs < 1) {
@@ -289,7 +293,7 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
         throw new AssertionError(
             String.format(
                 Locale.ROOT,
-                "%d of %d runs failed; %s%nFailed seeds: %s%nReplay it with .trace(System.out::println).run(%dL, 1)",
+                "%d of %d runs failed; %s%nFailed seeds: %s%nReplay it with .withTrace(System.out::println).run(%dL, 1)",
                 violations.size(),
                 runs,
                 first,

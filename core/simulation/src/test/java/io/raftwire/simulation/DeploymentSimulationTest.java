@@ -19,14 +19,14 @@ class DeploymentSimulationTest {
   @Test
   @Tag("long")
   void deploymentsPassManySeeds() {
-    Simulation.builtInDeployments().threads(2).run(2, 16).assertNoViolations();
+    Simulation.builtInDeployments().withThreads(2).run(2, 16).assertNoViolations();
   }
 
   @Test
   @Tag("long")
   @Tag("extended")
   void deploymentsPassAThousandSeedsWhichReachEveryStep() {
-    Simulation.Report report = Simulation.builtInDeployments().threads(2).run(1001, 1000);
+    Simulation.Report report = Simulation.builtInDeployments().withThreads(2).run(1001, 1000);
 
     report.assertNoViolations();
     for (String step :
@@ -76,11 +76,11 @@ class DeploymentSimulationTest {
   void aSeedAlwaysGivesTheSameRun() {
     List<String> first = new ArrayList<>();
     List<String> second = new ArrayList<>();
-    Simulation.Report report = Simulation.builtInDeployments().trace(first::add).run(100, 12);
-    Simulation.builtInDeployments().trace(second::add).run(100, 12);
+    Simulation.Report report = Simulation.builtInDeployments().withTrace(first::add).run(100, 12);
+    Simulation.builtInDeployments().withTrace(second::add).run(100, 12);
 
     report.assertNoViolations();
     assertThat(first).isNotEmpty().isEqualTo(second);
-    assertThat(Simulation.builtInDeployments().threads(2).run(100, 12)).isEqualTo(report);
+    assertThat(Simulation.builtInDeployments().withThreads(2).run(100, 12)).isEqualTo(report);
   }
 }

@@ -19,14 +19,14 @@ class HostSimulationTest {
   @Test
   @Tag("long")
   void theHostPassesManySeeds() {
-    Simulation.builtInHosts().threads(2).run(2, 12).assertNoViolations();
+    Simulation.builtInHosts().withThreads(2).run(2, 12).assertNoViolations();
   }
 
   @Test
   @Tag("long")
   @Tag("extended")
   void theHostPassesAThousandSeedsWhichReachEveryRareState() {
-    Simulation.Report report = Simulation.builtInHosts().threads(2).run(1001, 1000);
+    Simulation.Report report = Simulation.builtInHosts().withThreads(2).run(1001, 1000);
 
     report.assertNoViolations();
     assertThat(report.counters())
@@ -39,10 +39,10 @@ class HostSimulationTest {
   void aSeedAlwaysGivesTheSameRun() {
     List<String> first = new ArrayList<>();
     List<String> second = new ArrayList<>();
-    Simulation.Report report = Simulation.builtInHosts().trace(first::add).run(100, 2);
-    Simulation.builtInHosts().trace(second::add).run(100, 2);
+    Simulation.Report report = Simulation.builtInHosts().withTrace(first::add).run(100, 2);
+    Simulation.builtInHosts().withTrace(second::add).run(100, 2);
 
     assertThat(first).isNotEmpty().isEqualTo(second);
-    assertThat(Simulation.builtInHosts().threads(2).run(100, 2)).isEqualTo(report);
+    assertThat(Simulation.builtInHosts().withThreads(2).run(100, 2)).isEqualTo(report);
   }
 }

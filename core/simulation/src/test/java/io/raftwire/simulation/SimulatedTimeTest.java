@@ -84,13 +84,13 @@ class SimulatedTimeTest {
             };
 
     assertViolation(simulation(leases).run(1, 1), "allowSystemClock()");
-    simulation(leases).allowSystemClock().run(1, 1).assertNoViolations();
+    simulation(leases).withSystemClock().run(1, 1).assertNoViolations();
   }
 
   @Test
   void aLiveViewOfCollectionsIsCopied() {
     simulation(Leases::new)
-        .state(leases -> List.of(Collections.unmodifiableMap(leases.expiries)))
+        .withState(leases -> List.of(Collections.unmodifiableMap(leases.expiries)))
         .run(1, 3)
         .assertNoViolations();
   }
@@ -100,7 +100,8 @@ class SimulatedTimeTest {
     record View(Map<Long, Long> expiries) {}
 
     assertViolation(
-        simulation(Leases::new).state(leases -> new View(leases.expiries)).run(1, 3), "live view");
+        simulation(Leases::new).withState(leases -> new View(leases.expiries)).run(1, 3),
+        "live view");
   }
 
   private static void assertViolation(Simulation.Report report, String message) {
@@ -111,8 +112,8 @@ class SimulatedTimeTest {
 
   private static Simulation<Long, Long, Leases> simulation(Supplier<Leases> stateMachines) {
     return Simulation.of(stateMachines, Codec.LONG, Codec.LONG)
-        .commands(random -> random.nextLong(TIMES_TO_LIVE.size()))
-        .state(leases -> Set.copyOf(leases.expiries.keySet()));
+        .withCommands(random -> random.nextLong(TIMES_TO_LIVE.size()))
+        .withState(leases -> Set.copyOf(leases.expiries.keySet()));
   }
 
   /** A command renews the lease with its number. */

@@ -34,14 +34,14 @@ class SimulationTest {
   @Test
   @Tag("long")
   void theNodePassesManySeeds() {
-    Simulation.builtIn().threads(2).run(3, 48).assertNoViolations();
+    Simulation.builtIn().withThreads(2).run(3, 48).assertNoViolations();
   }
 
   @Test
   @Tag("long")
   @Tag("extended")
   void theNodePassesAThousandSeedsWhichReachEveryRareState() {
-    Simulation.Report report = Simulation.builtIn().threads(2).run(1001, 1000);
+    Simulation.Report report = Simulation.builtIn().withThreads(2).run(1001, 1000);
 
     report.assertNoViolations();
     assertThat(report.counters()).allSatisfy((name, count) -> assertThat(count).isPositive());
@@ -83,11 +83,11 @@ class SimulationTest {
   void aSeedAlwaysGivesTheSameRun() {
     List<String> first = new ArrayList<>();
     List<String> second = new ArrayList<>();
-    Simulation.Report report = Simulation.builtIn().trace(first::add).run(100, 3);
-    Simulation.builtIn().trace(second::add).run(100, 3);
+    Simulation.Report report = Simulation.builtIn().withTrace(first::add).run(100, 3);
+    Simulation.builtIn().withTrace(second::add).run(100, 3);
 
     assertThat(first).isNotEmpty().isEqualTo(second);
-    assertThat(Simulation.builtIn().threads(2).run(100, 3)).isEqualTo(report);
+    assertThat(Simulation.builtIn().withThreads(2).run(100, 3)).isEqualTo(report);
     assertThat(Simulation.builtIn().run(101, 3).digest()).isNotEqualTo(report.digest());
   }
 
@@ -155,8 +155,8 @@ class SimulationTest {
 
   private static Simulation<Long, Long, Sum> simulation(Supplier<Sum> stateMachines) {
     return Simulation.of(stateMachines, Codec.LONG, Codec.LONG)
-        .commands(random -> random.nextLong(-100, 100))
-        .state(sum -> List.of(sum.index, sum.value));
+        .withCommands(random -> random.nextLong(-100, 100))
+        .withState(sum -> List.of(sum.index, sum.value));
   }
 
   /** Uses {@link Path#toFile}, which only the default file system supports. */

@@ -10,7 +10,7 @@ import java.util.Set;
  * The faults that a {@link FaultyTransport} injects, independently for each outbound message.
  *
  * <pre>{@code
- * Faults.none().drop(0.1).duplicate(0.05).delay(Duration.ofMillis(20))
+ * Faults.none().withDrop(0.1).withDuplicate(0.05).withDelay(Duration.ofMillis(20))
  * }</pre>
  *
  * @param drop the probability that a message is lost, 0 to 1
@@ -49,32 +49,32 @@ public record Faults(
   }
 
   /** Returns a copy that drops messages with the given probability. */
-  public Faults drop(double probability) {
+  public Faults withDrop(double probability) {
     return new Faults(probability, duplicate, delay, reorder, only, largerThan);
   }
 
   /** Returns a copy that duplicates messages with the given probability. */
-  public Faults duplicate(double probability) {
+  public Faults withDuplicate(double probability) {
     return new Faults(drop, probability, delay, reorder, only, largerThan);
   }
 
   /** Returns a copy that delays each message by the given duration, preserving order. */
-  public Faults delay(Duration time) {
+  public Faults withDelay(Duration time) {
     return new Faults(drop, duplicate, time, reorder, only, largerThan);
   }
 
   /** Returns a copy that adds a random delay of up to the given duration, reordering messages. */
-  public Faults reorder(Duration within) {
+  public Faults withReorder(Duration within) {
     return new Faults(drop, duplicate, delay, within, only, largerThan);
   }
 
   /** Returns a copy that affects only the given message types. */
-  public Faults only(MessageType... types) {
+  public Faults withTypes(MessageType... types) {
     return new Faults(drop, duplicate, delay, reorder, Set.of(types), largerThan);
   }
 
   /** Returns a copy that affects only messages above a size in bytes, as a wrong MTU does. */
-  public Faults largerThan(int bytes) {
+  public Faults withSizeAbove(int bytes) {
     return new Faults(drop, duplicate, delay, reorder, only, bytes);
   }
 

@@ -47,7 +47,7 @@ import reactor.core.scheduler.Scheduler;
  * RaftBinding binding = RaftBinding.bind(node, network);
  *
  * network.partition(leader);
- * network.faults(follower, Faults.none().drop(0.1).delay(Duration.ofMillis(20)));
+ * network.faults(follower, Faults.none().withDrop(0.1).withDelay(Duration.ofMillis(20)));
  * network.heal(leader);
  * }</pre>
  *

@@ -201,7 +201,7 @@ class FaultyTransportTest {
       assertThat(transport.transfers).hasSize(4);
       assertThat(transport.transfers.stream().filter(transfer -> transfer.cancelled)).hasSize(3);
 
-      network.faults(TWO, Faults.none().drop(1).only(MessageType.MsgSnap));
+      network.faults(TWO, Faults.none().withDrop(1).withTypes(MessageType.MsgSnap));
       StepVerifier.create(form.apply(network)).verifyError(LinkException.class);
       network.faults(TWO, Faults.none());
     }
@@ -211,8 +211,8 @@ class FaultyTransportTest {
 
   @Test
   void dropsAndDuplicatesWithTheConfiguredProbability() {
-    network.faults(Faults.none().drop(0.2));
-    network.faults(THREE, Faults.none().duplicate(0.1));
+    network.faults(Faults.none().withDrop(0.2));
+    network.faults(THREE, Faults.none().withDuplicate(0.1));
     for (int i = 0; i < 10_000; i++) {
       network.send(to(TWO, 2));
       network.send(to(THREE, 3));
@@ -228,7 +228,7 @@ class FaultyTransportTest {
     for (int seed : new int[] {1, 1, 2}) {
       MemoryTransport below = new MemoryTransport();
       FaultyTransport seeded = FaultyTransport.over(below, time, new Random(seed));
-      seeded.faults(Faults.none().drop(0.5));
+      seeded.faults(Faults.none().withDrop(0.5));
       for (int i = 0; i < 100; i++) {
         seeded.send(to(TWO, i));
       }
@@ -239,7 +239,7 @@ class FaultyTransportTest {
 
   @Test
   void aDelayKeepsTheOrder() {
-    network.faults(TWO, Faults.none().delay(Duration.ofMillis(20)));
+    network.faults(TWO, Faults.none().withDelay(Duration.ofMillis(20)));
     assertThat(network.send(to(TWO, 1))).isEqualTo(SendOutcome.QUEUED);
     network.peer(TWO).send(to(TWO, 2));
     time.advanceTimeBy(Duration.ofMillis(10));
@@ -254,7 +254,8 @@ class FaultyTransportTest {
 
   @Test
   void messagesOvertakeEachOther() {
-    network.faults(TWO, Faults.none().delay(Duration.ofMillis(5)).reorder(Duration.ofMillis(10)));
+    network.faults(
+        TWO, Faults.none().withDelay(Duration.ofMillis(5)).withReorder(Duration.ofMillis(10)));
     for (int i = 0; i < 100; i++) {
       network.send(to(TWO, i));
     }
@@ -267,7 +268,7 @@ class FaultyTransportTest {
 
   @Test
   void aPartitionDropsDelayedMessages() {
-    network.faults(Faults.none().delay(Duration.ofMillis(20)));
+    network.faults(Faults.none().withDelay(Duration.ofMillis(20)));
     network.send(to(TWO, 1));
     network.send(to(THREE, 2));
     network.partition(TWO);
@@ -277,7 +278,8 @@ class FaultyTransportTest {
 
   @Test
   void faultsCanBeForSomeTypesOnly() {
-    network.faults(TWO, Faults.none().drop(1).only(MessageType.MsgVote, MessageType.MsgPreVote));
+    network.faults(
+        TWO, Faults.none().withDrop(1).withTypes(MessageType.MsgVote, MessageType.MsgPreVote));
     network.send(to(TWO, 1).toBuilder().setType(MessageType.MsgVote).build());
     network.send(to(TWO, 2));
     assertThat(sent()).containsExactly(2L);
@@ -287,19 +289,19 @@ class FaultyTransportTest {
   @ValueSource(doubles = {-0.1, 1.1, Double.NaN})
   void anInvalidProbabilityIsRejected(double share) {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Faults.none().drop(share))
+        .isThrownBy(() -> Faults.none().withDrop(share))
         .withMessage("drop: " + share + " (expected: 0 to 1)");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Faults.none().duplicate(share))
+        .isThrownBy(() -> Faults.none().withDuplicate(share))
         .withMessage("duplicate: " + share + " (expected: 0 to 1)");
   }
 
   @Test
   void aNegativeTimeIsRefused() {
     Duration past = Duration.ofMillis(-1);
-    assertThatIllegalArgumentException().isThrownBy(() -> Faults.none().delay(past));
+    assertThatIllegalArgumentException().isThrownBy(() -> Faults.none().withDelay(past));
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> Faults.none().reorder(past))
+        .isThrownBy(() -> Faults.none().withReorder(past))
         .withMessage("reorder: PT-0.001S (expected: 0 or more)");
   }
 

@@ -85,7 +85,7 @@ class NodeLeadershipTest extends ClusterFixture {
     get(learner.hang(Pool.LOG, gate));
     change(node(1).membership().promote(id(3))).onErrorComplete().subscribe();
     await(() -> node(2).status().members().all().get(id(3)).promoting());
-    cluster.transport(1).faults(id(3), Faults.none().drop(1).only(MessageType.MsgApp));
+    cluster.transport(1).faults(id(3), Faults.none().withDrop(1).withTypes(MessageType.MsgApp));
     gate.countDown();
     await(() -> node(2).status().members().voters().contains(id(3)));
 
@@ -106,7 +106,7 @@ class NodeLeadershipTest extends ClusterFixture {
           @Override
           public RaftTransport create(Context context) {
             latest.set(FaultyTransport.over(network.create(context)));
-            latest.get().faults(Faults.none().drop(1));
+            latest.get().faults(Faults.none().withDrop(1));
             return latest.get();
           }
 

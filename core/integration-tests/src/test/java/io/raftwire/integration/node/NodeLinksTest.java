@@ -107,7 +107,7 @@ class NodeLinksTest extends ClusterFixture {
     read(2);
 
     // A size limit lets the probes without padding through.
-    cluster.transport(2).faults(id(1), Faults.none().drop(1).largerThan(1400));
+    cluster.transport(2).faults(id(1), Faults.none().withDrop(1).withSizeAbove(1400));
     padding = 4096;
     var result = node(2).propose(1L).toFuture();
 
@@ -122,7 +122,7 @@ class NodeLinksTest extends ClusterFixture {
   void aLeaderThatLosesLargeMessagesIsReplaced(int writer) {
     startWithPriorities(2, 1, 1);
     awaitLeader(1);
-    Faults blackHole = Faults.none().drop(1).largerThan(1400);
+    Faults blackHole = Faults.none().withDrop(1).withSizeAbove(1400);
     cluster.transport(1).faults(blackHole);
     cluster.transport(2).faults(id(1), blackHole);
     cluster.transport(3).faults(id(1), blackHole);
@@ -139,7 +139,7 @@ class NodeLinksTest extends ClusterFixture {
     int leader = cluster.leader();
     int follower = leader % 3 + 1;
     read(follower);
-    cluster.transport(follower).faults(Faults.none().drop(1).largerThan(4000));
+    cluster.transport(follower).faults(Faults.none().withDrop(1).withSizeAbove(4000));
     padding = 8192;
     node(follower).propose(1L).onErrorComplete().subscribe();
     await(() -> node(follower).status().condition() == NodeStatus.Condition.COMMANDS_LOST);
@@ -178,7 +178,9 @@ class NodeLinksTest extends ClusterFixture {
     read(2);
     long term = node(1).status().term();
     Duration tenElectionTimeouts = Duration.ofSeconds(2);
-    cluster.transport(2).faults(Faults.none().delay(tenElectionTimeouts).only(WITH_COMMANDS));
+    cluster
+        .transport(2)
+        .faults(Faults.none().withDelay(tenElectionTimeouts).withTypes(WITH_COMMANDS));
 
     assertThat(add(2, 1)).isEqualTo(1);
 
@@ -192,7 +194,9 @@ class NodeLinksTest extends ClusterFixture {
     cluster.configure((id, builder) -> builder.requestTimeout(Duration.ofHours(1)));
     startLedByOne(3);
     read(2);
-    cluster.transport(2).faults(Faults.none().delay(Duration.ofHours(1)).only(WITH_COMMANDS));
+    cluster
+        .transport(2)
+        .faults(Faults.none().withDelay(Duration.ofHours(1)).withTypes(WITH_COMMANDS));
     padding = 256 << 10;
     node(2).propose(1L).onErrorComplete().subscribe();
 

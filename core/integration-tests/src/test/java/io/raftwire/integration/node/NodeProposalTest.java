@@ -61,7 +61,7 @@ class NodeProposalTest extends ClusterFixture {
   @Test
   void aProposalThatTheNetworkDuplicatesIsAppliedOnce() {
     startLedByOne(3);
-    cluster.transport(2).faults(Faults.none().duplicate(1).only(MessageType.MsgProp));
+    cluster.transport(2).faults(Faults.none().withDuplicate(1).withTypes(MessageType.MsgProp));
 
     assertThat(add(2, 1)).isEqualTo(1);
 
@@ -72,7 +72,7 @@ class NodeProposalTest extends ClusterFixture {
   @Test
   void aProposalThatTheNetworkLosesIsRetried() {
     startLedByOne(3);
-    cluster.transport(2).faults(Faults.none().drop(1).only(MessageType.MsgProp));
+    cluster.transport(2).faults(Faults.none().withDrop(1).withTypes(MessageType.MsgProp));
     CompletableFuture<Long> result = node(2).propose(1L).toFuture();
     // The read request is sent after the proposal.
     read(2);
@@ -252,7 +252,7 @@ class NodeProposalTest extends ClusterFixture {
   @Test
   void aProposalThatWasForwardedFailsIndeterminately() {
     startWithoutElections(1, 0, 0);
-    cluster.transport(1).faults(id(2), Faults.none().drop(1).only(MessageType.MsgApp));
+    cluster.transport(1).faults(id(2), Faults.none().withDrop(1).withTypes(MessageType.MsgApp));
     Mono<Long> result = Mono.fromFuture(node(2).propose(1L).toFuture());
     await(() -> cluster.stateMachine(1).value == 1);
 

@@ -136,7 +136,7 @@ class NodeRetryTest extends ClusterFixture {
   @Test
   void aRefusedRetryIsIndeterminateIfTheCommandWasSent() {
     startWithClockOnTwo();
-    cluster.transport(2).faults(Faults.none().drop(1).only(MessageType.MsgProp));
+    cluster.transport(2).faults(Faults.none().withDrop(1).withTypes(MessageType.MsgProp));
     Mono<Long> proposal = node(2).propose(1000L);
     timeOut(proposal);
     cluster.kill(2);
@@ -202,7 +202,7 @@ class NodeRetryTest extends ClusterFixture {
   @Test
   void aLostProposalIsAppliedByARetryAfterTheFloorHasPassedIt() {
     startWithClockOnTwo();
-    cluster.transport(2).faults(Faults.none().drop(1).only(MessageType.MsgProp));
+    cluster.transport(2).faults(Faults.none().withDrop(1).withTypes(MessageType.MsgProp));
     Mono<Long> proposal = node(2).propose(1000L);
     timeOut(proposal);
     cluster.transport(2).faults(Faults.none());
@@ -217,7 +217,7 @@ class NodeRetryTest extends ClusterFixture {
   @Tag("long")
   void aRetryFindsItsResultInTheLeadersSnapshot() {
     startWithClockOnTwo();
-    cluster.transport(1).faults(id(2), Faults.none().drop(1).only(MessageType.MsgApp));
+    cluster.transport(1).faults(id(2), Faults.none().withDrop(1).withTypes(MessageType.MsgApp));
     Mono<Long> proposal = node(2).propose(1000L);
     timeOut(proposal);
     node(2).propose(1L).onErrorComplete().subscribe();
@@ -285,7 +285,9 @@ class NodeRetryTest extends ClusterFixture {
   @Tag("long")
   void aStreamIsAppliedInOrderWhileItsLeaderCrashes() {
     startWithPriorities(1, 1, 0);
-    cluster.transport(3).faults(Faults.none().drop(0.05).duplicate(0.2).only(MessageType.MsgProp));
+    cluster
+        .transport(3)
+        .faults(Faults.none().withDrop(0.05).withDuplicate(0.2).withTypes(MessageType.MsgProp));
     CompletableFuture<List<Long>> sums = node(3).proposeAll(numbers(2000)).collectList().toFuture();
     await(() -> cluster.stateMachine(3).value > 0);
 

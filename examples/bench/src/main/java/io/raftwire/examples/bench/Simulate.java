@@ -52,13 +52,13 @@ final class Simulate implements Callable<Integer> {
         (deployments
                 ? Simulation.builtInDeployments()
                 : hosts ? Simulation.builtInHosts() : Simulation.builtIn())
-            .threads(Runtime.getRuntime().availableProcessors());
+            .withThreads(Runtime.getRuntime().availableProcessors());
     Logger logger = (Logger) LoggerFactory.getLogger("io.raftwire");
     Level level = logger.getLevel();
     logger.setLevel(trace ? Level.INFO : Level.OFF);
     Simulation.Report report;
     try {
-      report = (trace ? simulation.trace(out::println) : simulation).run(seed, (int) runs);
+      report = (trace ? simulation.withTrace(out::println) : simulation).run(seed, (int) runs);
     } finally {
       logger.setLevel(level);
     }

@@ -24,8 +24,8 @@ class LedgerSimulationTest {
   @Tag("long")
   void replicasAgreeAndConserveMoney() {
     Simulation.of(Ledger::new, JsonCodecs.of(Command.class), JsonCodecs.of(Receipt.class))
-        .commands(LedgerSimulationTest::command)
-        .state(LedgerSimulationTest::checkedBalances)
+        .withCommands(LedgerSimulationTest::command)
+        .withState(LedgerSimulationTest::checkedBalances)
         .run(Long.getLong("seed", 1), Integer.getInteger("runs", 3))
         .assertNoViolations();
   }

@@ -471,7 +471,7 @@ class DashboardInteropTest {
     int follower = (index + 1) % 3;
     FaultyTransport network = networks.get(MemberId.of(follower + 1));
     Page own = open(dashboard(registries.get(follower)).serve(0), 1280, ColorScheme.LIGHT);
-    network.faults(Faults.none().drop(1));
+    network.faults(Faults.none().withDrop(1));
     assertThat(page.locator("#graph line[data-state=silent]")).hasCount(1);
     assertThat(page.locator("#peers strong")).hasText("2 of 2");
     network.faults(Faults.none());

@@ -351,7 +351,7 @@ public final class History {
     Recorded recorded = states.get(floor(position));
     if (recorded != null && recorded.state.hashCode() != recorded.hash) {
       loop.violation(
-          "the function of Simulation.state returns a live view: its value at position "
+          "the function of Simulation.withState returns a live view: its value at position "
               + position
               + " has since changed to "
               + recorded.state

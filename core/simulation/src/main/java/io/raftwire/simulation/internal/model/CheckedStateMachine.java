@@ -78,7 +78,7 @@ public class CheckedStateMachine<C, R extends @Nullable Object, S extends StateM
                       "the state machine reads a clock that differs between members and in a replay: "
                           + calls
                           + " (expected: Context.time() and nextDeadline(), or"
-                          + " Simulation.allowSystemClock() if it only logs or measures)"));
+                          + " Simulation.withSystemClock() if it only logs or measures)"));
     }
     return machine instanceof DurableStateMachine<?, ?> store
         ? new CheckedDurableStateMachine<>(application, machine, store, node)
