@@ -140,7 +140,7 @@ public final class MemoryStorage implements LogStorage {
    * @param data the state, or empty where it is kept elsewhere
    * @throws SnapshotOutOfDateException if there is one at the same index or a later one
    */
-  public synchronized Snapshot createSnapshot(long index, ConfState members, ByteString data) {
+  public synchronized Snapshot recordSnapshot(long index, ConfState members, ByteString data) {
     long present = snapshot.getMetadata().getIndex();
     if (!Unsigned.less(present, index)) {
       throw new SnapshotOutOfDateException(index, present);

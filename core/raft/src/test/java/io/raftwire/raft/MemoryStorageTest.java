@@ -41,7 +41,7 @@ class MemoryStorageTest {
   @Test
   void aSnapshotOutlivesTheEntriesBeforeIt() {
     storage.append(TestMember.entries(1, 1, 1, 2, 2));
-    storage.createSnapshot(3, ConfState.getDefaultInstance(), ByteString.EMPTY);
+    storage.recordSnapshot(3, ConfState.getDefaultInstance(), ByteString.EMPTY);
     storage.compact(3);
 
     assertThat(storage.firstIndex()).isEqualTo(4);

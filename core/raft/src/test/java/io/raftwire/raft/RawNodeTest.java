@@ -281,7 +281,7 @@ class RawNodeTest {
     leader.node.propose(List.of(DATA, DATA));
     leader.acceptAll(leader.work().subList(0, 1));
     leader.work();
-    leader.storage.createSnapshot(2, leader.node.status().members(), DATA);
+    leader.storage.recordSnapshot(2, leader.node.status().members(), DATA);
     leader.storage.compact(2);
     leader.node.reportUnreachable(3);
     leader.node.step(messageFrom(3, MessageType.MsgHeartbeatResp, 1).build());
@@ -322,7 +322,7 @@ class RawNodeTest {
     leader.acceptAll(leader.work().subList(0, 1));
     leader.work();
     leader.node.reportUnreachable(3);
-    leader.storage.createSnapshot(2, leader.node.status().members(), DATA);
+    leader.storage.recordSnapshot(2, leader.node.status().members(), DATA);
     // The leader calls the pacer after it has read the previous term, and before the entries.
     leader.node.paceBacklogs(
         (to, next, bytes) -> {
@@ -344,7 +344,7 @@ class RawNodeTest {
     leader.acceptAll(leader.work().subList(0, 1));
     leader.tick(TestMember.ELECTION_TICKS);
     leader.work();
-    leader.storage.createSnapshot(2, leader.node.status().members(), DATA);
+    leader.storage.recordSnapshot(2, leader.node.status().members(), DATA);
     leader.storage.compact(2);
     leader.node.reportUnreachable(3);
 

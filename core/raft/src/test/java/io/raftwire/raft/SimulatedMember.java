@@ -172,7 +172,7 @@ final class SimulatedMember {
   /** Saves the application's state, and drops entries that it covers, all or some. */
   void snapshot() {
     if (applied > storage.snapshot().orElseThrow().getMetadata().getIndex()) {
-      storage.createSnapshot(applied, members, ByteString.copyFromUtf8(Long.toString(checksum)));
+      storage.recordSnapshot(applied, members, ByteString.copyFromUtf8(Long.toString(checksum)));
       synced = storage.hardState();
       long first = storage.firstIndex();
       long last = applied - random.nextInt(10);

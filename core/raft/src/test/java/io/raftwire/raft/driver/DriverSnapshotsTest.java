@@ -178,7 +178,7 @@ class DriverSnapshotsTest {
         Mono.fromRunnable(
                 () -> {
                   long index = follower.storage.lastIndex();
-                  follower.storage.createSnapshot(index, follower.storage.confState(), DATA);
+                  follower.storage.recordSnapshot(index, follower.storage.confState(), DATA);
                   follower.storage.compact(index);
                 })
             .then(follower.delay(4_000));

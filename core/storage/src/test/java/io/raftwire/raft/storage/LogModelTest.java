@@ -95,7 +95,7 @@ class LogModelTest {
     } else if (choice < 5 && commit > covered) {
       long index = random.nextLong(covered + 1, commit + 1);
       long keepFrom = Math.max(0, index + 1 - random.nextInt(2) * random.nextLong(30));
-      log.compact(model.createSnapshot(index, model.confState(), ByteString.EMPTY), keepFrom);
+      log.compact(model.recordSnapshot(index, model.confState(), ByteString.EMPTY), keepFrom);
       if (keepFrom > model.firstIndex()) {
         model.compact(keepFrom - 1);
       }
