@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftwire.json.Json;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.client.RequestException;
@@ -15,7 +16,6 @@ import io.raftwire.raft.client.RequestException.Reason;
 import io.raftwire.raft.node.RaftNode;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.spring.AutoConfigureTestMember;
-import io.raftwire.spring.JsonCodecs;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -115,7 +115,7 @@ abstract class StarterTest {
             map,
             Optional.of("n"),
             0);
-    Codec<Sample> codec = JsonCodecs.of(Sample.class);
+    Codec<Sample> codec = Json.command(Sample.class);
     assertEquals(json, codec.encode(sample).toStringUtf8());
     assertEquals(sample, codec.decode(ByteString.copyFromUtf8(json)));
     assertThrows(

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftwire.examples.ledger.Command.Open;
 import io.raftwire.examples.ledger.Command.PayInterest;
 import io.raftwire.examples.ledger.Command.Transfer;
+import io.raftwire.json.Json;
 import io.raftwire.simulation.Simulation;
-import io.raftwire.spring.JsonCodecs;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
@@ -23,7 +23,7 @@ class LedgerSimulationTest {
   @Test
   @Tag("long")
   void replicasAgreeAndConserveMoney() {
-    Simulation.of(Ledger::new, JsonCodecs.of(Command.class), JsonCodecs.of(Receipt.class))
+    Simulation.of(Ledger::new, Json.command(Command.class), Json.command(Receipt.class))
         .withCommands(LedgerSimulationTest::command)
         .withState(LedgerSimulationTest::checkedBalances)
         .run(Long.getLong("seed", 1), Integer.getInteger("runs", 3))

@@ -8,10 +8,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftwire.examples.ledger.Command.Open;
 import io.raftwire.examples.ledger.Command.PayInterest;
 import io.raftwire.examples.ledger.Command.Transfer;
+import io.raftwire.json.Json;
 import io.raftwire.raft.client.CommandRejectedException;
 import io.raftwire.raft.node.StateMachine.Context;
 import io.raftwire.raft.node.StateMachine.SnapshotWriter;
-import io.raftwire.spring.JsonCodecs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -106,7 +106,7 @@ class LedgerTest {
 
   @Test
   void theFormatOfTheLogIsStable() throws Exception {
-    assertThat(JsonCodecs.of(Command.class).encode(new Transfer("a", "b", 5)).toStringUtf8())
+    assertThat(Json.command(Command.class).encode(new Transfer("a", "b", 5)).toStringUtf8())
         .isEqualTo("{\"amount\":5,\"from\":\"a\",\"to\":\"b\",\"type\":\"Transfer\"}");
   }
 

@@ -5,8 +5,8 @@ package io.raftwire.examples.locks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftwire.json.Json;
 import io.raftwire.raft.client.CommandRejectedException;
-import io.raftwire.spring.JsonCodecs;
 import io.raftwire.testing.TestCluster;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,7 +24,7 @@ import reactor.test.StepVerifier;
 class LocksTest {
 
   private final TestCluster<Command, Lock, Locks> cluster =
-      new TestCluster<>(Locks::new, JsonCodecs.of(Command.class), JsonCodecs.of(Lock.class))
+      new TestCluster<>(Locks::new, Json.command(Command.class), Json.command(Lock.class))
           .freezeTime();
 
   @AfterEach
