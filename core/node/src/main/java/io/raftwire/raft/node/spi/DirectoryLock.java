@@ -20,6 +20,7 @@ import java.io.StreamCorruptedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,12 +68,12 @@ public final class DirectoryLock implements Closeable {
   /**
    * Reads the directory's owner, without opening its log.
    *
-   * @return null for a new directory
+   * @return empty for a new directory
    * @throws StreamCorruptedException if the identity file is damaged
    */
-  public @Nullable Ownership owner() throws IOException {
-    Owner owner = new IdentityFile(directory).owner();
-    return owner == null ? null : new Ownership(owner.id(), owner.cluster(), owner.directoryId());
+  public Optional<Ownership> owner() throws IOException {
+    return Optional.ofNullable(new IdentityFile(directory).owner())
+        .map(owner -> new Ownership(owner.id(), owner.cluster(), owner.directoryId()));
   }
 
   /**

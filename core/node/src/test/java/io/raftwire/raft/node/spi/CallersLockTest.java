@@ -32,7 +32,7 @@ class CallersLockTest {
   @Test
   void outlastsTheDirectoryAndAdmitsOneAtATime() throws IOException {
     try (DirectoryLock lock = DirectoryLock.tryAcquire(path)) {
-      assertThat(lock.owner()).isNull();
+      assertThat(lock.owner()).isEmpty();
       DataDirectory directory = DataDirectory.open(path, lock.borrow(), 1024, 0);
       directory.claim(OWNER);
       assertThatIOException()
@@ -40,7 +40,7 @@ class CallersLockTest {
           .withMessageContaining("is in use");
       directory.close(true);
 
-      assertThat(lock.owner())
+      assertThat(lock.owner().orElseThrow())
           .isEqualTo(new Ownership(OWNER.id(), OWNER.cluster(), OWNER.directoryId()));
       assertThat(DirectoryLock.tryAcquire(path)).isNull();
       DataDirectory.open(path, lock.borrow(), 1024, 0).close(true);
@@ -64,7 +64,7 @@ class CallersLockTest {
       assertThatIOException()
           .isThrownBy(() -> lock.importLog(other, null, data, List.of(), state))
           .withMessageContaining("has the log of member 1");
-      assertThat(lock.owner()).isEqualTo(owner);
+      assertThat(lock.owner()).contains(owner);
     }
 
     DataDirectory directory = DataDirectory.open(path, 1024, 0);

@@ -56,7 +56,7 @@ public record Bootstrap(
     Ownership owner;
     try {
       DataDirMigration.run(lock, walDir);
-      owner = lock.owner();
+      owner = lock.owner().orElse(null);
     } catch (StreamCorruptedException e) {
       throw new IOException(
           e.getMessage()

@@ -70,7 +70,7 @@ public final class DataDirMigration {
   public static void run(DirectoryLock lock, @Nullable Path walDir) throws IOException {
     Path member = lock.directory().resolve("member");
     boolean interrupted = Files.exists(lock.directory().resolve(INCOMPLETE));
-    if (!interrupted && (lock.owner() != null || !Files.exists(member))) {
+    if (!interrupted && (lock.owner().isPresent() || !Files.exists(member))) {
       return;
     }
     if (!Files.exists(member)) {
