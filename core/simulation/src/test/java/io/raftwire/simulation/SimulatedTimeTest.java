@@ -83,7 +83,7 @@ class SimulatedTimeTest {
               }
             };
 
-    assertViolation(simulation(leases).run(1, 1), "allowSystemClock()");
+    assertViolation(simulation(leases).run(1, 1), "withSystemClock()");
     simulation(leases).withSystemClock().run(1, 1).assertNoViolations();
   }
 
