@@ -122,7 +122,7 @@ public final class MemoryTransport implements RaftTransport {
   // ---- the transport ---------------------------------------------------------------------------
 
   @Override
-  public SendOutcome send(Message message) {
+  public SendOutcome offer(Message message) {
     if (outcome.queued()) {
       sent.add(message);
     }
@@ -192,11 +192,8 @@ public final class MemoryTransport implements RaftTransport {
   }
 
   @Override
-  public Peer peer(MemberId id) {
-    if (!peers.containsKey(id)) {
-      throw new UnknownPeerException(id);
-    }
-    return new MemoryPeer(id);
+  public Optional<Peer> findPeer(MemberId id) {
+    return Optional.of(id).filter(peers::containsKey).map(MemoryPeer::new);
   }
 
   @Override
@@ -258,16 +255,8 @@ public final class MemoryTransport implements RaftTransport {
     }
 
     @Override
-    public SendOutcome send(Message message) {
-      if (message.getTo() != id.value()) {
-        throw new IllegalArgumentException("to: " + message.getTo() + " (expected: " + id + ")");
-      }
-      return MemoryTransport.this.send(message);
-    }
-
-    @Override
     public Mono<Void> send(Publisher<Message> messages) {
-      return Flux.from(messages).doOnNext(this::send).then();
+      return Flux.from(messages).doOnNext(MemoryTransport.this::offer).then();
     }
   }
 }

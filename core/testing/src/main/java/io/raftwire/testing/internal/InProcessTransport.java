@@ -11,9 +11,7 @@ import io.raftwire.Peer;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
-import io.raftwire.SendOutcome;
 import io.raftwire.TransportFactory;
-import io.raftwire.UnknownPeerException;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.nio.file.Files;
@@ -140,13 +138,10 @@ public abstract class InProcessTransport implements RaftTransport {
   }
 
   @Override
-  public Peer peer(MemberId member) {
+  public Optional<Peer> findPeer(MemberId member) {
     Objects.requireNonNull(member, "member");
-    PeerUrls urls = peers.get(member);
-    if (urls == null) {
-      throw new UnknownPeerException(member);
-    }
-    return new InProcessPeer(this, member, urls);
+    return Optional.ofNullable(peers.get(member))
+        .map(urls -> new InProcessPeer(this, member, urls));
   }
 
   @Override
@@ -181,19 +176,17 @@ public abstract class InProcessTransport implements RaftTransport {
     }
 
     @Override
-    public SendOutcome send(Message message) {
-      Objects.requireNonNull(message, "message");
+    public Mono<Void> send(Publisher<Message> messages) {
+      Objects.requireNonNull(messages, "messages");
+      return Flux.from(messages).doOnNext(this::offer).then();
+    }
+
+    private void offer(Message message) {
       if (message.getTo() != id.value()) {
         throw new IllegalArgumentException(
             "to: " + MemberId.of(message.getTo()) + " (expected: " + id + ")");
       }
-      return transport.send(message);
-    }
-
-    @Override
-    public Mono<Void> send(Publisher<Message> messages) {
-      Objects.requireNonNull(messages, "messages");
-      return Flux.from(messages).doOnNext(this::send).then();
+      transport.offer(message);
     }
   }
 

@@ -46,7 +46,7 @@ record RaftwireTransport(RaftTransport transport) implements Transport {
     ByteString bytes = ByteString.copyFrom(SerializationUtils.serialize(message));
     boolean bulk =
         message instanceof AppendEntriesRequest || message instanceof InstallSnapshotRequest;
-    transport.send(bulk ? Payloads.bulk(to, bytes) : Payloads.urgent(to, bytes));
+    transport.offer(bulk ? Payloads.bulk(to, bytes) : Payloads.urgent(to, bytes));
   }
 
   @Override
@@ -60,7 +60,7 @@ record RaftwireTransport(RaftTransport transport) implements Transport {
   }
 
   private @Nullable RaftMessage read(Message message) {
-    try (ObjectInputStream in = new ObjectInputStream(Payloads.of(message).newInput())) {
+    try (ObjectInputStream in = new ObjectInputStream(Payloads.payloadOf(message).newInput())) {
       in.setObjectInputFilter(ObjectInputFilter.Config.createFilter(ALLOWED));
       return (RaftMessage) in.readObject();
     } catch (IOException | ClassNotFoundException | RuntimeException e) {

@@ -3,7 +3,6 @@
 package io.raftwire.http.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftwire.Delivery;
 import io.raftwire.DropReason;
@@ -344,7 +343,7 @@ class BackPressureTest {
     Await.until(
         "later ones arrive",
         () -> {
-          source.transport().send(TestMessages.bulk(source.id(), target.id(), count, 500));
+          source.transport().offer(TestMessages.bulk(source.id(), target.id(), count, 500));
           return numbers(target).contains((long) count);
         });
     assertThat(numbers(target).stream().filter(number -> number < count)).doesNotHaveDuplicates();
@@ -394,8 +393,6 @@ class BackPressureTest {
       assertThat(error.get()).isInstanceOf(IllegalArgumentException.class);
       publisher.assertCancelled();
     }
-    assertThatThrownBy(() -> sender.transport().peer(receiver.id()).send(wrong.get(0)))
-        .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test

@@ -22,7 +22,6 @@ import io.raftwire.simulation.internal.kernel.SimulatedProcess;
 import io.raftwire.simulation.internal.kernel.SimulationLoop;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,11 +80,11 @@ class SimulatedMultiplexTest {
     two.inbound().subscribe(frames::add);
     List<GroupMessage> sent =
         LongStream.range(0, 100).mapToObj(group -> message(group, MessageType.MsgApp)).toList();
-    sent.forEach(peer::send);
+    sent.forEach(peer::offer);
     settle();
 
     assertThat(frames).hasSizeLessThan(100).flatMap(Frame::messages).isEqualTo(sent);
-    assertThat(Objects.requireNonNull(two.peer(ONE)).isConnected()).isTrue();
+    assertThat(two.findPeer(ONE).orElseThrow().isConnected()).isTrue();
   }
 
   @Test
@@ -96,7 +95,7 @@ class SimulatedMultiplexTest {
     settle();
     network.link(ONE, TWO).blocked = true;
     settle();
-    assertThat(peer.send(message(0, MessageType.MsgApp))).isEqualTo(SendOutcome.FULL);
+    assertThat(peer.offer(message(0, MessageType.MsgApp))).isEqualTo(SendOutcome.FULL);
     network.link(ONE, TWO).blocked = false;
     settle();
     two.stop().block();

@@ -127,17 +127,17 @@ public final class MemberTransport implements HostTransport {
 
   @Override
   public void send(ReplicaEndpoint from, Message message) {
-    connection().binding().send(message);
+    connection().binding().offer(message);
   }
 
   @Override
   public void sendNotice(Message notice) {
-    connection().transport().send(notice);
+    connection().transport().offer(notice);
   }
 
   @Override
   public void sendSnapshot(ReplicaEndpoint from, Message snapshot, Flux<ByteBuf> body) {
-    connection().binding().sendSnapshot(snapshot, body);
+    connection().binding().offerSnapshot(snapshot, body);
   }
 
   @Override
@@ -148,18 +148,12 @@ public final class MemberTransport implements HostTransport {
   @Override
   public long receiveProgress(MemberId from) {
     // A member that is still replaying its log has a leader that is not its peer yet.
-    for (Peer peer : connection().transport().peers()) {
-      if (peer.id().equals(from)) {
-        return peer.receiveProgress();
-      }
-    }
-    return 0;
+    return connection().transport().findPeer(from).map(Peer::receiveProgress).orElse(0L);
   }
 
   @Override
   public boolean isConnected(MemberId member) {
-    return connection().transport().peers().stream()
-        .anyMatch(peer -> peer.id().equals(member) && peer.activeSince().isPresent());
+    return connection().transport().findPeer(member).flatMap(Peer::activeSince).isPresent();
   }
 
   @Override
