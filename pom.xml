@@ -726,7 +726,7 @@
               <quiet>true</quiet>
               <!-- No site has the other modules' Javadoc. -->
               <detectOfflineLinks>false</detectOfflineLinks>
-              <excludePackageNames>io.raftwire.raftpb:io.raftwire.internal</excludePackageNames>
+              <excludePackageNames>io.raftwire.raftpb:*.internal:*.internal.*</excludePackageNames>
             </configuration>
             <executions>
               <execution>
@@ -855,6 +855,10 @@
               </oldVersion>
               <parameter>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                <excludes>
+                  <exclude>*.internal</exclude>
+                  <exclude>@io.raftwire.InternalApi</exclude>
+                </excludes>
               </parameter>
             </configuration>
             <executions>

@@ -54,7 +54,10 @@ public interface Peer {
    * Returns a count that grows while an append from this peer is arriving, or 0 if none is partly
    * received. An engine can use it to distinguish a slow link from a stalled one. The count may
    * start again with each connection. By default it is always 0.
+   *
+   * @hidden
    */
+  @InternalApi
   default long receiveProgress() {
     return 0;
   }

@@ -114,7 +114,9 @@ public interface PeerRecorder {
    * @param report requests the peer's {@link TransportRecorder#report} at each subscription. It
    *     fails if the peer has none, belongs to another cluster or does not respond in time, and
    *     signals on an event loop.
+   * @hidden
    */
+  @InternalApi
   default void reachableAt(Supplier<PeerUrls> urls, Mono<String> report) {}
 
   /** Signals that the peer was removed. Only the last bytes of its connections may follow. */

@@ -198,7 +198,9 @@ public interface RaftTransport {
    * @return an executor whose tasks must not block. It runs each task that it accepts, and throws a
    *     {@link java.util.concurrent.RejectedExecutionException} once the transport stops. Empty if
    *     the transport has no event loop of its own, which is the default.
+   * @hidden
    */
+  @InternalApi
   default Optional<Executor> shareEventLoop() {
     return Optional.empty();
   }

@@ -17,22 +17,30 @@ import reactor.core.publisher.Flux;
 @FunctionalInterface
 public interface TransportFactory {
 
-  /** The maximum size of a control request, and of each element of its response, in bytes. */
-  int MAX_CONTROL_BYTES = 1 << 20;
+  /**
+   * The maximum size of a control request, and of each element of its response, in bytes.
+   *
+   * @hidden
+   */
+  @InternalApi int MAX_CONTROL_BYTES = 1 << 20;
 
   /**
    * A key in the subscriber's context that marks a {@link #request} whose response may last long.
    * Such a request neither waits for other requests nor delays them. The value is ignored.
+   *
+   * @hidden
    */
-  String LONG_RUNNING = "io.raftwire.control.longRunning";
+  @InternalApi String LONG_RUNNING = "io.raftwire.control.longRunning";
 
   /**
    * A key in the subscriber's context that names the member that sends a {@link #request}, because
    * several members may share a factory. The value is that member's {@link Context#urls}. From the
    * creation of the member's transport until it stops, its recorder counts the request's bytes. A
    * request without this key counts for no sender.
+   *
+   * @hidden
    */
-  String SENDER = "io.raftwire.control.sender";
+  @InternalApi String SENDER = "io.raftwire.control.sender";
 
   /**
    * Creates a transport that is not started. The caller starts and stops it.
@@ -81,5 +89,14 @@ public interface TransportFactory {
       TransportRecorder recorder,
       long maxMessageBytes,
       @Nullable Function<ByteString, Flux<ByteString>> controlHandler,
-      @Nullable Duration electionTimeout) {}
+      @Nullable Duration electionTimeout) {
+
+    /**
+     * Only Raftwire creates instances.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public Context {}
+  }
 }

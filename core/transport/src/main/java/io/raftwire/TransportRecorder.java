@@ -15,8 +15,12 @@ import reactor.core.publisher.Mono;
  */
 public interface TransportRecorder {
 
-  /** The maximum length of a {@link #report}. */
-  int MAX_REPORT_CHARS = 1 << 20;
+  /**
+   * The maximum length of a {@link #report}.
+   *
+   * @hidden
+   */
+  @InternalApi int MAX_REPORT_CHARS = 1 << 20;
 
   /** Returns a recorder that does nothing. */
   static TransportRecorder noop() {
@@ -79,14 +83,19 @@ public interface TransportRecorder {
    *
    * @param partitioned whether all messages to or from a peer are now dropped; it may be called on
    *     any thread
+   * @hidden
    */
+  @InternalApi
   default void partitions(BiPredicate<MemberId, PeerRecorder.Direction> partitioned) {}
 
   /**
    * Returns this member's current figures for the dashboards of its peers, as a JSON text of at
    * most {@link #MAX_REPORT_CHARS}. Any client that may connect to the peer port can request it. By
    * default the {@code Mono} is empty, and the request gets status 404.
+   *
+   * @hidden
    */
+  @InternalApi
   default Mono<String> report() {
     return Mono.empty();
   }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.group;
 
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.TransportRecorder;
@@ -69,7 +70,16 @@ public interface ClientPort {
       Services services,
       TransportRecorder recorder,
       ClientRecorder requests,
-      int maxBodyBytes) {}
+      int maxBodyBytes) {
+
+    /**
+     * Only Raftwire creates instances.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public Context {}
+  }
 
   /**
    * A port that is bound.

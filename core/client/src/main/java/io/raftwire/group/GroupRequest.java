@@ -3,6 +3,7 @@
 package io.raftwire.group;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.InternalApi;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -72,15 +73,24 @@ public record GroupRequest(
     /** How long a group keeps a session after its last command, by the replicated time. */
     public static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-    /** The same in a group that is short of memory; about twice the default request timeout. */
-    public static final Duration MIN_TIMEOUT = Duration.ofSeconds(15);
+    /**
+     * The same in a group that is short of memory; about twice the default request timeout.
+     *
+     * @hidden
+     */
+    @InternalApi public static final Duration MIN_TIMEOUT = Duration.ofSeconds(15);
 
     /** Creates the number of a command that may be applied in any order. */
     public Session(long id, long sequence, long floor, long issuedAt) {
       this(id, sequence, floor, issuedAt, 0);
     }
 
-    /** Returns a copy with another predecessor. */
+    /**
+     * Returns a copy with another predecessor.
+     *
+     * @hidden
+     */
+    @InternalApi
     public Session withAfter(long next) {
       return new Session(id, sequence, floor, issuedAt, next);
     }
@@ -155,7 +165,12 @@ public record GroupRequest(
         applicationVersion);
   }
 
-  /** Returns a copy for one attempt of a sender that tries again by itself. */
+  /**
+   * Returns a copy for one attempt of a sender that tries again by itself.
+   *
+   * @hidden
+   */
+  @InternalApi
   public GroupRequest asAttempt(long expectedCluster) {
     return new GroupRequest(
         kind,

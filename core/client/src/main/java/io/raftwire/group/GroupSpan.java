@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.group;
 
+import io.raftwire.InternalApi;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder.Direction;
 import java.util.Locale;
@@ -45,7 +46,9 @@ public interface GroupSpan {
    * sends.
    *
    * @param recorder starts the spans; it must not throw
+   * @hidden
    */
+  @InternalApi
   static GroupService around(
       ClientRecorder recorder, PeerChannel channel, Direction direction, GroupService service) {
     if (ClientRecorder.NONE.equals(recorder)) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.multiplex;
 
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.SendOutcome;
 import io.raftwire.TransportEvent;
@@ -61,7 +62,10 @@ public interface HostPeer {
    * Returns a count that grows while an append from this host is arriving, or 0 if none is partly
    * received. An engine can use it to distinguish a slow link from a stalled one. The count may
    * start again with each connection. By default it is always 0.
+   *
+   * @hidden
    */
+  @InternalApi
   default long receiveProgress() {
     return 0;
   }

@@ -5,6 +5,7 @@ package io.raftwire.integration;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.ANNOTATIONS;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -92,6 +93,7 @@ class CoreArchitectureTest {
         .dependOnClassesThat(
             resideInAPackage("io.raftwire..")
                 .and(not(resideInAnyPackage(algorithm)))
+                .and(not(ANNOTATIONS))
                 .and(not(resideInAPackage("io.raftwire.raftpb"))))
         .check(CLASSES);
   }

@@ -2,11 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft;
 
+import io.raftwire.InternalApi;
+
 /**
  * Decides whether a leader reads and sends entries that existed before its previous append to a
  * member, or before its first. New entries are not paced. Called on the thread that calls the
  * {@link RawNode}, which it must not call back.
+ *
+ * @hidden
  */
+@InternalApi
 @FunctionalInterface
 public interface BacklogPacer {
 

@@ -3,6 +3,7 @@
 package io.raftwire.raft;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftwire.InternalApi;
 import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.ConfChangeSingle;
 import io.raftwire.raftpb.ConfChangeTransition;
@@ -55,7 +56,10 @@ public final class ConfChanges {
   /**
    * Converts a change to the V1 encoding, the only one that etcd servers accept. Returns null if V1
    * cannot express it.
+   *
+   * @hidden
    */
+  @InternalApi
   public static @Nullable ConfChange toV1(ConfChangeV2 change) {
     if (change.getChangesCount() != 1 || !isAuto(change)) {
       return null;

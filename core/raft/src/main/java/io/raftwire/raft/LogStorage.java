@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft;
 
+import io.raftwire.InternalApi;
 import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.HardState;
@@ -48,9 +49,7 @@ public interface LogStorage {
    *
    * @param maxBytes the maximum sum of the entries' {@code getSerializedSize()}; at least one entry
    *     is returned regardless of its size. A storage may return fewer than would fit, to bound the
-   *     time that a call takes. A storage that overrides {@link #prefetch} returns none if the
-   *     first entry is not in memory; a {@link BacklogPacer} must then read it for a lagging
-   *     member.
+   *     time that a call takes.
    * @return a list that is not modified afterwards
    * @throws CompactedException if {@code from} is before {@code firstIndex()}
    */
@@ -59,8 +58,13 @@ public interface LogStorage {
   /**
    * Returns whether the first of the committed entries in {@code [from, to)} can be read now. A
    * storage that must not block returns false, loads up to {@code maxBytes} on another thread, and
-   * then has the application call {@link RawNode#hasReady} again.
+   * then has the application call {@link RawNode#hasReady} again. Its {@link #entries} returns none
+   * if the first entry is not in memory; a {@link BacklogPacer} must then read it for a lagging
+   * member.
+   *
+   * @hidden
    */
+  @InternalApi
   default boolean prefetch(long from, long to, long maxBytes) {
     return true;
   }
@@ -70,7 +74,9 @@ public interface LogStorage {
    * entries, so a storage that overrides {@link #prefetch} must override this too.
    *
    * @param pageBytes the size to read at a time
+   * @hidden
    */
+  @InternalApi
   default boolean hasConfChange(long from, long to, long pageBytes) {
     for (long next = from; next != to; ) {
       List<Entry> page = entries(next, to, pageBytes);

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft;
 
+import io.raftwire.InternalApi;
+
 /**
  * A member's replication progress, as seen by the leader (etcd: {@code tracker.Progress}).
  *
@@ -25,6 +27,14 @@ public record PeerProgress(
     boolean recentActive,
     int inflight,
     boolean inflightFull) {
+
+  /**
+   * Only Raftwire creates instances.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public PeerProgress {}
 
   /** The mode in which the leader replicates to a member. */
   public enum State {

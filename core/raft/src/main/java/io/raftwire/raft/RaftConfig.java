@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft;
 
+import io.raftwire.InternalApi;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 
@@ -171,7 +172,10 @@ public final class RaftConfig {
    * Without it, a member that has missed the commit of a configuration change can block all
    * elections. A rejection also brings the entries that the pre-candidate lacks, which may be the
    * only member that reaches a quorum. It uses message fields that etcd leaves empty.
+   *
+   * @hidden
    */
+  @InternalApi
   public boolean catchUpByPreVote() {
     return values.catchUpByPreVote;
   }
@@ -182,7 +186,10 @@ public final class RaftConfig {
    * once, as do all after an election or a configuration change. Any other gets it by the next
    * heartbeat interval after it has acknowledged the entry. It uses a message field that etcd
    * leaves empty.
+   *
+   * @hidden
    */
+  @InternalApi
   public boolean piggyback() {
     return values.piggyback;
   }
@@ -195,7 +202,10 @@ public final class RaftConfig {
    * from a member that catches up, waits for a forwarded request, or is to become the leader. It
    * requires {@code piggyback}. The term is from Moraru et al., "There Is More Consensus in
    * Egalitarian Parliaments".
+   *
+   * @hidden
    */
+  @InternalApi
   public boolean thrifty() {
     return values.thrifty;
   }
@@ -205,7 +215,10 @@ public final class RaftConfig {
    * are then empty, and after {@link RawNode#reportUnreachable} it probes after the entries in
    * flight. So a slow link never carries a second copy of an entry, at the cost of one round trip
    * after an election or a loss.
+   *
+   * @hidden
    */
+  @InternalApi
   public boolean emptyProbes() {
     return values.emptyProbes;
   }
@@ -213,7 +226,10 @@ public final class RaftConfig {
   /**
    * Returns whether a new member accepts a snapshot from before its addition, and then gets the
    * entry that adds it. etcd rejects a snapshot that does not list the member.
+   *
+   * @hidden
    */
+  @InternalApi
   public boolean earlierSnapshots() {
     return values.earlierSnapshots;
   }
@@ -221,7 +237,10 @@ public final class RaftConfig {
   /**
    * Returns whether this member campaigns, on its own or for a leadership transfer; it votes either
    * way.
+   *
+   * @hidden
    */
+  @InternalApi
   public boolean mayLead() {
     return values.mayLead;
   }
@@ -229,7 +248,10 @@ public final class RaftConfig {
   /**
    * Returns the listener, which receives the node's events synchronously, on the thread that drives
    * the node; it must not call the node.
+   *
+   * @hidden
    */
+  @InternalApi
   public Consumer<RaftEvent> listener() {
     return values.listener;
   }
@@ -333,43 +355,78 @@ public final class RaftConfig {
       return this;
     }
 
-    /** See {@link RaftConfig#catchUpByPreVote()}. */
+    /**
+     * See {@link RaftConfig#catchUpByPreVote()}.
+     *
+     * @hidden
+     */
+    @InternalApi
     public Builder catchUpByPreVote(boolean value) {
       values.catchUpByPreVote = value;
       return this;
     }
 
-    /** See {@link RaftConfig#piggyback()}. */
+    /**
+     * See {@link RaftConfig#piggyback()}.
+     *
+     * @hidden
+     */
+    @InternalApi
     public Builder piggyback(boolean value) {
       values.piggyback = value;
       return this;
     }
 
-    /** See {@link RaftConfig#thrifty()}. */
+    /**
+     * See {@link RaftConfig#thrifty()}.
+     *
+     * @hidden
+     */
+    @InternalApi
     public Builder thrifty(boolean value) {
       values.thrifty = value;
       return this;
     }
 
-    /** See {@link RaftConfig#emptyProbes()}. */
+    /**
+     * See {@link RaftConfig#emptyProbes()}.
+     *
+     * @hidden
+     */
+    @InternalApi
     public Builder emptyProbes(boolean value) {
       values.emptyProbes = value;
       return this;
     }
 
-    /** See {@link RaftConfig#earlierSnapshots()}. */
+    /**
+     * See {@link RaftConfig#earlierSnapshots()}.
+     *
+     * @hidden
+     */
+    @InternalApi
     public Builder earlierSnapshots(boolean value) {
       values.earlierSnapshots = value;
       return this;
     }
 
-    /** See {@link RaftConfig#mayLead()}. */
+    /**
+     * See {@link RaftConfig#mayLead()}.
+     *
+     * @hidden
+     */
+    @InternalApi
     public Builder mayLead(boolean value) {
       values.mayLead = value;
       return this;
     }
 
-    /** See {@link RaftConfig#listener()}. */
+    /**
+     * See {@link RaftConfig#listener()}.
+     *
+     * @hidden
+     */
+    @InternalApi
     public Builder listener(Consumer<RaftEvent> value) {
       values.listener = value;
       return this;

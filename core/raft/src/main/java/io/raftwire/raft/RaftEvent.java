@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft;
 
+import io.raftwire.InternalApi;
 import io.raftwire.raftpb.ConfChangeV2;
 import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.HardState;
@@ -13,7 +14,10 @@ import io.raftwire.raftpb.MessageType;
  *
  * <p>Ids, terms and indexes are unsigned. {@code term} is this member's; {@code from} and {@code
  * to} are other members'.
+ *
+ * @hidden
  */
+@InternalApi
 public sealed interface RaftEvent {
 
   /** The node has loaded its state from the storage. */

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft;
 
+import io.raftwire.InternalApi;
 import io.raftwire.raftpb.ConfState;
 import java.util.SortedMap;
 
@@ -27,4 +28,13 @@ public record RaftStatus(
     long applied,
     long leadTransferee,
     ConfState members,
-    SortedMap<Long, PeerProgress> progress) {}
+    SortedMap<Long, PeerProgress> progress) {
+
+  /**
+   * Only Raftwire creates instances.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public RaftStatus {}
+}

@@ -3,6 +3,7 @@
 package io.raftwire.raft;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.InternalApi;
 import io.raftwire.raft.RaftEvent.InvalidMessage;
 import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.ConfChangeV2;
@@ -72,7 +73,10 @@ public final class RawNode {
   /**
    * Returns whether a message only announces a commit index, and gets no response; see {@link
    * RaftConfig#piggyback()}.
+   *
+   * @hidden
    */
+  @InternalApi
   public static boolean isCommitNotice(Message message) {
     return message.getType() == MessageType.MsgHeartbeat && message.getReject();
   }
@@ -116,7 +120,12 @@ public final class RawNode {
     core.role().tick();
   }
 
-  /** Overrides {@link RaftConfig#mayLead()} for future elections. A leader stays the leader. */
+  /**
+   * Overrides {@link RaftConfig#mayLead()} for future elections. A leader stays the leader.
+   *
+   * @hidden
+   */
+  @InternalApi
   public void setMayLead(boolean mayLead) {
     core.setMayLead(mayLead);
   }
@@ -124,12 +133,20 @@ public final class RawNode {
   /**
    * Lowers {@link RaftConfig#maxApplyingBytes()} for each following {@link Ready}, so that groups
    * can share a budget. It still has at least one committed entry, unless the limit is 0.
+   *
+   * @hidden
    */
+  @InternalApi
   public void limitApplying(long bytes) {
     core.log().limitApplying(bytes);
   }
 
-  /** Paces what a leader sends to lagging members, so that groups can share a connection. */
+  /**
+   * Paces what a leader sends to lagging members, so that groups can share a connection.
+   *
+   * @hidden
+   */
+  @InternalApi
   public void paceBacklogs(BacklogPacer pacer) {
     core.setPacer(pacer);
   }
@@ -139,7 +156,9 @@ public final class RawNode {
    * unless they are in the log. A leader sends them only if they are the next ones for the member.
    *
    * @param entries at least one, from one call of {@link LogStorage#entries}
+   * @hidden
    */
+  @InternalApi
   public void sendBacklog(long member, List<Entry> entries) {
     if (core.role() instanceof Leader leader) {
       leader.sendBacklog(member, entries);
@@ -151,12 +170,20 @@ public final class RawNode {
   /**
    * Has the leader replace the data of the first entry of each proposal, if that is a normal one,
    * for example to add its time.
+   *
+   * @hidden
    */
+  @InternalApi
   public void stampProposals(UnaryOperator<ByteString> stamp) {
     core.setStamp(stamp);
   }
 
-  /** Makes a leader a follower in the same term, so that the others elect a new one. */
+  /**
+   * Makes a leader a follower in the same term, so that the others elect a new one.
+   *
+   * @hidden
+   */
+  @InternalApi
   public void stepDown() {
     if (core.role().name() == RaftRole.LEADER) {
       core.becomeFollower(core.term(), 0);
@@ -166,7 +193,10 @@ public final class RawNode {
   /**
    * Steps down, and has a voter start an election at once. Unlike {@link #transferLeadership}, this
    * does not wait for the voter to catch up, so uncommitted entries may be lost.
+   *
+   * @hidden
    */
+  @InternalApi
   public void abdicate(long successor) {
     if (core.role().name() == RaftRole.LEADER) {
       stepDown();
@@ -242,7 +272,10 @@ public final class RawNode {
    * Returns the unsigned index up to which this member expects not to read its log again, so that a
    * storage can drop those entries from its cache. They are applied. On a leader, every member that
    * responds has them too.
+   *
+   * @hidden
    */
+  @InternalApi
   public long releasableIndex() {
     long applied = core.log().applied();
     return core.role() instanceof Leader leader
@@ -284,7 +317,10 @@ public final class RawNode {
   /**
    * Returns whether this member leads and would refuse a configuration change, because an earlier
    * one may not be applied yet.
+   *
+   * @hidden
    */
+  @InternalApi
   public boolean isConfChangePending() {
     return core.role() instanceof Leader leader && leader.isConfChangePending();
   }
@@ -358,7 +394,10 @@ public final class RawNode {
   /**
    * Sends the commit index now to the members that have its entry, if it is waiting for a later
    * message; see {@link RaftConfig#piggyback()}. Does nothing unless this node is the leader.
+   *
+   * @hidden
    */
+  @InternalApi
   public void sendCommitNotices() {
     if (core.config().piggyback() && core.role() instanceof Leader leader) {
       leader.sendCommitNotices();
@@ -368,7 +407,10 @@ public final class RawNode {
   /**
    * Sends the entries that are waiting for the members outside of the latest quorum; see {@link
    * RaftConfig#thrifty()}. Does nothing unless this node is the leader.
+   *
+   * @hidden
    */
+  @InternalApi
   public void sendDeferredAppends() {
     if (core.role() instanceof Leader leader) {
       leader.sendDeferredAppends();
@@ -393,7 +435,9 @@ public final class RawNode {
    * Replication continues after it, since the log after the message's may have been compacted.
    *
    * @param index of the snapshot that the member has received; unsigned
+   * @hidden
    */
+  @InternalApi
   public void reportSnapshotReceived(long member, long index) {
     stepFrom(member, Message.newBuilder().setType(MessageType.MsgSnapStatus).setIndex(index));
   }
@@ -406,7 +450,9 @@ public final class RawNode {
    * Returns the term of the entry at an index, whether or not the entry is persisted yet.
    *
    * @return empty if the index is compacted or beyond the log
+   * @hidden
    */
+  @InternalApi
   public OptionalLong termAt(long index) {
     return core.log().term(index);
   }
@@ -430,12 +476,19 @@ public final class RawNode {
    * Returns a member's {@link PeerProgress#match} without the allocations of {@link #status}.
    *
    * @return unsigned; 0 if this node is not the leader, or the member is unknown
+   * @hidden
    */
+  @InternalApi
   public long match(long member) {
     return core.role() instanceof Leader leading ? leading.match(member) : 0;
   }
 
-  /** Returns the index of the last entry, which may not be durable yet; unsigned. */
+  /**
+   * Returns the index of the last entry, which may not be durable yet; unsigned.
+   *
+   * @hidden
+   */
+  @InternalApi
   public long lastIndex() {
     return core.log().lastIndex();
   }

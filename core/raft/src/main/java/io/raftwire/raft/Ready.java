@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft;
 
+import io.raftwire.InternalApi;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.HardState;
 import io.raftwire.raftpb.Message;
@@ -48,6 +49,14 @@ public record Ready(
     @Nullable Append append) {
 
   /**
+   * Only Raftwire creates instances.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public Ready {}
+
+  /**
    * An asynchronous write to the log (etcd: {@code MsgStorageAppend}). It may have nothing to
    * write, and only hold responses that wait for earlier writes.
    *
@@ -65,5 +74,14 @@ public record Ready(
       @Nullable Snapshot snapshot,
       List<Message> responses,
       long term,
-      @Nullable EntryId last) {}
+      @Nullable EntryId last) {
+
+    /**
+     * Only Raftwire creates instances.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public Append {}
+  }
 }

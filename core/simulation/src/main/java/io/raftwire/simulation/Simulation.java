@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.simulation;
 
+import io.raftwire.InternalApi;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.host.RaftHost;
 import io.raftwire.raft.node.DurableStateMachine;
@@ -238,6 +239,14 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
    */
   public record Violation(long seed, String message, @Nullable Throwable cause) {
 
+    /**
+     * Only Raftwire creates instances.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public Violation {}
+
     @Override
     public String toString() {
       return "seed " + seed + ": " + message;
@@ -264,7 +273,12 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
     // Fewer seeds may miss a rare branch by chance.
     private static final int RUNS_FOR_ALL_PROBES = 1000;
 
-    /** Copies the collections. */
+    /**
+     * Copies the collections.
+     *
+     * @hidden
+     */
+    @InternalApi
     public Report {
       violations = List.copyOf(violations);
       counters = Collections.unmodifiableMap(new TreeMap<>(counters));

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.faults;
 
+import io.raftwire.InternalApi;
 import io.raftwire.raftpb.MessageType;
 import java.time.Duration;
 import java.util.Set;
@@ -34,7 +35,9 @@ public record Faults(
    * Validates the values.
    *
    * @throws IllegalArgumentException if a probability or duration is out of range
+   * @hidden
    */
+  @InternalApi
   public Faults {
     checkProbability("drop", drop);
     checkProbability("duplicate", duplicate);

@@ -5,6 +5,7 @@ package io.raftwire.faults;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.ClusterId;
 import io.raftwire.Delivery;
+import io.raftwire.InternalApi;
 import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
@@ -411,6 +412,10 @@ public final class FaultyTransport implements RaftTransport {
     transport.removedMembers(removed);
   }
 
+  /**
+   * @hidden
+   */
+  @InternalApi
   @Override
   public Optional<Executor> shareEventLoop() {
     return transport.shareEventLoop();

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.spring;
 
+import io.raftwire.InternalApi;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ import org.springframework.util.unit.DataSize;
  * The properties with the prefix {@code raftwire}. Those that are not set, or are empty, have the
  * defaults of {@link io.raftwire.raft.node.AbstractRaftBuilder}. An unknown one fails the start.
  *
+ * @hidden
  * @param directory This member's own data directory, which is created if it is missing. Required
  *     for a member.
  * @param url URL at which peers reach this member, such as http://raft-0.raft:2380. Required for a
@@ -56,6 +58,7 @@ import org.springframework.util.unit.DataSize;
  * @param clientPort The port at which this member serves clients.
  * @param client The client of a cluster, for an application that need not be a member.
  */
+@InternalApi
 @ConfigurationProperties(prefix = "raftwire", ignoreUnknownFields = false)
 public record RaftwireProperties(
     @Nullable String directory,

@@ -9,6 +9,7 @@ import static io.raftwire.metrics.EtcdTag.TO;
 
 import io.micrometer.common.docs.KeyName;
 import io.micrometer.core.instrument.Meter;
+import io.raftwire.InternalApi;
 import io.raftwire.metrics.docs.DocumentedMeter;
 import io.raftwire.metrics.internal.Buckets;
 import java.time.Duration;
@@ -124,6 +125,10 @@ public enum EtcdMeter implements DocumentedMeter {
         new Definition(PREFIX + name, Meter.Type.TIMER, "", description, bounds, List.of(tag));
   }
 
+  /**
+   * @hidden
+   */
+  @InternalApi
   @Override
   public Definition definition() {
     return definition;

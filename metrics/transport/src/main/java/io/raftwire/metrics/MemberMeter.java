@@ -10,6 +10,7 @@ import static io.raftwire.metrics.RaftwireTag.STAGE;
 
 import io.micrometer.common.docs.KeyName;
 import io.micrometer.core.instrument.Meter;
+import io.raftwire.InternalApi;
 import io.raftwire.metrics.docs.DocumentedMeter;
 import io.raftwire.metrics.internal.Buckets;
 import java.time.Duration;
@@ -90,6 +91,10 @@ public enum MemberMeter implements DocumentedMeter {
     this.definition = new Definition(name, type, baseUnit, description, buckets, List.of(tags));
   }
 
+  /**
+   * @hidden
+   */
+  @InternalApi
   @Override
   public Definition definition() {
     return definition;

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerRecorder.Direction;
@@ -114,11 +115,19 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
     return recorder(local, UNKNOWN, new Object());
   }
 
+  /**
+   * @hidden
+   */
+  @InternalApi
   @Override
   public void partitions(BiPredicate<MemberId, Direction> partitioned) {
     this.partitioned = partitioned;
   }
 
+  /**
+   * @hidden
+   */
+  @InternalApi
   @Override
   public Mono<String> report() {
     return report;

@@ -5,6 +5,7 @@ package io.raftwire.http;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.ClusterId;
 import io.raftwire.Delivery;
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.Peer;
 import io.raftwire.PeerChannel;
@@ -420,7 +421,12 @@ public final class RaftHttpTransport implements RaftTransport {
     return List.copyOf(members.peers());
   }
 
-  /** {@inheritDoc} It is empty if the configuration has {@code loopResources}. */
+  /**
+   * {@inheritDoc} It is empty if the configuration has {@code loopResources}.
+   *
+   * @hidden
+   */
+  @InternalApi
   @Override
   public Optional<Executor> shareEventLoop() {
     return loops.share();

@@ -3,6 +3,7 @@
 package io.raftwire.raft.admin;
 
 import io.raftwire.ClusterId;
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.catalog.Placement;
@@ -39,7 +40,12 @@ public record GroupStatus(
     List<MemberDetail> members,
     Optional<Placement> placement) {
 
-  /** Copies the members. */
+  /**
+   * Copies the members.
+   *
+   * @hidden
+   */
+  @InternalApi
   public GroupStatus {
     members = List.copyOf(members);
   }
@@ -58,7 +64,16 @@ public record GroupStatus(
       PeerUrls urls,
       int applicationVersion,
       ClusterStatus.MemberStatus status,
-      Optional<OwnState> own) {}
+      Optional<OwnState> own) {
+
+    /**
+     * Only Raftwire creates instances.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public MemberDetail {}
+  }
 
   /**
    * What a member reports about itself; see {@link NodeStatus}.
@@ -93,7 +108,12 @@ public record GroupStatus(
       List<PeerUrls> endedPeers,
       boolean initialMembersRemoved) {
 
-    /** Copies the lists. */
+    /**
+     * Copies the lists.
+     *
+     * @hidden
+     */
+    @InternalApi
     public OwnState {
       unreadyGroups = List.copyOf(unreadyGroups);
       endedPeers = List.copyOf(endedPeers);

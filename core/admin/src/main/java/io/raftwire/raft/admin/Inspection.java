@@ -4,6 +4,7 @@ package io.raftwire.raft.admin;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.raft.node.Members;
 import java.util.List;
@@ -29,7 +30,12 @@ public record Inspection(
     boolean restorePending,
     boolean forcePending) {
 
-  /** Copies the groups. */
+  /**
+   * Copies the groups.
+   *
+   * @hidden
+   */
+  @InternalApi
   public Inspection {
     groups = List.copyOf(groups);
   }
@@ -82,7 +88,16 @@ public record Inspection(
       long lastIndex,
       long lastTerm,
       List<Long> snapshots,
-      Members members) {}
+      Members members) {
+
+    /**
+     * Only Raftwire creates instances.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public StoredReplica {}
+  }
 
   /**
    * A command or another entry of a log, or a file of a backup's snapshot.
@@ -104,5 +119,14 @@ public record Inspection(
       boolean committed,
       String type,
       String detail,
-      ByteString data) {}
+      ByteString data) {
+
+    /**
+     * Only Raftwire creates instances.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public Item {}
+  }
 }

@@ -6,6 +6,7 @@ import static io.raftwire.raft.node.internal.runtime.Arguments.check;
 import static io.raftwire.raft.node.internal.runtime.Arguments.checkDuration;
 import static io.raftwire.raft.node.internal.runtime.Arguments.required;
 
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.internal.RecorderGuard;
@@ -70,6 +71,10 @@ public final class RaftHostBuilder<C, R extends @Nullable Object, S extends Stat
     this.defaultType = new GroupType<>(group -> true, stateMachines, codecs);
   }
 
+  /**
+   * @hidden
+   */
+  @InternalApi
   @Override
   protected void checkId(MemberId id) {
     check(id.value() > 0 && id.value() <= RaftHost.MAX_ID, "host id", id, "1 to ffffffffffff");

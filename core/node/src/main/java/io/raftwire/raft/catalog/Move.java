@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.catalog;
 
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import java.util.Optional;
 
@@ -35,6 +36,14 @@ public record Move(
     Cause cause,
     boolean running,
     Optional<String> obstacle) {
+
+  /**
+   * Only Raftwire creates instances.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public Move {}
 
   /** The causes of a move, from the most urgent one on. */
   public enum Cause {

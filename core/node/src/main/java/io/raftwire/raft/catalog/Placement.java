@@ -3,6 +3,7 @@
 package io.raftwire.raft.catalog;
 
 import io.raftwire.ClusterId;
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import java.util.Collections;
 import java.util.Optional;
@@ -36,7 +37,12 @@ public record Placement(
     GroupHealth health,
     Optional<String> fatalFailure) {
 
-  /** Copies the sets. */
+  /**
+   * Copies the sets.
+   *
+   * @hidden
+   */
+  @InternalApi
   public Placement {
     voters = Collections.unmodifiableSet(new TreeSet<>(voters));
     joining = Collections.unmodifiableSet(new TreeSet<>(joining));

@@ -6,6 +6,7 @@ import static io.raftwire.raft.node.internal.runtime.Arguments.atLeast;
 import static io.raftwire.raft.node.internal.runtime.Arguments.checkDuration;
 import static io.raftwire.raft.node.internal.runtime.Arguments.required;
 
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.group.ClientPort;
@@ -40,13 +41,38 @@ import org.slf4j.event.Level;
     "exports") // The protected members are only for the builders of a node and of a host.
 public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
   @Nullable Path directory;
-  protected @Nullable PeerUrls urls;
-  protected InitialMembers initialMembers = InitialMembers.NONE;
+
+  /**
+   * For the builders of a node and of a host.
+   *
+   * @hidden
+   */
+  @InternalApi protected @Nullable PeerUrls urls;
+
+  /**
+   * For the builders of a node and of a host.
+   *
+   * @hidden
+   */
+  @InternalApi protected InitialMembers initialMembers = InitialMembers.NONE;
 
   private String clusterName = "";
   private int applicationVersion;
-  protected @Nullable Duration heartbeatInterval;
-  protected Duration electionTimeout = Duration.ofSeconds(1);
+
+  /**
+   * For the builders of a node and of a host.
+   *
+   * @hidden
+   */
+  @InternalApi protected @Nullable Duration heartbeatInterval;
+
+  /**
+   * For the builders of a node and of a host.
+   *
+   * @hidden
+   */
+  @InternalApi protected Duration electionTimeout = Duration.ofSeconds(1);
+
   private Duration requestTimeout = Duration.ofSeconds(7);
   private int maxCommandBytes = 4 << 20;
   private long memoryBytes;
@@ -59,6 +85,12 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
   @Nullable ClientPort clientPort;
   private @Nullable InstantSource clock;
 
+  /**
+   * For the builders of a node and of a host.
+   *
+   * @hidden
+   */
+  @InternalApi
   protected AbstractRaftBuilder(long memoryBytes, long maxLogBytes) {
     this.memoryBytes = memoryBytes;
     this.maxLogBytes = maxLogBytes;
@@ -119,6 +151,12 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
     return self();
   }
 
+  /**
+   * For the builders of a node and of a host.
+   *
+   * @hidden
+   */
+  @InternalApi
   protected abstract void checkId(MemberId id);
 
   /**
@@ -187,7 +225,12 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
     return self();
   }
 
-  /** Checks the size of a command against the maximum for the kind of cluster that is built. */
+  /**
+   * Checks the size of a command against the maximum for the kind of cluster that is built.
+   *
+   * @hidden
+   */
+  @InternalApi
   protected final void checkCommandBytes(int max) {
     Arguments.check(maxCommandBytes <= max, "maxCommandBytes", maxCommandBytes, "1 to " + max);
   }
@@ -290,17 +333,33 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
     return self();
   }
 
-  /** Returns the name of a member or host in its threads' names, where the id comes too late. */
+  /**
+   * Returns the name of a member or host in its threads' names, where the id comes too late.
+   *
+   * @hidden
+   */
+  @InternalApi
   protected static String label(@Nullable MemberId id, PeerUrls urls) {
     return id != null ? id.toString() : "port" + urls.urls().get(0).port();
   }
 
-  /** The defaults and constants in which a single node differs from a host of many groups. */
+  /**
+   * The defaults and constants in which a single node differs from a host of many groups.
+   *
+   * @hidden
+   */
+  @InternalApi
   protected record Profile(
       String noun, Level routine, Addressing addressing, int memoryParts, boolean piggyback) {
     public Profile {}
   }
 
+  /**
+   * For the builders of a node and of a host.
+   *
+   * @hidden
+   */
+  @InternalApi
   protected HostConfig hostConfig(
       @Nullable MemberId id,
       Profile profile,

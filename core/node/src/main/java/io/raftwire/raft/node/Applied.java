@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
+import io.raftwire.InternalApi;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record Applied<C, R extends @Nullable Object>(
     long position, long term, Instant time, Optional<C> command, @Nullable R result) {
+
+  /**
+   * Only Raftwire creates instances.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public Applied {}
 
   /**
    * Repeats the call on another state machine, and flushes it, on the calling thread.

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
+import io.raftwire.InternalApi;
 import io.raftwire.raft.storage.internal.snapshot.BackupFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,7 +18,12 @@ import java.util.TreeMap;
  *     single node's group is 0
  */
 public record BackupInfo(Map<Long, Long> indexes) {
-  /** Copies the map. */
+  /**
+   * Copies the map.
+   *
+   * @hidden
+   */
+  @InternalApi
   public BackupInfo {
     indexes = Collections.unmodifiableMap(new TreeMap<>(indexes));
   }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import java.time.Duration;
 import java.util.Collections;
@@ -22,7 +23,12 @@ import java.util.TreeMap;
 public record ClusterStatus(
     Optional<MemberId> leader, long term, long commitIndex, Map<MemberId, MemberStatus> members) {
 
-  /** Copies the members. */
+  /**
+   * Copies the members.
+   *
+   * @hidden
+   */
+  @InternalApi
   public ClusterStatus {
     members = Collections.unmodifiableMap(new TreeMap<>(members));
   }
@@ -37,7 +43,16 @@ public record ClusterStatus(
    * @param lastContact the time since its last message; empty if there was none since the reporting
    *     member started. Zero for the reporting member, and for a quiescent member on a live host.
    */
-  public record MemberStatus(MemberRole role, OptionalLong lag, Optional<Duration> lastContact) {}
+  public record MemberStatus(MemberRole role, OptionalLong lag, Optional<Duration> lastContact) {
+
+    /**
+     * Only Raftwire creates instances.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public MemberStatus {}
+  }
 
   /** A member's role in the configuration. */
   public enum MemberRole {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 
@@ -30,6 +31,14 @@ public record Member(
 
   /** The priority of a member that has not set one. */
   public static final int DEFAULT_PRIORITY = 1;
+
+  /**
+   * Only Raftwire creates instances.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public Member {}
 
   /** Returns a member with the default priority, which has not joined yet. */
   public static Member of(MemberId id, PeerUrls urls, boolean voter) {

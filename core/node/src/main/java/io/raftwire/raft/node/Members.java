@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raftpb.ConfState;
@@ -32,7 +33,12 @@ public record Members(
   /** The configuration before the first log entry. */
   public static final Members NONE = new Members(Map.of(), Set.of());
 
-  /** Copies the collections. */
+  /**
+   * Copies the collections.
+   *
+   * @hidden
+   */
+  @InternalApi
   public Members {
     all = Collections.unmodifiableMap(new TreeMap<>(all));
     removed =

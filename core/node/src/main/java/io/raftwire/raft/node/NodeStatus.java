@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.raft.RaftRole;
 import java.util.Optional;
@@ -32,6 +33,14 @@ public record NodeStatus(
     Condition condition,
     boolean readyToLead,
     Members members) {
+
+  /**
+   * Only Raftwire creates instances.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public NodeStatus {}
 
   /**
    * Whether a member is ready. If there are several reasons why it is not, the first one counts.

@@ -7,6 +7,7 @@ import static io.raftwire.raft.node.internal.runtime.Arguments.check;
 import static io.raftwire.raft.node.internal.runtime.Arguments.parse;
 import static io.raftwire.raft.node.internal.runtime.Arguments.required;
 
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.TransportFactory;
@@ -210,6 +211,10 @@ public final class RaftNodeBuilder<C, R extends @Nullable Object, S extends Stat
         forceNewCluster);
   }
 
+  /**
+   * @hidden
+   */
+  @InternalApi
   @Override
   protected void checkId(MemberId id) {
     check(id.value() > 0 || id.value() < -2, "member id", id, "1 to fffffffffffffffd");

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
+import io.raftwire.InternalApi;
 import java.nio.file.Path;
 
 /**
@@ -12,4 +13,13 @@ import java.nio.file.Path;
  * @param path what the state machine wrote; read-only, and deleted after a later snapshot. A host
  *     also deletes that of a {@link DurableStateMachine} when the replica starts again.
  */
-public record SnapshotInfo(long index, long term, Path path) {}
+public record SnapshotInfo(long index, long term, Path path) {
+
+  /**
+   * Only Raftwire creates instances.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public SnapshotInfo {}
+}

@@ -10,6 +10,7 @@ import static io.raftwire.metrics.RaftwireTag.RANK;
 
 import io.micrometer.common.docs.KeyName;
 import io.micrometer.core.instrument.Meter;
+import io.raftwire.InternalApi;
 import io.raftwire.metrics.RaftwireTag;
 import io.raftwire.metrics.docs.DocumentedMeter;
 import java.util.List;
@@ -155,6 +156,10 @@ public enum HostMeter implements DocumentedMeter {
     this.definition = new Definition(name, type, baseUnit, description, List.of(), List.of(tags));
   }
 
+  /**
+   * @hidden
+   */
+  @InternalApi
   @Override
   public Definition definition() {
     return definition;

@@ -3,6 +3,7 @@
 package io.raftwire.metrics.node;
 
 import io.micrometer.core.instrument.Meter;
+import io.raftwire.InternalApi;
 import io.raftwire.metrics.MemberMeter;
 import io.raftwire.metrics.docs.DocumentedMeter;
 import io.raftwire.metrics.internal.Buckets;
@@ -64,6 +65,10 @@ public enum NodeMeter implements DocumentedMeter {
     this.definition = new Definition(name, type, baseUnit, description, buckets, List.of());
   }
 
+  /**
+   * @hidden
+   */
+  @InternalApi
   @Override
   public Definition definition() {
     return definition;

@@ -4,6 +4,7 @@ package io.raftwire.metrics.dashboard;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.handler.codec.http.HttpMethod;
+import io.raftwire.InternalApi;
 import io.raftwire.RaftwireException;
 import io.raftwire.metrics.internal.report.Reports;
 import java.net.InetAddress;
@@ -66,7 +67,16 @@ public final class RaftwireDashboard implements AutoCloseable {
    * @param body the content; it is shared between responses, so the caller must not modify it
    */
   @SuppressWarnings("ArrayRecordComponent") // Every server can write an array without a copy.
-  public record Response(int status, Map<String, String> headers, byte[] body) {}
+  public record Response(int status, Map<String, String> headers, byte[] body) {
+
+    /**
+     * Only Raftwire creates instances.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public Response {}
+  }
 
   private static final Logger log = LoggerFactory.getLogger(RaftwireDashboard.class);
 

@@ -5,6 +5,7 @@ package io.raftwire.metrics.docs;
 import io.micrometer.common.docs.KeyName;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.docs.MeterDocumentation;
+import io.raftwire.InternalApi;
 import io.raftwire.metrics.MeterNames;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +23,9 @@ public interface DocumentedMeter extends MeterDocumentation {
    * @param description one sentence
    * @param buckets the upper bounds of the histogram buckets, excluding +Inf; empty without a
    *     histogram
+   * @hidden
    */
+  @InternalApi
   record Definition(
       String name,
       Meter.Type type,
@@ -31,7 +34,12 @@ public interface DocumentedMeter extends MeterDocumentation {
       List<Duration> buckets,
       List<KeyName> tags) {}
 
-  /** Returns the meter's definition. */
+  /**
+   * Returns the meter's definition.
+   *
+   * @hidden
+   */
+  @InternalApi
   Definition definition();
 
   @Override

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.config;
 
+import io.raftwire.InternalApi;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,8 +19,12 @@ public record ProtocolVersion(int major, int minor, int patch)
   /** The minimum version that etcd 3.x members accept. */
   public static final ProtocolVersion MIN_CLUSTER = new ProtocolVersion(3, 0, 0);
 
-  /** The version assumed for a member that sends no version header. */
-  public static final ProtocolVersion ABSENT = new ProtocolVersion(2, 0, 0);
+  /**
+   * The version assumed for a member that sends no version header.
+   *
+   * @hidden
+   */
+  @InternalApi public static final ProtocolVersion ABSENT = new ProtocolVersion(2, 0, 0);
 
   // A pre-release or build suffix, as in 3.8.0-alpha.0, is accepted and ignored.
   private static final Pattern TEXT =

@@ -3,6 +3,7 @@
 package io.raftwire.http.config;
 
 import io.raftwire.ClusterId;
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
@@ -18,8 +19,12 @@ import reactor.netty.resources.LoopResources;
 /** The configuration of a transport. Immutable and thread-safe. */
 public final class RaftHttpConfig {
 
-  /** The lower bound of a {@link #stallTimeout} that derives from an election timeout. */
-  public static final Duration MIN_STALL_TIMEOUT = Duration.ofMillis(500);
+  /**
+   * The lower bound of a {@link #stallTimeout} that derives from an election timeout.
+   *
+   * @hidden
+   */
+  @InternalApi public static final Duration MIN_STALL_TIMEOUT = Duration.ofMillis(500);
 
   private final MemberId id;
   private final ClusterId clusterId;

@@ -7,6 +7,7 @@ import io.netty.handler.ssl.ReferenceCountedOpenSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.TransportRecorder;
 import io.raftwire.http.tls.internal.CurrentSslContext;
@@ -142,7 +143,12 @@ public final class PeerTls {
     return new PeerTls(files, checkInterval, shared, verify, verifyClientAddress);
   }
 
-  /** Returns whether a server's certificate must match the host in its URL. */
+  /**
+   * Returns whether a server's certificate must match the host in its URL.
+   *
+   * @hidden
+   */
+  @InternalApi
   public boolean verifiesHostName() {
     return verifyHostName;
   }
@@ -162,17 +168,32 @@ public final class PeerTls {
     return new PeerTls(files, checkInterval, shared, verifyHostName, verify);
   }
 
-  /** Returns whether a client's address is {@linkplain #withClientAddressVerification verified}. */
+  /**
+   * Returns whether a client's address is {@linkplain #withClientAddressVerification verified}.
+   *
+   * @hidden
+   */
+  @InternalApi
   public boolean verifiesClientAddress() {
     return verifyClientAddress;
   }
 
-  /** Returns whether there is a context for inbound connections. */
+  /**
+   * Returns whether there is a context for inbound connections.
+   *
+   * @hidden
+   */
+  @InternalApi
   public boolean hasServer() {
     return current().server() != null;
   }
 
-  /** Returns whether there is a context for outbound connections. */
+  /**
+   * Returns whether there is a context for outbound connections.
+   *
+   * @hidden
+   */
+  @InternalApi
   public boolean hasClient() {
     return current().client() != null;
   }

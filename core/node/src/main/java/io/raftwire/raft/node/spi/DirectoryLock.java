@@ -4,6 +4,7 @@ package io.raftwire.raft.node.spi;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.raft.storage.internal.directory.DataDirectory;
 import io.raftwire.raft.storage.internal.identity.Identity;
@@ -131,7 +132,9 @@ public final class DirectoryLock implements Closeable {
    * starts.
    *
    * @throws IOException if the directory is reserved already, or the lock is closed
+   * @hidden
    */
+  @InternalApi
   public Closeable borrow() throws IOException {
     return lock.borrow();
   }

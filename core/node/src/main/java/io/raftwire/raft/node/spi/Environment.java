@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.spi;
 
+import io.raftwire.InternalApi;
 import java.time.InstantSource;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
@@ -63,7 +64,10 @@ public interface Environment {
    * Offers the {@linkplain io.raftwire.RaftTransport#shareEventLoop event loop} of a single node's
    * transport. The tasks of {@code RAFT} may run there until it rejects one, still one at a time
    * and in order. By default, the offer is ignored.
+   *
+   * @hidden
    */
+  @InternalApi
   default void offerEventLoop(Executor eventLoop) {}
 
   /** Returns a monotonic time in nanoseconds, with an arbitrary origin. */
@@ -81,7 +85,9 @@ public interface Environment {
    *
    * @param name identifies the limit, whose value must stay the same; not a stable API
    * @return 1 to {@code usual}
+   * @hidden
    */
+  @InternalApi
   default int limit(String name, int usual) {
     return usual;
   }
@@ -92,7 +98,9 @@ public interface Environment {
    *
    * @param name identifies the probe; not a stable API
    * @param reached whether the rare case holds in this call
+   * @hidden
    */
+  @InternalApi
   default void probe(String name, boolean reached) {}
 
   /**

@@ -3,6 +3,7 @@
 package io.raftwire.raft.node.spi;
 
 import io.raftwire.ClusterId;
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.TransportRecorder;
 import io.raftwire.group.ClientRecorder;
@@ -63,7 +64,16 @@ public interface HostRecorder {
   /**
    * A group at risk, with its {@linkplain Placement#fatalFailure fatal failure} if that is known.
    */
-  record Risk(long group, Optional<String> fatalFailure) {}
+  record Risk(long group, Optional<String> fatalFailure) {
+
+    /**
+     * Only Raftwire creates instances.
+     *
+     * @hidden
+     */
+    @InternalApi
+    public Risk {}
+  }
 
   /**
    * Provides all hosts' groups that are {@linkplain Placement#isAtRisk at risk}, in order. Called
