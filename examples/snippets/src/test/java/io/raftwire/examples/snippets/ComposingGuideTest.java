@@ -118,6 +118,7 @@ class ComposingGuideTest {
     Path file = Files.writeString(directory.resolve(name + ".java"), source);
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "" + file))
         .isZero();
+    assertThat(InternalApiUses.inFiles(List.of(file))).isEmpty();
     try (URLClassLoader loader = new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
       String[] args = {directory.toString()};
       loader.loadClass(name).getMethod("main", String[].class).invoke(null, (Object) args);

@@ -9,10 +9,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaMember;
+import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.domain.JavaType;
+import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.Location;
+import io.raftwire.InternalApi;
 import io.raftwire.RaftTransport;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.client.RaftHttpConnector;
@@ -37,10 +42,11 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -90,14 +96,7 @@ class ProjectArchitectureTest {
   void noExampleNamesAPackageThatIsNotExported() throws IOException {
     Set<String> hidden = hiddenPackages();
     Pattern qualified = Pattern.compile("\\b(io\\.raftwire(?:\\.[a-z]\\w*)*)\\.[A-Z*]");
-    List<Path> sources;
-    try (Stream<Path> files =
-        Files.find(
-            Path.of(".."),
-            Integer.MAX_VALUE,
-            (file, attributes) -> file.toUri().getPath().matches(".*/src/main/java/.*\\.java"))) {
-      sources = files.toList();
-    }
+    List<Path> sources = mainSources("examples");
     assertThat(sources).hasSizeGreaterThan(100);
     for (Path source : sources) {
       assertThat(qualified.matcher(Files.readString(source)).results().map(name -> name.group(1)))
@@ -127,42 +126,116 @@ class ProjectArchitectureTest {
         .check(examples);
   }
 
+  @Test
+  @Tag("long")
+  void noExampleUsesInternalApi() throws IOException {
+    List<Path> sources =
+        mainSources("examples").stream()
+            .filter(file -> !file.endsWith("module-info.java"))
+            .toList();
+
+    assertThat(InternalApiUses.inFiles(sources)).isEmpty();
+  }
+
+  @Test
+  void theseRulesSeeEveryLibrary() throws IOException {
+    assertThat(mainSources("core", "reactor-http", "metrics"))
+        .filteredOn(file -> file.endsWith("module-info.java"))
+        .hasSameSizeAs(LIBRARIES);
+  }
+
+  @Test
+  void aPackageIsEitherExportedOrInternal() {
+    assertThat(hiddenPackages())
+        .containsExactlyInAnyOrderElementsOf(
+            LIBRARIES.stream()
+                .flatMap(library -> library.descriptor().packages().stream())
+                .filter(name -> name.matches(".*\\.internal(\\..*)?"))
+                .toList());
+  }
+
+  /** The Javadoc tool knows only the tag, and japicmp only the annotation. */
+  @Test
+  void theJavadocHidesWhatIsMarkedAndNothingElse() throws IOException {
+    Pattern both = Pattern.compile("(?s)\\* @hidden\\b(?:(?!\\*/).)*\\*/\\s*@InternalApi\\b");
+    for (Path source : mainSources("core", "reactor-http", "metrics", "examples")) {
+      String rest = both.matcher(Files.readString(source)).replaceAll("");
+      assertThat(rest.lines())
+          .as(source.toString())
+          .filteredOn(line -> line.contains("@hidden") || line.contains("@InternalApi"))
+          .isEmpty();
+    }
+  }
+
   /** The compiler cannot check this in a module that also exports internal packages to ours. */
   @Test
   @Tag("long")
-  void noPublicSignatureShowsAPackageThatIsNotExported() {
+  void noSignatureOfTheApiNamesAnInternalType() {
     Set<String> hidden = hiddenPackages();
-    JavaClasses classes =
-        new ClassFileImporter()
-            .withImportOption(
-                location -> !location.contains("/proto/") && !location.contains("pb/"))
-            .importLocations(
-                LIBRARIES.stream()
-                    .map(library -> Location.of(library.location().orElseThrow()))
-                    .toList());
-    List<JavaMember> api =
-        classes.stream()
-            .filter(
-                type ->
-                    !hidden.contains(type.getPackageName())
-                        && type.getModifiers().contains(JavaModifier.PUBLIC))
-            // Its protected members serve only our two builders.
-            .filter(type -> !type.getName().contains(".AbstractRaftBuilder"))
-            .flatMap(type -> type.getMembers().stream())
-            .filter(
-                member ->
-                    !Collections.disjoint(
-                        member.getModifiers(), Set.of(JavaModifier.PUBLIC, JavaModifier.PROTECTED)))
-            .toList();
+    Map<String, Stream<JavaClass>> signatures = new TreeMap<>();
+    Api.TYPES.forEach(type -> signatures.put(type.getName(), signature(type)));
+    Api.MEMBERS.forEach(member -> signatures.put(member.getFullName(), signature(member)));
+    List<String> leaks = new ArrayList<>();
+    signatures.forEach(
+        (name, types) ->
+            types
+                .filter(type -> hidden.contains(type.getPackageName()) || isMarked(type))
+                .forEach(type -> leaks.add(name + " names " + type.getName())));
 
-    assertThat(api)
-        .hasSizeGreaterThan(500)
+    assertThat(signatures).hasSizeGreaterThan(1000);
+    assertThat(leaks).isEmpty();
+  }
+
+  @Test
+  @Tag("long")
+  void anOverrideOfAMarkedMethodIsMarked() {
+    assertThat(Api.MEMBERS)
         .filteredOn(
             member ->
-                member.getAllInvolvedRawTypes().stream()
-                    .map(JavaClass::getPackageName)
-                    .anyMatch(hidden::contains))
+                member instanceof JavaMethod method
+                    && method.getOwner().getAllClassesSelfIsAssignableTo().stream()
+                        .flatMap(parent -> parent.getMethods().stream())
+                        .filter(other -> other.getName().equals(method.getName()))
+                        .filter(other -> other.getDescriptor().equals(method.getDescriptor()))
+                        .anyMatch(other -> other.isAnnotatedWith(InternalApi.class)))
         .isEmpty();
+  }
+
+  private static Stream<JavaClass> signature(JavaClass type) {
+    List<JavaType> named = new ArrayList<>(type.getInterfaces());
+    type.getSuperclass().ifPresent(named::add);
+    named.addAll(type.getTypeParameters());
+    type.getAnnotations().forEach(annotation -> named.add(annotation.getRawType()));
+    return named.stream().flatMap(each -> each.getAllInvolvedRawTypes().stream());
+  }
+
+  private static Stream<JavaClass> signature(JavaMember member) {
+    List<JavaClass> named = new ArrayList<>(member.getAllInvolvedRawTypes());
+    member.getAnnotations().forEach(annotation -> named.add(annotation.getRawType()));
+    if (member instanceof JavaCodeUnit code) {
+      named.addAll(code.getExceptionTypes());
+      code.getParameterAnnotations().stream()
+          .flatMap(Set::stream)
+          .forEach(annotation -> named.add(annotation.getRawType()));
+    }
+    return named.stream();
+  }
+
+  private static boolean isMarked(JavaClass type) {
+    return type.isAnnotatedWith(InternalApi.class)
+        || type.getEnclosingClass().filter(ProjectArchitectureTest::isMarked).isPresent();
+  }
+
+  private static List<Path> mainSources(String... directories) throws IOException {
+    List<Path> sources = new ArrayList<>();
+    for (String directory : directories) {
+      try (Stream<Path> files = Files.walk(Documents.ROOT.resolve(directory))) {
+        files
+            .filter(file -> file.toUri().getPath().matches(".*/src/main/java/.*\\.java"))
+            .forEach(sources::add);
+      }
+    }
+    return sources;
   }
 
   private static Set<String> hiddenPackages() {
@@ -176,5 +249,41 @@ class ProjectArchitectureTest {
     assertThat(hidden)
         .contains("io.raftwire.raft.storage.internal.wal", "io.raftwire.http.internal.codec");
     return hidden;
+  }
+
+  /** What an application may use, except protobuf's classes. Only the long tests load it. */
+  private static final class Api {
+
+    static final List<JavaClass> TYPES = types();
+    static final List<JavaMember> MEMBERS =
+        TYPES.stream()
+            .flatMap(type -> type.getMembers().stream())
+            .filter(member -> isVisible(member) && !member.isAnnotatedWith(InternalApi.class))
+            .filter(member -> !member.getModifiers().contains(JavaModifier.SYNTHETIC))
+            .toList();
+
+    private static List<JavaClass> types() {
+      Set<String> hidden = hiddenPackages();
+      return new ClassFileImporter()
+              .withImportOption(
+                  location -> !location.contains("/proto/") && !location.contains("pb/"))
+              .importLocations(
+                  LIBRARIES.stream()
+                      .map(library -> Location.of(library.location().orElseThrow()))
+                      .toList())
+              .stream()
+              .filter(type -> !hidden.contains(type.getPackageName()))
+              .filter(type -> isReachable(type) && !isMarked(type))
+              .toList();
+    }
+
+    private static boolean isReachable(JavaClass type) {
+      return isVisible(type) && type.getEnclosingClass().map(Api::isReachable).orElse(true);
+    }
+
+    private static boolean isVisible(HasModifiers element) {
+      return element.getModifiers().contains(JavaModifier.PUBLIC)
+          || element.getModifiers().contains(JavaModifier.PROTECTED);
+    }
   }
 }

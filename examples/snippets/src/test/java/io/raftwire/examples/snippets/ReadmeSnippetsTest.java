@@ -95,6 +95,7 @@ class ReadmeSnippetsTest {
         .extracting(Snippet::getName)
         .contains("README.md", "metrics/transport/README.md");
     assertThat(errors(snippets)).isEmpty();
+    assertThat(InternalApiUses.in(snippets)).isEmpty();
   }
 
   @Test
@@ -114,6 +115,28 @@ class ReadmeSnippetsTest {
         """);
 
     assertThat(errors(snippets(dir))).singleElement().asString().startsWith("module/README.md:8:");
+  }
+
+  @Test
+  void aUseOfInternalApiIsFoundDespiteAMissingDependency() throws IOException {
+    Files.writeString(
+        dir.resolve("README.md"),
+        """
+        ```java
+        import no.such.Dependency;
+
+        Dependency.accept(TransportFactory.SENDER);
+        TransportRecorder.noop().report().block();
+        new io.raftwire.raft.MemoryStorage().lastIndex();
+        Runnable local = () -> { abstract class Own implements TransportRecorder {
+          public void partitions(java.util.function.BiPredicate<MemberId, PeerRecorder.Direction> p) {}
+        }};
+        ```
+        """);
+
+    assertThat(InternalApiUses.in(snippets(dir)))
+        .map(use -> use.replaceAll("\\(.*", ""))
+        .containsExactly("README.md: SENDER", "README.md: partitions", "README.md: report");
   }
 
   private static List<Snippet> snippets(Path root) throws IOException {
