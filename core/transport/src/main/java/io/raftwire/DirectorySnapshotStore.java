@@ -187,6 +187,7 @@ public final class DirectorySnapshotStore implements SnapshotStore {
         TEMPORARY_PREFIX + ThreadLocalRandom.current().nextInt(1 << 30) + SUFFIX);
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Long> save(Message snapshot, Flux<ByteBuf> body) {
     SnapshotMetadata metadata = snapshot.getSnapshot().getMetadata();

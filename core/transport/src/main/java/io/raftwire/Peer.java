@@ -48,6 +48,7 @@ public interface Peer {
    *     TransportStoppedException} once the peer is removed or the transport stopped. Cancelling it
    *     cancels the publisher.
    */
+  @CheckReturnValue
   Mono<Void> send(Publisher<Message> messages);
 
   /**

@@ -176,6 +176,7 @@ public final class PeerUrl {
    * @throws IllegalArgumentException if the port is out of range
    * @throws IllegalStateException if this URL names a Unix domain socket
    */
+  @CheckReturnValue
   public PeerUrl withPort(int port) {
     if (socketPath != null) {
       throw new IllegalStateException("peer URL: " + text + " (expected: http or https)");

@@ -29,6 +29,7 @@ public interface Raft {
    *     {@code Mono.fromRunnable} does with a {@code LinkageError}; that stops the inbound
    *     messages.
    */
+  @CheckReturnValue
   Mono<Void> process(Message message);
 
   /**

@@ -100,6 +100,7 @@ public final class RaftBinding implements Disposable {
    * @return a cold {@code Mono} that terminates with the publisher, or completes and cancels the
    *     publisher when this binding is disposed
    */
+  @CheckReturnValue
   public Mono<Void> send(Publisher<Message> messages) {
     Objects.requireNonNull(messages, "messages");
     return Flux.from(messages).takeUntilOther(disposed.asMono()).doOnNext(this::offer).then();

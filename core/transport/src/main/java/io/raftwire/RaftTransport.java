@@ -56,6 +56,7 @@ public interface RaftTransport {
    * if one cannot be bound, fails and leaves nothing open. Only the first subscription does the
    * work. A stopped transport cannot be restarted.
    */
+  @CheckReturnValue
   Mono<Void> start();
 
   /**
@@ -63,6 +64,7 @@ public interface RaftTransport {
    * opened. Completes when all threads, sockets and buffers are released. The first subscription
    * starts the work, which cannot be cancelled.
    */
+  @CheckReturnValue
   Mono<Void> stop();
 
   /**
@@ -78,6 +80,7 @@ public interface RaftTransport {
    * <p>A subscriber that throws is cancelled. {@link RaftBinding} continues with the next message
    * instead.
    */
+  @CheckReturnValue
   Flux<Message> inbound();
 
   /**
@@ -85,6 +88,7 @@ public interface RaftTransport {
    * forwarded proposals back. The rules of {@link #inbound} apply, and each selection allows one
    * subscriber at a time. Subscribe to {@link Selection#PROPOSALS} first if you use both.
    */
+  @CheckReturnValue
   Flux<Delivery> deliveries(Selection selection);
 
   /**
@@ -92,6 +96,7 @@ public interface RaftTransport {
    * an event loop. For a slow subscriber, events of one kind about one peer merge into the latest,
    * so that none displaces another.
    */
+  @CheckReturnValue
   Flux<TransportEvent> events();
 
   /**
@@ -111,6 +116,7 @@ public interface RaftTransport {
    * @param snapshot a MsgSnap; a {@code from} of 0 means this member
    * @return as {@link #sendSnapshot(Message, Publisher)}
    */
+  @CheckReturnValue
   Mono<Void> sendSnapshot(Message snapshot);
 
   /**
@@ -127,6 +133,7 @@ public interface RaftTransport {
    *     TransportStoppedException}, or {@link IllegalArgumentException} for another message type.
    *     Cold: each subscription is one transfer, and cancelling aborts it.
    */
+  @CheckReturnValue
   Mono<Void> sendSnapshot(Message snapshot, Publisher<ByteBuf> body);
 
   /**
@@ -135,6 +142,7 @@ public interface RaftTransport {
    *
    * @return as {@link #sendSnapshot(Message, Publisher)}
    */
+  @CheckReturnValue
   Mono<Void> sendSnapshot(Message snapshot, Path body);
 
   /**

@@ -24,6 +24,7 @@ public interface SnapshotStore {
    *     java.io.StreamCorruptedException} or an {@link IllegalArgumentException} means that the
    *     body is malformed. Cancelled if the sender disconnects.
    */
+  @CheckReturnValue
   Mono<Long> save(Message snapshot, Flux<ByteBuf> body);
 
   /** Returns a store that rejects every body, for a raft implementation that sends none. */

@@ -59,6 +59,7 @@ public interface TransportFactory {
    *     finish. Cancelling it closes the connection and cancels the handler, so read a response of
    *     one element with {@link Flux#single()}, not with {@link Flux#next()}.
    */
+  @CheckReturnValue
   default Flux<ByteString> request(PeerUrl url, ByteString request) {
     return Flux.error(new UnsupportedOperationException("this transport has no control requests"));
   }

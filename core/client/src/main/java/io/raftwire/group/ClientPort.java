@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.group;
 
+import io.raftwire.CheckReturnValue;
 import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
@@ -17,6 +18,7 @@ import reactor.core.publisher.Mono;
 public interface ClientPort {
 
   /** Binds the port. If that fails, nothing stays open. Does not block. */
+  @CheckReturnValue
   Mono<Listener> bind(Context context);
 
   /** The services of a port's owner. */
@@ -87,7 +89,7 @@ public interface ClientPort {
    * @param url where clients reach it
    * @param close closes the port and its connections, and completes when that is done
    */
-  record Listener(PeerUrl url, Mono<Void> close) {}
+  record Listener(PeerUrl url, @CheckReturnValue Mono<Void> close) {}
 
   /** What a port has a limit for. At a limit, it sends clients to another host. */
   enum Resource {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.group;
 
+import io.raftwire.CheckReturnValue;
 import io.raftwire.PeerUrl;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -27,9 +28,11 @@ public interface GroupConnector {
    *     own. Only a ping reports a denied connection as {@code FORBIDDEN}, since another process
    *     may accept the other requests. After an error, the request may have arrived.
    */
+  @CheckReturnValue
   Flux<GroupResponse> exchange(PeerUrl url, GroupRequest request);
 
   /** Closes the connections, which fails the pending requests. */
+  @CheckReturnValue
   default Mono<Void> close() {
     return Mono.empty();
   }

@@ -3,6 +3,7 @@
 package io.raftwire.group;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.CheckReturnValue;
 import io.raftwire.InternalApi;
 import java.time.Duration;
 import java.util.Map;
@@ -102,6 +103,7 @@ public record GroupRequest(
   }
 
   /** Returns a copy with another body. */
+  @CheckReturnValue
   public GroupRequest withBody(ByteString next) {
     return new GroupRequest(
         kind,
@@ -118,6 +120,7 @@ public record GroupRequest(
   }
 
   /** Returns a copy with another min index. */
+  @CheckReturnValue
   public GroupRequest withMinIndex(long next) {
     return new GroupRequest(
         kind,
@@ -134,6 +137,7 @@ public record GroupRequest(
   }
 
   /** Returns a copy with a session. */
+  @CheckReturnValue
   public GroupRequest withSession(Session next) {
     return new GroupRequest(
         kind,
@@ -150,6 +154,7 @@ public record GroupRequest(
   }
 
   /** Returns a copy with another request id. */
+  @CheckReturnValue
   public GroupRequest withRequestId(String next) {
     return new GroupRequest(
         kind,
@@ -187,6 +192,7 @@ public record GroupRequest(
   }
 
   /** Returns a copy with other trace headers. */
+  @CheckReturnValue
   public GroupRequest withTrace(Map<String, String> headers) {
     return new GroupRequest(
         kind,

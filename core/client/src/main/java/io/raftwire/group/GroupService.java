@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.group;
 
+import io.raftwire.CheckReturnValue;
 import reactor.core.publisher.Flux;
 
 /** Serves the requests to groups. It may be called on an event loop, and does not block. */
@@ -16,5 +17,6 @@ public interface GroupService {
    *     signals on any thread, and never an error. A command may take effect although the
    *     subscriber has cancelled.
    */
+  @CheckReturnValue
   Flux<GroupResponse> exchange(GroupRequest request);
 }

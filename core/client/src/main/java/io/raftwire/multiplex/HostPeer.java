@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.multiplex;
 
+import io.raftwire.CheckReturnValue;
 import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.SendOutcome;
@@ -42,6 +43,7 @@ public interface HostPeer {
    *     be sent (see {@link SendOutcome}), or with a {@link TransportStoppedException} once the
    *     peer is removed or the transport has stopped.
    */
+  @CheckReturnValue
   Mono<Void> send(Publisher<GroupMessage> messages);
 
   /**

@@ -4,6 +4,7 @@ package io.raftwire.multiplex;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
+import io.raftwire.CheckReturnValue;
 import io.raftwire.LinkFailure;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
@@ -45,6 +46,7 @@ public interface MultiplexTransport {
    * Binds the listen addresses; if one cannot be bound, fails and leaves nothing open. Only the
    * first subscription does the work. A stopped transport cannot be restarted.
    */
+  @CheckReturnValue
   Mono<Void> start();
 
   /**
@@ -52,6 +54,7 @@ public interface MultiplexTransport {
    * opened. Completes when all threads, sockets and buffers are released. The first subscription
    * starts the work, which cannot be cancelled.
    */
+  @CheckReturnValue
   Mono<Void> stop();
 
   /** Returns the URLs at which other hosts reach this one; empty until they are known. */
@@ -87,9 +90,11 @@ public interface MultiplexTransport {
    * thread, and completes when the transport stops. Any client can pose as a host that was never
    * added, so the connections of such a host may be closed if they are paused for long.
    */
+  @CheckReturnValue
   Flux<Frame> inbound();
 
   /** Returns the events of the links, with host ids, like {@link RaftTransport#events}. */
+  @CheckReturnValue
   Flux<TransportEvent> events();
 
   /**
@@ -102,6 +107,7 @@ public interface MultiplexTransport {
    *     RaftTransport#sendSnapshot(io.raftwire.raftpb.Message, Publisher)}, and with {@link
    *     LinkFailure.Reason#BUSY} if the host is at its limit of concurrent transfers.
    */
+  @CheckReturnValue
   Mono<Void> sendSnapshot(MemberId host, GroupMessage snapshot, Publisher<ByteBuf> body);
 
   /**
@@ -109,6 +115,7 @@ public interface MultiplexTransport {
    * URL, like {@link TransportFactory#request}. The host need not be a peer, and this transport
    * need not be started.
    */
+  @CheckReturnValue
   Flux<ByteString> request(PeerUrl url, ByteString request);
 
   /** Sets the service for the requests that other hosts forward. Called before {@link #start}. */
@@ -119,6 +126,7 @@ public interface MultiplexTransport {
    * GroupConnector#exchange}. The host need not be a peer. A denied connection is always reported
    * as {@code NOT_RUNNING}.
    */
+  @CheckReturnValue
   Flux<GroupResponse> forward(PeerUrl url, GroupRequest request);
 
   /**
@@ -144,6 +152,7 @@ public interface MultiplexTransport {
      * @return fails with an {@link IllegalArgumentException} to refuse the snapshot. The sender
      *     gets the text of that error, and its link to this host is not affected.
      */
+    @CheckReturnValue
     Mono<Void> receive(MemberId host, GroupMessage snapshot, Flux<ByteBuf> body);
   }
 

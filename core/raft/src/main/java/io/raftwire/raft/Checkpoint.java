@@ -4,6 +4,7 @@ package io.raftwire.raft;
 
 import static java.util.Objects.requireNonNull;
 
+import io.raftwire.CheckReturnValue;
 import io.raftwire.raftpb.SnapshotMetadata;
 import java.util.function.LongFunction;
 import reactor.core.publisher.Mono;
@@ -52,6 +53,7 @@ public final class Checkpoint {
    * @param maxSparedBytes the max size of those earlier entries. Without a limit, a member that
    *     never catches up would fill the leader's storage.
    */
+  @CheckReturnValue
   public Mono<Long> compactable(long maxSparedBytes) {
     return compactable.apply(maxSparedBytes);
   }

@@ -3,6 +3,7 @@
 package io.raftwire.raft;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.CheckReturnValue;
 import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.HardState;
@@ -73,6 +74,7 @@ public final class MemoryStorage implements LogStorage {
    * Ready}, on the subscribing thread. So a loop stays correct when it changes to a {@code
    * DiskStorage}.
    */
+  @CheckReturnValue
   public Mono<Void> save(Ready ready) {
     return Mono.fromRunnable(() -> write(ready));
   }
@@ -164,6 +166,7 @@ public final class MemoryStorage implements LogStorage {
    * @param data the state as of the checkpoint
    * @return a cold {@code Mono}. It keeps the present snapshot unless the checkpoint is later.
    */
+  @CheckReturnValue
   public Mono<Void> createSnapshot(Checkpoint at, ByteString data) {
     Snapshot created = Snapshot.newBuilder().setMetadata(at.metadata()).setData(data).build();
     return Mono.fromRunnable(() -> recordSnapshot(created))

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.simulation;
 
+import io.raftwire.CheckReturnValue;
 import io.raftwire.InternalApi;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.host.RaftHost;
@@ -142,6 +143,7 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
    *
    * @param commands returns the next command, using no other source of randomness
    */
+  @CheckReturnValue
   public Simulation<C, R, S> withCommands(Function<RandomGenerator, C> commands) {
     Objects.requireNonNull(commands, "commands");
     return new Simulation<>(machines, commands, state, scenario, mayReadClock, threads, trace);
@@ -154,6 +156,7 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
    *     collections are copied; any other object that changes later is a violation. Called after
    *     each batch of commands, after each restore, and for reads.
    */
+  @CheckReturnValue
   public Simulation<C, R, S> withState(Function<S, Object> state) {
     Objects.requireNonNull(state, "state");
     return new Simulation<>(machines, commands, state, scenario, mayReadClock, threads, trace);
@@ -169,6 +172,7 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
    * search reads the class files in the state machine's own jar or directory. It does not follow a
    * call of another object's interface to the implementations.
    */
+  @CheckReturnValue
   public Simulation<C, R, S> withSystemClock() {
     return new Simulation<>(machines, commands, state, scenario, true, threads, trace);
   }
@@ -177,6 +181,7 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
    * Returns a copy that runs this many seeds at the same time, which does not change the report.
    * Default 1.
    */
+  @CheckReturnValue
   public Simulation<C, R, S> withThreads(int threads) {
     if (threads < 1) {
       throw new IllegalArgumentException("threads: " + threads + " (expected: at least 1)");
@@ -188,6 +193,7 @@ public final class Simulation<C, R extends @Nullable Object, S extends StateMach
    * Returns a copy with a consumer of one line per message, request and fault, such as {@code
    * System.out::println}. It does not change the runs, which then take place one at a time.
    */
+  @CheckReturnValue
   public Simulation<C, R, S> withTrace(Consumer<String> lines) {
     Objects.requireNonNull(lines, "lines");
     return new Simulation<>(machines, commands, state, scenario, mayReadClock, threads, lines);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.faults;
 
+import io.raftwire.CheckReturnValue;
 import io.raftwire.InternalApi;
 import io.raftwire.raftpb.MessageType;
 import java.time.Duration;
@@ -52,31 +53,37 @@ public record Faults(
   }
 
   /** Returns a copy that drops messages with the given probability. */
+  @CheckReturnValue
   public Faults withDrop(double probability) {
     return new Faults(probability, duplicate, delay, reorder, only, largerThan);
   }
 
   /** Returns a copy that duplicates messages with the given probability. */
+  @CheckReturnValue
   public Faults withDuplicate(double probability) {
     return new Faults(drop, probability, delay, reorder, only, largerThan);
   }
 
   /** Returns a copy that delays each message by the given duration, preserving order. */
+  @CheckReturnValue
   public Faults withDelay(Duration time) {
     return new Faults(drop, duplicate, time, reorder, only, largerThan);
   }
 
   /** Returns a copy that adds a random delay of up to the given duration, reordering messages. */
+  @CheckReturnValue
   public Faults withReorder(Duration within) {
     return new Faults(drop, duplicate, delay, within, only, largerThan);
   }
 
   /** Returns a copy that affects only the given message types. */
+  @CheckReturnValue
   public Faults withTypes(MessageType... types) {
     return new Faults(drop, duplicate, delay, reorder, Set.of(types), largerThan);
   }
 
   /** Returns a copy that affects only messages above a size in bytes, as a wrong MTU does. */
+  @CheckReturnValue
   public Faults withSizeAbove(int bytes) {
     return new Faults(drop, duplicate, delay, reorder, only, bytes);
   }

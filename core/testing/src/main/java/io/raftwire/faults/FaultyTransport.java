@@ -3,6 +3,7 @@
 package io.raftwire.faults;
 
 import io.netty.buffer.ByteBuf;
+import io.raftwire.CheckReturnValue;
 import io.raftwire.ClusterId;
 import io.raftwire.Delivery;
 import io.raftwire.InternalApi;
@@ -220,12 +221,14 @@ public final class FaultyTransport implements RaftTransport {
     return MemberId.of(message.getTo());
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> sendSnapshot(Message snapshot) {
     Objects.requireNonNull(snapshot, "snapshot");
     return unlessPartitioned(snapshot, transport.sendSnapshot(snapshot));
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> sendSnapshot(Message snapshot, Publisher<ByteBuf> body) {
     Objects.requireNonNull(snapshot, "snapshot");
@@ -233,6 +236,7 @@ public final class FaultyTransport implements RaftTransport {
     return unlessPartitioned(snapshot, transport.sendSnapshot(snapshot, body));
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> sendSnapshot(Message snapshot, Path body) {
     Objects.requireNonNull(snapshot, "snapshot");
@@ -266,11 +270,13 @@ public final class FaultyTransport implements RaftTransport {
 
   // ---- inbound ----------------------------------------------------------------------------------
 
+  @CheckReturnValue
   @Override
   public Flux<Message> inbound() {
     return deliveries(Selection.ALL).map(FaultyTransport::take);
   }
 
+  @CheckReturnValue
   @Override
   public Flux<Delivery> deliveries(Selection selection) {
     return transport.deliveries(selection).filter(this::arrives);
@@ -359,16 +365,19 @@ public final class FaultyTransport implements RaftTransport {
     return transport.recorder();
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> start() {
     return transport.start();
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> stop() {
     return transport.stop();
   }
 
+  @CheckReturnValue
   @Override
   public Flux<TransportEvent> events() {
     return transport.events();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.CheckReturnValue;
 import io.raftwire.raft.Checkpoint;
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.LogStorage;
@@ -64,12 +65,14 @@ public abstract class LogStorageContract<S extends LogStorage> {
   protected abstract S open() throws Exception;
 
   /** Saves as the function of {@code RaftDriver.saveWith} does. */
+  @CheckReturnValue
   protected abstract Mono<Void> save(S storage, Ready ready);
 
   /**
    * Records a snapshot unless the present one is at least as late, and may compact the log as far
    * as the checkpoint allows. {@link LogStorage#snapshot} must return the data.
    */
+  @CheckReturnValue
   protected abstract Mono<Void> createSnapshot(S storage, Checkpoint at, ByteString data);
 
   /** Closes the storage, and opens its data again. One in memory returns its argument. */

@@ -5,6 +5,7 @@ package io.raftwire.testing;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.netty.buffer.ByteBuf;
+import io.raftwire.CheckReturnValue;
 import io.raftwire.ClusterId;
 import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
@@ -118,6 +119,7 @@ public final class MemoryNetwork implements TransportFactory {
     return new MemoryTransport(context);
   }
 
+  @CheckReturnValue
   @Override
   public Flux<ByteString> request(PeerUrl url, ByteString request) {
     return request(

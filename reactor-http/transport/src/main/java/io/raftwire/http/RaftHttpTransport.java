@@ -3,6 +3,7 @@
 package io.raftwire.http;
 
 import io.netty.buffer.ByteBuf;
+import io.raftwire.CheckReturnValue;
 import io.raftwire.ClusterId;
 import io.raftwire.Delivery;
 import io.raftwire.InternalApi;
@@ -268,11 +269,13 @@ public final class RaftHttpTransport implements RaftTransport {
     return config.recorder();
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> start() {
     return lifecycle.start();
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> stop() {
     return Flux.concatDelayError(lifecycle.stop(), afterStop).then();
@@ -317,16 +320,19 @@ public final class RaftHttpTransport implements RaftTransport {
 
   // ---- messages ---------------------------------------------------------------------------------
 
+  @CheckReturnValue
   @Override
   public Flux<Message> inbound() {
     return inbox.messages().messages();
   }
 
+  @CheckReturnValue
   @Override
   public Flux<Delivery> deliveries(Selection selection) {
     return inbox.deliveries(selection);
   }
 
+  @CheckReturnValue
   @Override
   public Flux<TransportEvent> events() {
     return events.events();
@@ -342,12 +348,14 @@ public final class RaftHttpTransport implements RaftTransport {
     return receiver == null ? SendOutcome.UNKNOWN_PEER : receiver.offer(message);
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> sendSnapshot(Message snapshot) {
     Objects.requireNonNull(snapshot, "snapshot");
     return toReceiver(snapshot, receiver -> receiver.sendSnapshot(snapshot));
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> sendSnapshot(Message snapshot, Publisher<ByteBuf> body) {
     Objects.requireNonNull(snapshot, "snapshot");
@@ -355,6 +363,7 @@ public final class RaftHttpTransport implements RaftTransport {
     return toReceiver(snapshot, receiver -> receiver.sendSnapshot(snapshot, body));
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> sendSnapshot(Message snapshot, Path body) {
     Objects.requireNonNull(snapshot, "snapshot");

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.admin;
 
+import io.raftwire.CheckReturnValue;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
@@ -69,6 +70,7 @@ public interface RaftAdmin {
    * @return a {@code Mono} that fails if no URL gives a status. The error of each URL is then a
    *     suppressed exception.
    */
+  @CheckReturnValue
   static Mono<RaftAdmin> connect(TransportFactory transport, PeerUrls urls, Duration timeout) {
     return DefaultRaftAdmin.connect(transport, urls, timeout);
   }
@@ -77,6 +79,7 @@ public interface RaftAdmin {
    * Returns an instance for a group that has a replica on this host. It is bound to the group's
    * cluster id, so call this again after the group is forced or restored.
    */
+  @CheckReturnValue
   Mono<RaftAdmin> group(long group);
 
   /** Returns the id of the cluster or the selected group; 0 if the member was waiting for one. */
@@ -87,6 +90,7 @@ public interface RaftAdmin {
    * instance stays bound to the cluster id that it has found, so {@link #connect} again for further
    * changes.
    */
+  @CheckReturnValue
   Mono<Void> found();
 
   /** Returns the id of the node or host. */
@@ -96,33 +100,41 @@ public interface RaftAdmin {
   boolean isHost();
 
   /** Returns the members as this member reports them; needs no leader. */
+  @CheckReturnValue
   Mono<GroupStatus> members();
 
   /**
    * Returns the {@link #members}, and also asks each of them for its own state. A member has a
    * fifth of the timeout to respond, but at least 3 seconds unless the timeout is shorter.
    */
+  @CheckReturnValue
   Mono<GroupStatus> status();
 
   /** Returns the hosts, like {@link CatalogView#hosts}; none for a single node. */
+  @CheckReturnValue
   Mono<Map<MemberId, PeerUrls>> hosts();
 
   /** Returns the hosts that are removed and not yet {@linkplain #admitHost(MemberId) admitted}. */
+  @CheckReturnValue
   Mono<Map<MemberId, PeerUrls>> removedHosts();
 
   /** Returns the hosts' zones, like {@link CatalogView#zones}. */
+  @CheckReturnValue
   Mono<Map<MemberId, String>> zones();
 
   /** Returns each host's number of replicas, including those that are joining or leaving. */
+  @CheckReturnValue
   Mono<Map<MemberId, Integer>> replicaCounts();
 
   /** Returns the running and the next moves, like {@link CatalogView#moves}. Needs no leader. */
+  @CheckReturnValue
   Flux<Move> moves();
 
   /**
    * Returns all groups of all hosts in order, each with its placement. Those that run on this host
    * also have their {@link #members}. Needs no leader, and wakes no quiescent group.
    */
+  @CheckReturnValue
   Flux<GroupStatus> groups();
 
   /**
@@ -133,24 +145,30 @@ public interface RaftAdmin {
    *     that
    * @return the member's id
    */
+  @CheckReturnValue
   Mono<MemberId> add(@Nullable MemberId id, PeerUrls urls, boolean voter);
 
   /** Promotes a learner, like {@link Membership#promote}. */
+  @CheckReturnValue
   Mono<Void> promote(MemberId id);
 
   /**
    * Removes a member, like {@link Membership#remove}. A member cannot report its own removal, so
    * the request then goes to another member, which this client must be able to reach.
    */
+  @CheckReturnValue
   Mono<Void> remove(MemberId id);
 
   /** Changes a member's URLs, like {@link Membership#updateUrls}. */
+  @CheckReturnValue
   Mono<Void> updateUrls(MemberId id, PeerUrls urls);
 
   /** Transfers the leadership, like {@link Membership#transferLeadership}. */
+  @CheckReturnValue
   Mono<Void> transferLeadership(MemberId to);
 
   /** Makes this member take a {@linkplain RaftReplica#snapshot snapshot}, and returns its index. */
+  @CheckReturnValue
   Mono<Long> snapshot();
 
   /**
@@ -169,6 +187,7 @@ public interface RaftAdmin {
    *     exist, and with a {@link RequestException} that names the groups which no replica has
    *     delivered
    */
+  @CheckReturnValue
   Mono<BackupInfo> backup(Path file, Set<Long> groups, LongConsumer progress);
 
   /**
@@ -177,6 +196,7 @@ public interface RaftAdmin {
    * needs one reachable replica and a quorum. The error names those that have failed, and the
    * others are reset nevertheless.
    */
+  @CheckReturnValue
   Mono<Void> resetTime();
 
   /**
@@ -194,6 +214,7 @@ public interface RaftAdmin {
    *     RequestException} if the catalog needs the host's vote because others are down, or if it
    *     has lost its directory and joined again with another id; remove that one then.
    */
+  @CheckReturnValue
   default Mono<Void> removeHost(MemberId former) {
     return removeHost(former, false);
   }
@@ -202,6 +223,7 @@ public interface RaftAdmin {
    * Like {@link #removeHost(MemberId)}, but may remove the replicas that no other host can take.
    * Their groups get them back when a further host joins.
    */
+  @CheckReturnValue
   Mono<Void> removeHost(MemberId former, boolean allowFewerReplicas);
 
   /**
@@ -210,12 +232,14 @@ public interface RaftAdmin {
    *
    * @return fails with an {@link IllegalArgumentException} if the removal has reached its last step
    */
+  @CheckReturnValue
   Mono<Void> cancelRemoval(MemberId id);
 
   /**
    * Like {@link #removeHost(MemberId)}, but moves the replicas to one host, unless that has the
    * group already.
    */
+  @CheckReturnValue
   Mono<Void> replaceHost(MemberId former, MemberId successor);
 
   /**
@@ -227,17 +251,21 @@ public interface RaftAdmin {
    *     the host is not removed or is admitted already, and with a {@link RequestException} if the
    *     catalog has no quorum.
    */
+  @CheckReturnValue
   Mono<Void> admitHost(MemberId former);
 
   /** Like {@link #admitHost(MemberId)}, for the hosts that were removed at one of these URLs. */
+  @CheckReturnValue
   Mono<Void> admitHost(PeerUrls urls);
 
   /** Gives a group a replica on a further host, like {@link #moveReplica}. */
+  @CheckReturnValue
   Mono<Void> addReplica(long group, MemberId to);
 
   /**
    * Removes a group's replica from a host, like {@link #moveReplica}, unless it is the only one.
    */
+  @CheckReturnValue
   Mono<Void> removeReplica(long group, MemberId from);
 
   /**
@@ -253,9 +281,11 @@ public interface RaftAdmin {
    *     an {@link IllegalArgumentException} if that host's application version is lower than those
    *     of all hosts of the group.
    */
+  @CheckReturnValue
   Mono<Void> moveReplica(long group, MemberId from, MemberId to);
 
   /** Creates a group unless it exists, like {@code RaftHost.createGroup(long)}. */
+  @CheckReturnValue
   default Mono<Void> createGroup(long group) {
     return createGroups(group, 1);
   }
@@ -265,15 +295,18 @@ public interface RaftAdmin {
    *
    * @param count 1 to 100,000
    */
+  @CheckReturnValue
   Mono<Void> createGroups(long first, int count);
 
   /** Lets the hosts balance a pinned group again. */
+  @CheckReturnValue
   Mono<Void> unpinGroup(long group);
 
   /**
    * Deletes a group on all hosts. A host that is down deletes its replica when it returns. Only
    * {@link #restoreGroup} can use the id again.
    */
+  @CheckReturnValue
   Mono<Void> deleteGroup(long group);
 
   /**
@@ -288,6 +321,7 @@ public interface RaftAdmin {
    *     not fit on this host, it fails with a {@link RequestException} whose reason is {@code
    *     REJECTED}.
    */
+  @CheckReturnValue
   Mono<Void> restoreGroup(long group, Path backup);
 
   /**
@@ -299,9 +333,11 @@ public interface RaftAdmin {
    *
    * @return the groups that this call has founded, in order
    */
+  @CheckReturnValue
   Mono<List<Long>> restoreGroups(Path backup);
 
   /** Returns the first 10,000 of the {@link CatalogView#omittedGroups}; none for a single node. */
+  @CheckReturnValue
   Mono<List<Long>> omittedGroups();
 
   /**
@@ -318,6 +354,7 @@ public interface RaftAdmin {
    *     changes then. After an indeterminate {@link RequestException}, the force may still take
    *     effect later.
    */
+  @CheckReturnValue
   Mono<Void> forceGroup(long group, ClusterId ended);
 
   /**
@@ -328,6 +365,7 @@ public interface RaftAdmin {
    * @return for each such group in order, an empty text if it was forced, or else the reason and
    *     the remedy. A group without a surviving replica stays stopped.
    */
+  @CheckReturnValue
   Mono<Map<Long, String>> forceGroups();
 
   /**
@@ -347,5 +385,6 @@ public interface RaftAdmin {
    * @param ended the hosts' {@link #cluster} before the first attempt
    * @param survivors one current peer URL of each host that stays, including this one
    */
+  @CheckReturnValue
   Mono<Void> forceHosts(ClusterId ended, Collection<PeerUrl> survivors);
 }

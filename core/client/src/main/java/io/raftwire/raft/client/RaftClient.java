@@ -3,6 +3,7 @@
 package io.raftwire.raft.client;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.CheckReturnValue;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.group.GroupConnector;
@@ -171,6 +172,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
    *
    * @return completes within the request timeout and the time that the connector takes; never fails
    */
+  @CheckReturnValue
   public Mono<Void> closeGracefully() {
     return closing;
   }

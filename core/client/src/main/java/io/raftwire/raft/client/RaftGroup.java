@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.client;
 
+import io.raftwire.CheckReturnValue;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -52,6 +53,7 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
    *
    * @return the result; empty if that is null
    */
+  @CheckReturnValue
   Mono<R> propose(C command);
 
   /**
@@ -64,6 +66,7 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
    *     {@link InvalidRequestIdException}. The group remembers it for at least 30 s. While the
    *     group's memory is full of younger ids, a new one fails with {@code OVERLOADED}.
    */
+  @CheckReturnValue
   Mono<R> propose(String requestId, C command);
 
   /**
@@ -89,9 +92,11 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
    *     CommandRejectedException} cancels the producer. It follows the results of the commands that
    *     were taken already, of which further ones may have been rejected.
    */
+  @CheckReturnValue
   Flux<R> proposeAll(Publisher<? extends C> commands);
 
   /** Runs a linearizable query, without a log entry. Empty if its result is null. */
+  @CheckReturnValue
   default Mono<V> read(Q query) {
     return read(ReadConsistency.LINEARIZABLE, query);
   }
@@ -102,6 +107,7 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
    * Successive {@code STALE} ones may run on different replicas, and so may miss others' commands
    * that an earlier one has seen.
    */
+  @CheckReturnValue
   Mono<V> read(ReadConsistency consistency, Q query);
 
   /**
@@ -110,5 +116,6 @@ public interface RaftGroup<C, R extends @Nullable Object, Q, V extends @Nullable
    * fails if no replica serves it for the request timeout, or if the result is null. Only an
    * operator who forces or restores the group sets its state back, and with it the values.
    */
+  @CheckReturnValue
   Flux<V> watch(Q query);
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.host;
 
+import io.raftwire.CheckReturnValue;
 import io.raftwire.MemberId;
 import io.raftwire.RaftwireException;
 import io.raftwire.raft.admin.RaftAdmin;
@@ -148,11 +149,13 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
    * @return fails with a {@link RaftwireException} if the directory is in use, is damaged or
    *     belongs to another host. Nothing is left open then.
    */
+  @CheckReturnValue
   Mono<Void> start();
 
   /**
    * Founds the cluster of hosts with its catalog, once per deployment, like {@link RaftNode#found}.
    */
+  @CheckReturnValue
   Mono<Void> found();
 
   /**
@@ -189,12 +192,14 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
    *     IllegalArgumentException} if the group was deleted or has a {@linkplain GroupType further
    *     type}, and like {@link RaftNode#start}.
    */
+  @CheckReturnValue
   <Q, V extends @Nullable Object> Mono<RaftGroup<C, R, Q, V>> createGroup(long group);
 
   /**
    * Creates a pinned group like {@link #createGroup(long)}, on the {@linkplain CatalogView#hosts
    * hosts} with the given ids. A majority of those must be live and have disk space.
    */
+  @CheckReturnValue
   <Q, V extends @Nullable Object> Mono<RaftGroup<C, R, Q, V>> createGroup(
       long group, Set<MemberId> hosts);
 
@@ -206,9 +211,11 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
    *     with an {@link IllegalArgumentException} if the group has no replica here, and like {@link
    *     RaftNode#start}.
    */
+  @CheckReturnValue
   Mono<RaftNode<C, R, S>> startGroup(long group);
 
   /** Stops a group like {@link RaftNode#stop}, if it is running, and keeps its data. */
+  @CheckReturnValue
   Mono<Void> stopGroup(long group);
 
   /**
@@ -243,6 +250,7 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
    *     still leads the group. The other groups' jobs continue.
    * @return the elements of all jobs; completes when the host terminates
    */
+  @CheckReturnValue
   <T> Flux<T> whileLeader(LongFunction<? extends Publisher<T>> job);
 
   /**
@@ -259,9 +267,11 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
    * Transfers the leaderships to other hosts, stops all groups, and closes the transport and the
    * directory. Otherwise like {@link RaftNode#stop}.
    */
+  @CheckReturnValue
   Mono<Void> stop();
 
   /** Stops like a crash, for tests: without leadership transfers and without syncing. */
+  @CheckReturnValue
   Mono<Void> kill();
 
   /**
@@ -269,5 +279,6 @@ public interface RaftHost<C, R extends @Nullable Object, S extends StateMachine<
    * with the fatal error, such as a failed fsync. That includes an error during the shutdown. See
    * also {@link RaftNode#onTermination}.
    */
+  @CheckReturnValue
   Mono<Void> onTermination();
 }

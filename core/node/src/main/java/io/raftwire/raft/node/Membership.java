@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
+import io.raftwire.CheckReturnValue;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
@@ -33,6 +34,7 @@ public interface Membership {
    * itself when it starts, so this call is needed only to admit a {@linkplain #remove removed} one
    * again. A node with a generated id takes the id that was added for its URLs.
    */
+  @CheckReturnValue
   default Mono<Void> add(MemberId id, PeerUrls urls) {
     Objects.requireNonNull(id, "id");
     Objects.requireNonNull(urls, "urls");
@@ -40,12 +42,14 @@ public interface Membership {
   }
 
   /** Adds a member that receives the log but does not vote. */
+  @CheckReturnValue
   Mono<Void> addLearner(MemberId id, PeerUrls urls);
 
   /**
    * Promotes a learner to a voter, once it has caught up and the leader can dial it. If the quorum
    * would depend on it, it must also have restored its snapshot.
    */
+  @CheckReturnValue
   Mono<Void> promote(MemberId id);
 
   /**
@@ -54,6 +58,7 @@ public interface Membership {
    * directory, until a member with an unused id is {@linkplain #add added} for its URLs. The
    * removal of a voter waits until a majority of the other voters has caught up.
    */
+  @CheckReturnValue
   default Mono<Void> remove(MemberId id) {
     Objects.requireNonNull(id, "id");
     return replace(Set.of(id), Map.of());
@@ -64,14 +69,17 @@ public interface Membership {
    * have caught up, this call exchanges them for the old voters in one step (joint consensus), and
    * then removes those. A new member that has started before the call is promoted on its own.
    */
+  @CheckReturnValue
   Mono<Void> replace(Set<MemberId> remove, Map<MemberId, PeerUrls> add);
 
   /** Changes the URLs at which the others reach a member, until it starts with other ones. */
+  @CheckReturnValue
   Mono<Void> updateUrls(MemberId id, PeerUrls urls);
 
   /**
    * Transfers the leadership to a voter (section 3.10). Completes when this member sees it lead,
    * and times out after two election timeouts. A member with a higher priority takes it back later.
    */
+  @CheckReturnValue
   Mono<Void> transferLeadership(MemberId to);
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
+import io.raftwire.CheckReturnValue;
 import io.raftwire.MemberId;
 import io.raftwire.raft.client.Codec;
 import io.raftwire.raft.client.Codecs;
@@ -99,6 +100,7 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
    *     TIMEOUT} unless all initial members respond within the request timeout. Fails with {@code
    *     REJECTED} if this is no initial member, or if a living cluster has contacted one of them.
    */
+  @CheckReturnValue
   Mono<Void> found();
 
   /**
@@ -111,6 +113,7 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
    * @param requestId unique in the cluster, such as a UUID; well-formed text of 1 to 256 bytes in
    *     UTF-8, or the proposal fails with an {@link InvalidRequestIdException}
    */
+  @CheckReturnValue
   Mono<R> propose(String requestId, C command);
 
   /**
@@ -121,6 +124,7 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
    *     or a host terminates while the producer is idle. On a host, it outlives this replica, like
    *     the handle.
    */
+  @CheckReturnValue
   Flux<R> proposeAll(Publisher<? extends C> commands);
 
   /**
@@ -130,6 +134,7 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
    * @return the leader's view. If this member knows no leader, or the one request fails or times
    *     out, its own view without a leader. Fails only if this node is not running.
    */
+  @CheckReturnValue
   Mono<ClusterStatus> clusterStatus();
 
   /**
@@ -141,6 +146,7 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
    * @return completes when the leader's time is not ahead. Fails with a {@link RequestException} if
    *     there is no leader, or no majority of the voters whose clocks agree within a second.
    */
+  @CheckReturnValue
   Mono<Void> resetTime();
 
   /**
@@ -162,5 +168,6 @@ public interface RaftNode<C, R extends @Nullable Object, S extends StateMachine<
    * @return completes when the file is durable. Fails like {@link #readIndex} and {@link
    *     #snapshot}, or with a {@code RaftwireException} if the file cannot be written.
    */
+  @CheckReturnValue
   Mono<Void> backup(Path file);
 }

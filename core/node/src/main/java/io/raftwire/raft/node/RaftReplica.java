@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node;
 
+import io.raftwire.CheckReturnValue;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.RaftwireException;
@@ -59,6 +60,7 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    *     use, is damaged, belongs to another member or cluster, or has lost data. Nothing is left
    *     open then.
    */
+  @CheckReturnValue
   Mono<Void> start();
 
   /**
@@ -69,9 +71,11 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    *     also if the node has failed. Fails with {@code TIMEOUT} if the state machine or the disk
    *     hangs; the shutdown then continues, see {@link #onTermination}.
    */
+  @CheckReturnValue
   Mono<Void> stop();
 
   /** Stops like a crash, for tests: without a leadership transfer and without syncing. */
+  @CheckReturnValue
   Mono<Void> kill();
 
   /**
@@ -80,6 +84,7 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    * from the state machine. That includes an error during the shutdown. It may not terminate if the
    * heap is full, so run the JVM with {@code -XX:+ExitOnOutOfMemoryError}.
    */
+  @CheckReturnValue
   Mono<Void> onTermination();
 
   /**
@@ -117,9 +122,11 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    *     CommandTooLargeException}; with an {@link IllegalArgumentException} if its codec fails; or
    *     with a {@link RequestException}, which states whether the command may still take effect.
    */
+  @CheckReturnValue
   Mono<R> propose(C command);
 
   /** Reads linearizably; see {@link #read(ReadConsistency, Function)}. */
+  @CheckReturnValue
   default <T> Mono<T> read(Function<? super S, ? extends @Nullable T> query) {
     return read(ReadConsistency.LINEARIZABLE, query);
   }
@@ -131,6 +138,7 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    * @param query must not change the state or return a mutable part of it. An exception fails this
    *     read only, and null completes it empty.
    */
+  @CheckReturnValue
   <T> Mono<T> read(ReadConsistency consistency, Function<? super S, ? extends @Nullable T> query);
 
   /**
@@ -157,6 +165,7 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    *     node terminates, or when this member has had no leader or has lagged for the request
    *     timeout.
    */
+  @CheckReturnValue
   <T> Flux<T> watch(Function<? super S, ? extends T> query);
 
   /**
@@ -165,12 +174,14 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    *
    * @return the index that was awaited
    */
+  @CheckReturnValue
   Mono<Long> readIndex();
 
   /**
    * Completes when this member has applied the entry at an index, or fails after the request
    * timeout. {@link Positions#entryIndex} returns the index of a command.
    */
+  @CheckReturnValue
   Mono<Void> awaitApplied(long index);
 
   /**
@@ -188,6 +199,7 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    * <p>The flux terminates like {@link #onTermination}. It fails with a {@link CompactedException}
    * if a snapshot from the leader skips commands; subscribe again, and read the state.
    */
+  @CheckReturnValue
   Flux<Applied<C, R>> applied();
 
   /**
@@ -205,6 +217,7 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    * @param fromPosition at least 1; usually {@link SlowSubscriberException#resumePosition}, or the
    *     position of the last command that was processed plus one
    */
+  @CheckReturnValue
   Flux<Applied<C, @Nullable Void>> applied(long fromPosition);
 
   /**
@@ -215,6 +228,7 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    * @return the job's elements; fails if the job fails, so a job should retry by itself, and
    *     completes when the node terminates
    */
+  @CheckReturnValue
   default <T> Flux<T> whileLeader(Publisher<T> job) {
     Objects.requireNonNull(job, "job");
     return statuses()
@@ -228,6 +242,7 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    * no timeout, but fails with a {@link RequestException} if this member still has no committed
    * entry after the request timeout.
    */
+  @CheckReturnValue
   Mono<SnapshotInfo> snapshot();
 
   /** Returns the current status. */
@@ -237,6 +252,7 @@ public interface RaftReplica<C, R extends @Nullable Object, S extends StateMachi
    * Emits the current status, and again when anything but an index changes. A slow subscriber gets
    * the latest. Completes when the node terminates.
    */
+  @CheckReturnValue
   Flux<NodeStatus> statuses();
 
   /** Returns low-level access to the log. */

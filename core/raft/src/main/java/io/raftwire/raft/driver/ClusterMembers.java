@@ -6,6 +6,7 @@ import static io.raftwire.raftpb.ConfChangeType.ConfChangeRemoveNode;
 import static io.raftwire.raftpb.ConfChangeType.ConfChangeUpdateNode;
 import static java.util.stream.Collectors.toMap;
 
+import io.raftwire.CheckReturnValue;
 import io.raftwire.MemberId;
 import io.raftwire.Peer;
 import io.raftwire.PeerUrls;
@@ -88,6 +89,7 @@ public final class ClusterMembers {
    * @throws IllegalArgumentException if the configuration does not allow the change. That happens
    *     on every member, so skip the change.
    */
+  @CheckReturnValue
   public ClusterMembers apply(ConfChangeV2 change) {
     Configuration next = Changer.apply(configuration, change).next();
     try {
@@ -104,6 +106,7 @@ public final class ClusterMembers {
    *
    * @throws IllegalArgumentException if the metadata is malformed
    */
+  @CheckReturnValue
   public ClusterMembers restore(SnapshotMetadata snapshot) {
     Map<MemberId, PeerUrls> storedUrls = new TreeMap<>();
     Set<MemberId> storedRemoved = new TreeSet<>();

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.CheckReturnValue;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
@@ -193,6 +194,7 @@ public final class RaftDriver implements Raft {
    *
    * @return a hot flux that completes when the driver terminates
    */
+  @CheckReturnValue
   public Flux<Message> messages() {
     return messages.asFlux();
   }
@@ -205,6 +207,7 @@ public final class RaftDriver implements Raft {
    *     It completes only when those are durable. The other components are empty.
    * @return terminates with the driver. A second subscriber gets an {@link IllegalStateException}.
    */
+  @CheckReturnValue
   public Mono<Void> saveWith(Function<Ready, Mono<Void>> save) {
     return this.save.run(requireNonNull(save, "save")).doFirst(this::start).then();
   }
@@ -218,6 +221,7 @@ public final class RaftDriver implements Raft {
    * @return the values of those {@code Mono}s, such as a snapshot that is due. Without demand, the
    *     stage pauses. Otherwise as {@link #saveWith}.
    */
+  @CheckReturnValue
   public <T> Flux<T> applyWith(Function<Committed, Mono<T>> apply) {
     return this.apply.run(requireNonNull(apply, "apply")).doFirst(this::start);
   }
@@ -234,6 +238,7 @@ public final class RaftDriver implements Raft {
    *     RequestDroppedException} if this member has dropped it, and with an {@link
    *     IllegalArgumentException} if its size is invalid.
    */
+  @CheckReturnValue
   public Mono<Void> propose(ByteString data) {
     requireNonNull(data, "data");
     return enqueue(results, data.size(), requester -> loop.proposals.add(requester, data));
@@ -247,11 +252,13 @@ public final class RaftDriver implements Raft {
    *     with an {@link IllegalArgumentException} if the members that this one knows do not allow
    *     it, as with the removal of the last voter or the return of a removed id.
    */
+  @CheckReturnValue
   public Mono<Void> proposeConfChange(ConfChange change) {
     return proposeChange(EntryType.EntryConfChange, change.toByteString());
   }
 
   /** Like {@link #proposeConfChange(ConfChange)}, for a change that may be joint. */
+  @CheckReturnValue
   public Mono<Void> proposeConfChange(ConfChangeV2 change) {
     return proposeChange(EntryType.EntryConfChangeV2, change.toByteString());
   }
@@ -296,6 +303,7 @@ public final class RaftDriver implements Raft {
    * @return the unsigned read index, once the apply stage has applied it. Fails with a {@link
    *     RequestDroppedException} if there is no leader, or if the leader changes first.
    */
+  @CheckReturnValue
   public Mono<Long> readIndex() {
     return request(
         results,
@@ -312,22 +320,26 @@ public final class RaftDriver implements Raft {
    * @return a flux that emits nothing while this member knows no members, and that fails with a
    *     {@link DriverStoppedException} when the driver terminates
    */
+  @CheckReturnValue
   public Flux<ClusterMembers> members() {
     return memberUpdates.asFlux().onBackpressureLatest();
   }
 
   /** Returns the current status, without waiting for a stage. It succeeds after termination too. */
+  @CheckReturnValue
   public Mono<RaftStatus> status() {
     return Mono.create(
         sink -> tasks.execute(() -> new Requester<>(sink, results).success(loop.status())));
   }
 
   /** Starts an election at once. {@link #status} shows the result later. */
+  @CheckReturnValue
   public Mono<Void> campaign() {
     return run(loop.node::campaign);
   }
 
   /** Requests a leadership transfer to a voter. {@link #status} shows the result later. */
+  @CheckReturnValue
   public Mono<Void> transferLeadership(MemberId to) {
     requireNonNull(to, "to");
     return run(() -> loop.node.transferLeadership(to.value()));
@@ -340,6 +352,7 @@ public final class RaftDriver implements Raft {
    * @return completes when another member leads, or else after two election timeouts. It completes
    *     at once if this member does not lead, has no such voter, or has terminated.
    */
+  @CheckReturnValue
   public Mono<Void> transferLeadership() {
     return request(results, loop::transferLeadership).onErrorComplete(DriverStoppedException.class);
   }
@@ -348,6 +361,7 @@ public final class RaftDriver implements Raft {
    * Terminates the driver, without waiting for a stage. Close the storage and the state only after
    * the stages have terminated. Idempotent.
    */
+  @CheckReturnValue
   public Mono<Void> stop() {
     return Mono.create(
         sink ->
@@ -403,6 +417,7 @@ public final class RaftDriver implements Raft {
    *     {@link IllegalArgumentException} if the message is invalid, which does not affect the
    *     driver.
    */
+  @CheckReturnValue
   @Override
   public Mono<Void> process(Message message) {
     if (requireNonNull(message, "message").getType() == MessageType.MsgProp) {

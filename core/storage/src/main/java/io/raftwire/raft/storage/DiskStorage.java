@@ -6,6 +6,7 @@ import static java.lang.Long.compareUnsigned;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.CheckReturnValue;
 import io.raftwire.ClusterId;
 import io.raftwire.DirectorySnapshotStore;
 import io.raftwire.DirectorySnapshotStore.Writer;
@@ -94,6 +95,7 @@ public final class DiskStorage implements FileBackedStorage {
    * @return fails with an {@link IOException} that names the directory if it is damaged, in use, or
    *     belongs to another member, cluster or program. The directory is then unchanged.
    */
+  @CheckReturnValue
   public static Mono<DiskStorage> open(Path directory, MemberId member, ClusterId cluster) {
     requireNonNull(directory, "directory");
     requireNonNull(member, "member");
@@ -167,6 +169,7 @@ public final class DiskStorage implements FileBackedStorage {
    *
    * @return completes when the messages of the {@code Ready} may be sent
    */
+  @CheckReturnValue
   public Mono<Void> save(Ready ready) {
     requireNonNull(ready, "ready");
     Step step =
@@ -214,6 +217,7 @@ public final class DiskStorage implements FileBackedStorage {
    *     the storage as it was. A failure is also logged. After a cancellation, a writer that has
    *     begun runs on.
    */
+  @CheckReturnValue
   public Mono<Void> createSnapshot(Checkpoint at, Writer writer) {
     requireNonNull(writer, "writer");
     return createSnapshot(
@@ -232,6 +236,7 @@ public final class DiskStorage implements FileBackedStorage {
    * @param data the state as of the checkpoint. It must fit into one message of every member's
    *     transport.
    */
+  @CheckReturnValue
   public Mono<Void> createSnapshot(Checkpoint at, ByteString data) {
     Snapshot created = Snapshot.newBuilder().setMetadata(at.metadata()).setData(data).build();
     return createSnapshot(at, () -> record(created, store(created)));
@@ -323,6 +328,7 @@ public final class DiskStorage implements FileBackedStorage {
   }
 
   /** Makes the log durable, and unlocks the directory. Later writes fail. Idempotent. */
+  @CheckReturnValue
   public Mono<Void> close() {
     return onWorker(
         () -> {

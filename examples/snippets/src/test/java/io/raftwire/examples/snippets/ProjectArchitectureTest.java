@@ -17,6 +17,7 @@ import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.Location;
+import io.raftwire.CheckReturnValue;
 import io.raftwire.InternalApi;
 import io.raftwire.RaftTransport;
 import io.raftwire.http.RaftHttpTransport;
@@ -51,6 +52,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.reactivestreams.Publisher;
 
 /** Rules that span modules. They are here because this module depends on the libraries. */
 class ProjectArchitectureTest {
@@ -198,6 +200,21 @@ class ProjectArchitectureTest {
                         .filter(other -> other.getName().equals(method.getName()))
                         .filter(other -> other.getDescriptor().equals(method.getDescriptor()))
                         .anyMatch(other -> other.isAnnotatedWith(InternalApi.class)))
+        .isEmpty();
+  }
+
+  /** The tools do not inherit the annotation, so an override needs it too. */
+  @Test
+  @Tag("long")
+  void aMethodThatReturnsAPublisherOrACopyAsksToCheckItsResult() {
+    assertThat(Api.MEMBERS)
+        .filteredOn(
+            member ->
+                member instanceof JavaMethod method
+                    && (Publisher.class.isAssignableFrom(method.getRawReturnType().reflect())
+                        || method.getName().matches("with[A-Z].*")))
+        .hasSizeGreaterThan(150)
+        .filteredOn(member -> !member.isAnnotatedWith(CheckReturnValue.class))
         .isEmpty();
   }
 

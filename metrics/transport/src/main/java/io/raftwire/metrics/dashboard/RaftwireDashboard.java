@@ -4,6 +4,7 @@ package io.raftwire.metrics.dashboard;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.handler.codec.http.HttpMethod;
+import io.raftwire.CheckReturnValue;
 import io.raftwire.InternalApi;
 import io.raftwire.RaftwireException;
 import io.raftwire.metrics.internal.report.Reports;
@@ -233,6 +234,7 @@ public final class RaftwireDashboard implements AutoCloseable {
    * @return a response with the status 200, 404, or 503 after {@link #close}. It may be emitted on
    *     the dashboard's thread, which the subscriber must not block.
    */
+  @CheckReturnValue
   public Mono<Response> respond(String path) {
     String name = withoutQuery(path.startsWith("/") ? path.substring(1) : path);
     return Mono.defer(

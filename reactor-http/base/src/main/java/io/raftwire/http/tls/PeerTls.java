@@ -7,6 +7,7 @@ import io.netty.handler.ssl.ReferenceCountedOpenSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.raftwire.CheckReturnValue;
 import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.TransportRecorder;
@@ -139,6 +140,7 @@ public final class PeerTls {
    * Default: true. Use false for peers behind NAT; any certificate from the trusted CA is then
    * accepted.
    */
+  @CheckReturnValue
   public PeerTls withHostNameVerification(boolean verify) {
     return new PeerTls(files, checkInterval, shared, verify, verifyClientAddress);
   }
@@ -164,6 +166,7 @@ public final class PeerTls {
    * valid for any address. Clients without a certificate and clients of a Unix domain socket are
    * not affected.
    */
+  @CheckReturnValue
   public PeerTls withClientAddressVerification(boolean verify) {
     return new PeerTls(files, checkInterval, shared, verifyHostName, verify);
   }

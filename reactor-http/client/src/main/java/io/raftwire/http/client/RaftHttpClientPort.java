@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.client;
 
+import io.raftwire.CheckReturnValue;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
@@ -151,6 +152,7 @@ public final class RaftHttpClientPort implements ClientPort {
     return tls == null ? config : config.tls(tls.withClientAddressVerification(false));
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Listener> bind(Context context) {
     // The resources read files when they are created.

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.client;
 
+import io.raftwire.CheckReturnValue;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
@@ -85,6 +86,7 @@ public final class RaftHttpConnector implements GroupConnector {
     return new Builder();
   }
 
+  @CheckReturnValue
   @Override
   public Flux<GroupResponse> exchange(PeerUrl url, GroupRequest request) {
     return GroupSpan.around(
@@ -92,6 +94,7 @@ public final class RaftHttpConnector implements GroupConnector {
         .exchange(request);
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> close() {
     return Flux.concatDelayError(

@@ -4,6 +4,7 @@ package io.raftwire.http.multiplex;
 
 import com.google.protobuf.ByteString;
 import io.netty.buffer.ByteBuf;
+import io.raftwire.CheckReturnValue;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.PeerChannel;
@@ -141,11 +142,13 @@ public final class HttpMultiplexTransport implements MultiplexTransport {
     this.router = new Router(resources, lifecycle::refusesRequests, guard, handlers);
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> start() {
     return lifecycle.start();
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> stop() {
     return lifecycle.stop();
@@ -171,21 +174,25 @@ public final class HttpMultiplexTransport implements MultiplexTransport {
     return hosts.findPeer(host);
   }
 
+  @CheckReturnValue
   @Override
   public Flux<Frame> inbound() {
     return hosts.inbound();
   }
 
+  @CheckReturnValue
   @Override
   public Flux<TransportEvent> events() {
     return hosts.events();
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> sendSnapshot(MemberId host, GroupMessage snapshot, Publisher<ByteBuf> body) {
     return hosts.sendSnapshot(host, snapshot, body);
   }
 
+  @CheckReturnValue
   @Override
   public Flux<ByteString> request(PeerUrl url, ByteString request) {
     return Flux.defer(
@@ -200,6 +207,7 @@ public final class HttpMultiplexTransport implements MultiplexTransport {
     this.service = service;
   }
 
+  @CheckReturnValue
   @Override
   public Flux<GroupResponse> forward(PeerUrl url, GroupRequest request) {
     return forwarder.exchange(url, request);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.spi;
 
+import io.raftwire.CheckReturnValue;
 import io.raftwire.MemberId;
 import io.raftwire.raft.node.Membership;
 import io.raftwire.raft.node.RaftReplica;
@@ -25,8 +26,10 @@ public interface ForeignNode<C, R extends @Nullable Object, S extends StateMachi
    *     MemberFormat#read(ConfChange, Members)} throws, or with {@code REJECTED} if this member
    *     leads and another change is pending.
    */
+  @CheckReturnValue
   Mono<Long> proposeConfChange(ConfChange change);
 
   /** Transfers the leadership like {@link Membership#transferLeadership}. */
+  @CheckReturnValue
   Mono<Void> transferLeadership(MemberId to);
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.spi;
 
+import io.raftwire.CheckReturnValue;
 import io.raftwire.MemberId;
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.PeerProgress;
@@ -22,6 +23,7 @@ public interface LogAccess {
    * @return consecutive entries. Empty if the node terminates first; fails with a {@link
    *     CompactedException} if the first entry is no longer in the log.
    */
+  @CheckReturnValue
   Mono<List<Entry>> read(long from, long maxBytes);
 
   /**
@@ -29,8 +31,10 @@ public interface LogAccess {
    * reader skips as few entries as possible, and otherwise a new one as {@link RaftNode#snapshot}
    * does.
    */
+  @CheckReturnValue
   Mono<SnapshotInfo> snapshotCovering(long index);
 
   /** Returns each member's replication progress; an empty map unless this member is the leader. */
+  @CheckReturnValue
   Mono<Map<MemberId, PeerProgress>> progress();
 }
