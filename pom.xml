@@ -643,9 +643,10 @@
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <!-- FutureReturnValueIgnored: Netty's writes and closes are fire and forget.
+                         InvalidBlockTag: it refuses @hidden; the Javadoc tool checks the tags.
                          UnnecessaryLambda: a named constant says more than what it replaces.
                          generated-sources: what protoc writes, which NullAway refuses. -->
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:FutureReturnValueIgnored:OFF -Xep:UnnecessaryLambda:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftwire -XepOpt:NullAway:UnannotatedSubPackages=io.raftwire.raftpb,io.raftwire.raft.node.internal.proto -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecifyMode}</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:FutureReturnValueIgnored:OFF -Xep:InvalidBlockTag:OFF -Xep:UnnecessaryLambda:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftwire -XepOpt:NullAway:UnannotatedSubPackages=io.raftwire.raftpb,io.raftwire.raft.node.internal.proto -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecifyMode}</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
