@@ -27,6 +27,7 @@ public final class ClassTotals {
   public ClassTotals() {}
 
   /** Adds one message. */
+  @SuppressWarnings("EnumOrdinal") // The index never leaves this object.
   public void add(MessageClass messageClass, long messageBytes) {
     int at = 2 * messageClass.ordinal();
     totals[at]++;
