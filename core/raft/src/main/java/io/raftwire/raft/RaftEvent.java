@@ -20,19 +20,39 @@ import io.raftwire.raftpb.MessageType;
 @InternalApi
 public sealed interface RaftEvent {
 
-  /** The node has loaded its state from the storage. */
+  /**
+   * The node has loaded its state from the storage.
+   *
+   * @hidden
+   */
+  @InternalApi
   record Started(HardState state, long applied, EntryId last, ConfState members)
       implements RaftEvent {}
 
   // Elections.
 
-  /** The member has entered a role, possibly the same one as in an earlier term. */
+  /**
+   * The member has entered a role, possibly the same one as in an earlier term.
+   *
+   * @hidden
+   */
+  @InternalApi
   record RoleTaken(RaftRole role, long term) implements RaftEvent {}
 
-  /** An election was requested but not started. */
+  /**
+   * An election was requested but not started.
+   *
+   * @hidden
+   */
+  @InternalApi
   record CampaignRefused(CampaignRefusal reason, long term) implements RaftEvent {}
 
-  /** The reason why a member does not campaign. */
+  /**
+   * The reason why a member does not campaign.
+   *
+   * @hidden
+   */
+  @InternalApi
   enum CampaignRefusal {
     /** It is already the leader. */
     ALREADY_LEADER,
@@ -42,44 +62,104 @@ public sealed interface RaftEvent {
     UNAPPLIED_CONF_CHANGE
   }
 
-  /** An election starts. */
+  /**
+   * An election starts.
+   *
+   * @hidden
+   */
+  @InternalApi
   record CampaignStarted(long term) implements RaftEvent {}
 
-  /** The member requests another member's vote with {@code MsgVote} or {@code MsgPreVote}. */
+  /**
+   * The member requests another member's vote with {@code MsgVote} or {@code MsgPreVote}.
+   *
+   * @hidden
+   */
+  @InternalApi
   record VoteRequested(MessageType request, long to, EntryId last, long term)
       implements RaftEvent {}
 
-  /** The candidate has received a vote response. */
+  /**
+   * The candidate has received a vote response.
+   *
+   * @hidden
+   */
+  @InternalApi
   record VoteReceived(MessageType response, long from, boolean granted, long term)
       implements RaftEvent {}
 
-  /** The current tally of granted and rejected votes. */
+  /**
+   * The current tally of granted and rejected votes.
+   *
+   * @hidden
+   */
+  @InternalApi
   record VotesCounted(MessageType response, int granted, int rejected) implements RaftEvent {}
 
-  /** The member has granted or rejected a vote request; {@code vote} is its previous vote. */
+  /**
+   * The member has granted or rejected a vote request; {@code vote} is its previous vote.
+   *
+   * @hidden
+   */
+  @InternalApi
   record VoteDecided(VoteRequest request, EntryId last, long vote, long term, boolean granted)
       implements RaftEvent {}
 
-  /** The member ignores a vote request because the leader's lease has not expired. */
+  /**
+   * The member ignores a vote request because the leader's lease has not expired.
+   *
+   * @hidden
+   */
+  @InternalApi
   record VoteIgnored(VoteRequest request, EntryId last, long vote, long term, int leaseTicksLeft)
       implements RaftEvent {}
 
-  /** A vote request: the candidate and its last log entry. */
+  /**
+   * A vote request: the candidate and its last log entry.
+   *
+   * @hidden
+   */
+  @InternalApi
   record VoteRequest(MessageType type, long from, EntryId last) {}
 
-  /** The leader steps down after an election timeout without contact with a quorum. */
+  /**
+   * The leader steps down after an election timeout without contact with a quorum.
+   *
+   * @hidden
+   */
+  @InternalApi
   record QuorumLost() implements RaftEvent {}
 
-  /** The follower has forgotten its leader; see {@link RawNode#forgetLeader}. */
+  /**
+   * The follower has forgotten its leader; see {@link RawNode#forgetLeader}.
+   *
+   * @hidden
+   */
+  @InternalApi
   record LeaderForgotten(long leader, long term) implements RaftEvent {}
 
-  /** The follower refuses to forget its leader because reads are lease-based. */
+  /**
+   * The follower refuses to forget its leader because reads are lease-based.
+   *
+   * @hidden
+   */
+  @InternalApi
   record LeaderKept() implements RaftEvent {}
 
-  /** A step of a leadership transfer has occurred. */
+  /**
+   * A step of a leadership transfer has occurred.
+   *
+   * @hidden
+   */
+  @InternalApi
   record LeaderTransfer(TransferStep step, long to, long term) implements RaftEvent {}
 
-  /** The steps of a leadership transfer. */
+  /**
+   * The steps of a leadership transfer.
+   *
+   * @hidden
+   */
+  @InternalApi
   enum TransferStep {
     /** The leader starts the transfer. */
     STARTED,
@@ -99,42 +179,85 @@ public sealed interface RaftEvent {
     NO_LEADER
   }
 
-  /** The member has received {@code MsgTimeoutNow}; only a follower acts on it. */
+  /**
+   * The member has received {@code MsgTimeoutNow}; only a follower acts on it.
+   *
+   * @hidden
+   */
+  @InternalApi
   record TimeoutNowReceived(long from, long term, RaftRole role) implements RaftEvent {}
 
   // Terms and senders.
 
-  /** The member has received a message with a higher term, and adopts that term. */
+  /**
+   * The member has received a message with a higher term, and adopts that term.
+   *
+   * @hidden
+   */
+  @InternalApi
   record HigherTermReceived(MessageType type, long from, long messageTerm, long term)
       implements RaftEvent {}
 
   /**
    * The member ignores a message with a lower term. For {@code MsgStorageAppendResp}, writes in
    * progress may be replacing the entries that it acknowledges.
+   *
+   * @hidden
    */
+  @InternalApi
   record LowerTermIgnored(MessageType type, long from, long messageTerm, long term)
       implements RaftEvent {}
 
-  /** The leader ignores a message from a sender that is not in the configuration. */
+  /**
+   * The leader ignores a message from a sender that is not in the configuration.
+   *
+   * @hidden
+   */
+  @InternalApi
   record UnknownPeerIgnored(long from) implements RaftEvent {}
 
-  /** The member ignores a message that no correct member sends. This warrants an alert. */
+  /**
+   * The member ignores a message that no correct member sends. This warrants an alert.
+   *
+   * @hidden
+   */
+  @InternalApi
   record InvalidMessage(MessageType type, long from, String detail) implements RaftEvent {}
 
   // Proposals, reads and membership.
 
-  /** A proposal is dropped; {@code leader} is the leader or the transferee, 0 if unknown. */
+  /**
+   * A proposal is dropped; {@code leader} is the leader or the transferee, 0 if unknown.
+   *
+   * @hidden
+   */
+  @InternalApi
   record ProposalDropped(StepResult reason, long leader, long term) implements RaftEvent {}
 
-  /** A read is dropped, since no leader is known. */
+  /**
+   * A read is dropped, since no leader is known.
+   *
+   * @hidden
+   */
+  @InternalApi
   record ReadDropped(long term) implements RaftEvent {}
 
-  /** The leader refuses a configuration change and appends an empty entry instead. */
+  /**
+   * The leader refuses a configuration change and appends an empty entry instead.
+   *
+   * @hidden
+   */
+  @InternalApi
   record ConfChangeRefused(
       ConfChangeRefusal reason, ConfChangeV2 change, ConfState members, long pending, long applied)
       implements RaftEvent {}
 
-  /** The reason why the leader refuses a configuration change. */
+  /**
+   * The reason why the leader refuses a configuration change.
+   *
+   * @hidden
+   */
+  @InternalApi
   enum ConfChangeRefusal {
     /** An earlier one, at {@code pending} or before, may not be applied yet. */
     PENDING,
@@ -144,21 +267,46 @@ public sealed interface RaftEvent {
     NOT_JOINT
   }
 
-  /** The member has switched to a new configuration. */
+  /**
+   * The member has switched to a new configuration.
+   *
+   * @hidden
+   */
+  @InternalApi
   record MembersChanged(ConfState members) implements RaftEvent {}
 
-  /** The leader has automatically proposed to leave the joint configuration. */
+  /**
+   * The leader has automatically proposed to leave the joint configuration.
+   *
+   * @hidden
+   */
+  @InternalApi
   record JointLeaveProposed(ConfState members, StepResult result) implements RaftEvent {}
 
   // Replication, on the leader.
 
-  /** A member rejects the entries after {@code index}, with a hint where the logs may match. */
+  /**
+   * A member rejects the entries after {@code index}, with a hint where the logs may match.
+   *
+   * @hidden
+   */
+  @InternalApi
   record AppendRejected(long from, long index, EntryId hint) implements RaftEvent {}
 
-  /** The leader has decreased a member's next index after a rejection. */
+  /**
+   * The leader has decreased a member's next index after a rejection.
+   *
+   * @hidden
+   */
+  @InternalApi
   record ProbedEarlier(long to, PeerProgress progress) implements RaftEvent {}
 
-  /** The leader sends a snapshot because the entries that a member needs are compacted. */
+  /**
+   * The leader sends a snapshot because the entries that a member needs are compacted.
+   *
+   * @hidden
+   */
+  @InternalApi
   record SnapshotSent(
       long to,
       EntryId snapshot,
@@ -168,14 +316,29 @@ public sealed interface RaftEvent {
       PeerProgress after)
       implements RaftEvent {}
 
-  /** A snapshot is postponed because the member is inactive or no snapshot is available. */
+  /**
+   * A snapshot is postponed because the member is inactive or no snapshot is available.
+   *
+   * @hidden
+   */
+  @InternalApi
   record SnapshotPostponed(long to, boolean inactive) implements RaftEvent {}
 
-  /** The leader resumes replication to a member that was waiting for a snapshot. */
+  /**
+   * The leader resumes replication to a member that was waiting for a snapshot.
+   *
+   * @hidden
+   */
+  @InternalApi
   record SnapshotEnded(long to, SnapshotOutcome outcome, PeerProgress progress)
       implements RaftEvent {}
 
-  /** The reason why the leader stopped waiting for a snapshot. */
+  /**
+   * The reason why the leader stopped waiting for a snapshot.
+   *
+   * @hidden
+   */
+  @InternalApi
   enum SnapshotOutcome {
     /** The member's response shows that it can continue from the leader's log. */
     CAUGHT_UP,
@@ -185,27 +348,55 @@ public sealed interface RaftEvent {
     FAILED
   }
 
-  /** A member was reported as unreachable. */
+  /**
+   * A member was reported as unreachable.
+   *
+   * @hidden
+   */
+  @InternalApi
   record PeerUnreachable(long peer, PeerProgress progress) implements RaftEvent {}
 
   // The log, on a follower.
 
-  /** The follower rejects an append; {@code ownTerm} is 0 if it lacks the previous entry. */
+  /**
+   * The follower rejects an append; {@code ownTerm} is 0 if it lacks the previous entry.
+   *
+   * @hidden
+   */
+  @InternalApi
   record AppendRefused(long from, EntryId previous, long ownTerm) implements RaftEvent {}
 
-  /** The leader's entries conflict with the local log from this index, and replace it. */
+  /**
+   * The leader's entries conflict with the local log from this index, and replace it.
+   *
+   * @hidden
+   */
+  @InternalApi
   record LogConflict(long index, long ownTerm, long leaderTerm) implements RaftEvent {}
 
-  /** Unstable entries are replaced from this index: {@code all} of them, or a suffix. */
+  /**
+   * Unstable entries are replaced from this index: {@code all} of them, or a suffix.
+   *
+   * @hidden
+   */
+  @InternalApi
   record UnsavedReplaced(long from, boolean all) implements RaftEvent {}
 
   /**
    * The storage acknowledged entries that are no longer in the unstable log; {@code term} is that
    * of the current entry.
+   *
+   * @hidden
    */
+  @InternalApi
   record SavedIgnored(SavedRefusal reason, EntryId saved, long term) implements RaftEvent {}
 
-  /** The reason why a storage acknowledgement is ignored. */
+  /**
+   * The reason why a storage acknowledgement is ignored.
+   *
+   * @hidden
+   */
+  @InternalApi
   enum SavedRefusal {
     /** The entry is not in the unstable log. */
     MISSING,
@@ -215,7 +406,12 @@ public sealed interface RaftEvent {
     REPLACED
   }
 
-  /** A snapshot replaces the log, which was in this state. */
+  /**
+   * A snapshot replaces the log, which was in this state.
+   *
+   * @hidden
+   */
+  @InternalApi
   record SnapshotRestoring(
       EntryId snapshot,
       long committed,
@@ -226,10 +422,20 @@ public sealed interface RaftEvent {
       int unsavedEntries)
       implements RaftEvent {}
 
-  /** A snapshot has replaced the log. */
+  /**
+   * A snapshot has replaced the log.
+   *
+   * @hidden
+   */
+  @InternalApi
   record SnapshotRestored(EntryId snapshot, EntryId last, long commit) implements RaftEvent {}
 
-  /** A snapshot is ignored, except that it advances the commit index if the log contains it. */
+  /**
+   * A snapshot is ignored, except that it advances the commit index if the log contains it.
+   *
+   * @hidden
+   */
+  @InternalApi
   record SnapshotIgnored(
       SnapshotRefusal reason,
       EntryId snapshot,
@@ -239,7 +445,12 @@ public sealed interface RaftEvent {
       ConfState members)
       implements RaftEvent {}
 
-  /** The reason why a snapshot is ignored. */
+  /**
+   * The reason why a snapshot is ignored.
+   *
+   * @hidden
+   */
+  @InternalApi
   enum SnapshotRefusal {
     /** Its index is already committed. */
     OBSOLETE,

@@ -87,6 +87,7 @@ public record RaftwireProperties(
   /**
    * The properties with the prefix {@code raftwire.client-port}.
    *
+   * @hidden
    * @param url URL at which clients reach this member, such as http://raft-0.raft:2379. Without it,
    *     the port is closed.
    * @param listenUrl URL on which to listen for clients. By default it is the port's URL, with a
@@ -96,6 +97,7 @@ public record RaftwireProperties(
    * @param maxRequestSize Maximum size of a client's command or query in JSON, which is the codec's
    *     maxRequestBytes. It does not apply to a member's own commands, or to a Codec bean.
    */
+  @InternalApi
   public record ClientPort(
       @Nullable String url,
       @Nullable String listenUrl,
@@ -105,6 +107,7 @@ public record RaftwireProperties(
   /**
    * The properties with the prefix {@code raftwire.client}.
    *
+   * @hidden
    * @param urls URLs of the client ports of one or more members. The client learns the others.
    * @param sslBundle Name of the SSL bundle with the trusted certificates, and with the client's
    *     key for mutual TLS.
@@ -115,6 +118,7 @@ public record RaftwireProperties(
    * @param duplex Whether all requests to a URL share one exchange. Turn it off behind a proxy that
    *     buffers requests.
    */
+  @InternalApi
   public record Client(
       @DefaultValue List<String> urls,
       @Nullable String sslBundle,

@@ -10,6 +10,7 @@ import io.raftwire.CheckReturnValue;
 import io.raftwire.ClusterId;
 import io.raftwire.DirectorySnapshotStore;
 import io.raftwire.DirectorySnapshotStore.Writer;
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.internal.SerialTasks.Step;
 import io.raftwire.internal.TransportThreads;
@@ -373,6 +374,10 @@ public final class DiskStorage implements FileBackedStorage {
     return disk.entries(from, to, maxBytes);
   }
 
+  /**
+   * @hidden
+   */
+  @InternalApi
   @Override
   public boolean hasConfChange(long from, long to, long pageBytes) {
     return disk.hasConfChange(from, to, pageBytes);

@@ -134,8 +134,11 @@ class ProjectArchitectureTest {
     List<Path> sources =
         mainSources("examples").stream()
             .filter(file -> !file.endsWith("module-info.java"))
+            // Without Logback on the class path, this file crashes the javac of JDK 17.
+            .filter(file -> !file.endsWith("etcd/cli/Logging.java"))
             .toList();
 
+    assertThat(sources).hasSizeGreaterThan(100);
     assertThat(InternalApiUses.inFiles(sources)).isEmpty();
   }
 
@@ -221,6 +224,7 @@ class ProjectArchitectureTest {
   private static Stream<JavaClass> signature(JavaClass type) {
     List<JavaType> named = new ArrayList<>(type.getInterfaces());
     type.getSuperclass().ifPresent(named::add);
+    type.getEnclosingClass().ifPresent(named::add);
     named.addAll(type.getTypeParameters());
     type.getAnnotations().forEach(annotation -> named.add(annotation.getRawType()));
     return named.stream().flatMap(each -> each.getAllInvolvedRawTypes().stream());
@@ -238,9 +242,11 @@ class ProjectArchitectureTest {
     return named.stream();
   }
 
+  /**
+   * A nested type needs its own mark, because the Javadoc tool does not hide it with the outer one.
+   */
   private static boolean isMarked(JavaClass type) {
-    return type.isAnnotatedWith(InternalApi.class)
-        || type.getEnclosingClass().filter(ProjectArchitectureTest::isMarked).isPresent();
+    return type.isAnnotatedWith(InternalApi.class);
   }
 
   private static List<Path> mainSources(String... directories) throws IOException {
