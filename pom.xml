@@ -728,6 +728,8 @@
               <!-- No site has the other modules' Javadoc. -->
               <detectOfflineLinks>false</detectOfflineLinks>
               <excludePackageNames>io.raftwire.raftpb:*.internal:*.internal.*</excludePackageNames>
+              <!-- The pages "Use" would also list the types with the tag @hidden. -->
+              <use>false</use>
             </configuration>
             <executions>
               <execution>
