@@ -15,12 +15,8 @@ import reactor.core.publisher.Mono;
  */
 public interface TransportRecorder {
 
-  /**
-   * The maximum length of a {@link #report}.
-   *
-   * @hidden
-   */
-  @InternalApi int MAX_REPORT_CHARS = 1 << 20;
+  /** The maximum length of the JSON report that a member serves for dashboards. */
+  int MAX_REPORT_CHARS = 1 << 20;
 
   /** Returns a recorder that does nothing. */
   static TransportRecorder noop() {

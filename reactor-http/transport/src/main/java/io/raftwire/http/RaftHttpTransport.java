@@ -79,7 +79,7 @@ import reactor.netty.http.server.HttpServerRoutes;
  */
 public final class RaftHttpTransport implements RaftTransport {
 
-  /** The path at which the peer port serves {@link TransportRecorder#report}. */
+  /** The path at which the peer port serves this member's JSON report for dashboards. */
   public static final String REPORT_PATH = Endpoint.REPORT.path().pattern();
 
   // This is Reactor Netty's default.
