@@ -643,9 +643,10 @@
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <!-- FutureReturnValueIgnored: Netty's writes and closes are fire and forget.
+                         InvalidBlockTag: it refuses @hidden; the Javadoc tool checks the tags.
                          UnnecessaryLambda: a named constant says more than what it replaces.
                          generated-sources: what protoc writes, which NullAway refuses. -->
-                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:FutureReturnValueIgnored:OFF -Xep:UnnecessaryLambda:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftwire -XepOpt:NullAway:UnannotatedSubPackages=io.raftwire.raftpb,io.raftwire.raft.node.internal.proto -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecifyMode}</arg>
+                    <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:FutureReturnValueIgnored:OFF -Xep:InvalidBlockTag:OFF -Xep:UnnecessaryLambda:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.raftwire -XepOpt:NullAway:UnannotatedSubPackages=io.raftwire.raftpb,io.raftwire.raft.node.internal.proto -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecifyMode}</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -726,7 +727,9 @@
               <quiet>true</quiet>
               <!-- No site has the other modules' Javadoc. -->
               <detectOfflineLinks>false</detectOfflineLinks>
-              <excludePackageNames>io.raftwire.raftpb:io.raftwire.internal</excludePackageNames>
+              <excludePackageNames>io.raftwire.raftpb:*.internal:*.internal.*</excludePackageNames>
+              <!-- The pages "Use" would also list the types with the tag @hidden. -->
+              <use>false</use>
             </configuration>
             <executions>
               <execution>
@@ -855,6 +858,10 @@
               </oldVersion>
               <parameter>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                <excludes>
+                  <exclude>*.internal</exclude>
+                  <exclude>@io.raftwire.InternalApi</exclude>
+                </excludes>
               </parameter>
             </configuration>
             <executions>

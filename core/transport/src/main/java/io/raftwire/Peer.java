@@ -48,13 +48,17 @@ public interface Peer {
    *     once the peer is removed, or with {@link TransportStoppedException} once the transport has
    *     stopped. Cancelling it cancels the publisher.
    */
+  @CheckReturnValue
   Mono<Void> send(Publisher<Message> messages);
 
   /**
    * Returns a count that grows while an append from this peer is arriving, or 0 if none is partly
    * received. An engine can use it to distinguish a slow link from a stalled one. The count may
    * start again with each connection. By default it is always 0.
+   *
+   * @hidden
    */
+  @InternalApi
   default long receiveProgress() {
     return 0;
   }

@@ -281,7 +281,7 @@ class RawNodeTest {
     leader.node.propose(List.of(DATA, DATA));
     leader.acceptAll(leader.work().subList(0, 1));
     leader.work();
-    leader.storage.createSnapshot(2, leader.node.status().members(), DATA);
+    leader.storage.recordSnapshot(2, leader.node.status().members(), DATA);
     leader.storage.compact(2);
     leader.node.reportUnreachable(3);
     leader.node.step(messageFrom(3, MessageType.MsgHeartbeatResp, 1).build());
@@ -322,7 +322,7 @@ class RawNodeTest {
     leader.acceptAll(leader.work().subList(0, 1));
     leader.work();
     leader.node.reportUnreachable(3);
-    leader.storage.createSnapshot(2, leader.node.status().members(), DATA);
+    leader.storage.recordSnapshot(2, leader.node.status().members(), DATA);
     // The leader calls the pacer after it has read the previous term, and before the entries.
     leader.node.paceBacklogs(
         (to, next, bytes) -> {
@@ -344,7 +344,7 @@ class RawNodeTest {
     leader.acceptAll(leader.work().subList(0, 1));
     leader.tick(TestMember.ELECTION_TICKS);
     leader.work();
-    leader.storage.createSnapshot(2, leader.node.status().members(), DATA);
+    leader.storage.recordSnapshot(2, leader.node.status().members(), DATA);
     leader.storage.compact(2);
     leader.node.reportUnreachable(3);
 
@@ -694,11 +694,11 @@ class RawNodeTest {
             "id: 0", config -> RaftConfig.builder(0, new MemoryStorage(), bound -> 0),
             "electionTicks: 1", config -> config.electionTicks(1),
             "heartbeatTicks: 0", config -> config.heartbeatTicks(0),
-            "maxMessageBytes: -1", config -> config.maxMessageBytes(-1),
+            "maxAppendBytes: -1", config -> config.maxAppendBytes(-1),
             "maxApplyingBytes: 0", config -> config.maxApplyingBytes(0),
             "maxUncommittedBytes: 0", config -> config.maxUncommittedBytes(0),
             "maxInflightMessages: 0", config -> config.maxInflightMessages(0),
-            "maxInflightBytes: 0", config -> config.maxMessageBytes(0).maxInflightBytes(0),
+            "maxInflightBytes: 0", config -> config.maxAppendBytes(0).maxInflightBytes(0),
             "readOnlyOption",
                 config -> config.checkQuorum(false).readOnlyOption(ReadOnlyOption.LEASE_BASED));
     faults.forEach(
@@ -707,6 +707,16 @@ class RawNodeTest {
                     fault.apply(RaftConfig.builder(1, new MemoryStorage(), bound -> 0))::build)
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith(message));
+  }
+
+  @Test
+  void aBuilderDoesNotChangeAConfigurationThatItHasBuilt() {
+    RaftConfig.Builder builder = RaftConfig.builder(1, new MemoryStorage(), bound -> 0);
+    RaftConfig built = builder.electionTicks(20).build();
+
+    builder.electionTicks(30);
+
+    assertThat(built.electionTicks()).isEqualTo(20);
   }
 
   @Test

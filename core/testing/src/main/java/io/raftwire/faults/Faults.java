@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.faults;
 
+import io.raftwire.CheckReturnValue;
+import io.raftwire.InternalApi;
 import io.raftwire.raftpb.MessageType;
 import java.time.Duration;
 import java.util.Set;
@@ -10,7 +12,7 @@ import java.util.Set;
  * The faults that a {@link FaultyTransport} injects, independently for each outbound message.
  *
  * <pre>{@code
- * Faults.none().drop(0.1).duplicate(0.05).delay(Duration.ofMillis(20))
+ * Faults.none().withDrop(0.1).withDuplicate(0.05).withDelay(Duration.ofMillis(20))
  * }</pre>
  *
  * @param drop the probability that a message is lost, 0 to 1
@@ -34,7 +36,9 @@ public record Faults(
    * Validates the values.
    *
    * @throws IllegalArgumentException if a probability or duration is out of range
+   * @hidden
    */
+  @InternalApi
   public Faults {
     checkProbability("drop", drop);
     checkProbability("duplicate", duplicate);
@@ -49,32 +53,38 @@ public record Faults(
   }
 
   /** Returns a copy that drops messages with the given probability. */
-  public Faults drop(double probability) {
+  @CheckReturnValue
+  public Faults withDrop(double probability) {
     return new Faults(probability, duplicate, delay, reorder, only, largerThan);
   }
 
   /** Returns a copy that duplicates messages with the given probability. */
-  public Faults duplicate(double probability) {
+  @CheckReturnValue
+  public Faults withDuplicate(double probability) {
     return new Faults(drop, probability, delay, reorder, only, largerThan);
   }
 
   /** Returns a copy that delays each message by the given duration, preserving order. */
-  public Faults delay(Duration time) {
+  @CheckReturnValue
+  public Faults withDelay(Duration time) {
     return new Faults(drop, duplicate, time, reorder, only, largerThan);
   }
 
   /** Returns a copy that adds a random delay of up to the given duration, reordering messages. */
-  public Faults reorder(Duration within) {
+  @CheckReturnValue
+  public Faults withReorder(Duration within) {
     return new Faults(drop, duplicate, delay, within, only, largerThan);
   }
 
   /** Returns a copy that affects only the given message types. */
-  public Faults only(MessageType... types) {
+  @CheckReturnValue
+  public Faults withTypes(MessageType... types) {
     return new Faults(drop, duplicate, delay, reorder, Set.of(types), largerThan);
   }
 
   /** Returns a copy that affects only messages above a size in bytes, as a wrong MTU does. */
-  public Faults largerThan(int bytes) {
+  @CheckReturnValue
+  public Faults withSizeAbove(int bytes) {
     return new Faults(drop, duplicate, delay, reorder, only, bytes);
   }
 

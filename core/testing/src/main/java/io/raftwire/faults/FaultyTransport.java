@@ -3,8 +3,10 @@
 package io.raftwire.faults;
 
 import io.netty.buffer.ByteBuf;
+import io.raftwire.CheckReturnValue;
 import io.raftwire.ClusterId;
 import io.raftwire.Delivery;
+import io.raftwire.InternalApi;
 import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
@@ -47,7 +49,7 @@ import reactor.core.scheduler.Scheduler;
  * RaftBinding binding = RaftBinding.bind(node, network);
  *
  * network.partition(leader);
- * network.faults(follower, Faults.none().drop(0.1).delay(Duration.ofMillis(20)));
+ * network.faults(follower, Faults.none().withDrop(0.1).withDelay(Duration.ofMillis(20)));
  * network.heal(leader);
  * }</pre>
  *
@@ -219,12 +221,14 @@ public final class FaultyTransport implements RaftTransport {
     return MemberId.of(message.getTo());
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> sendSnapshot(Message snapshot) {
     Objects.requireNonNull(snapshot, "snapshot");
     return unlessPartitioned(snapshot, transport.sendSnapshot(snapshot));
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> sendSnapshot(Message snapshot, Publisher<ByteBuf> body) {
     Objects.requireNonNull(snapshot, "snapshot");
@@ -232,6 +236,7 @@ public final class FaultyTransport implements RaftTransport {
     return unlessPartitioned(snapshot, transport.sendSnapshot(snapshot, body));
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> sendSnapshot(Message snapshot, Path body) {
     Objects.requireNonNull(snapshot, "snapshot");
@@ -265,11 +270,13 @@ public final class FaultyTransport implements RaftTransport {
 
   // ---- inbound ----------------------------------------------------------------------------------
 
+  @CheckReturnValue
   @Override
   public Flux<Message> inbound() {
     return deliveries(Selection.ALL).map(FaultyTransport::take);
   }
 
+  @CheckReturnValue
   @Override
   public Flux<Delivery> deliveries(Selection selection) {
     return transport.deliveries(selection).filter(this::arrives);
@@ -364,16 +371,19 @@ public final class FaultyTransport implements RaftTransport {
     return transport.recorder();
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> start() {
     return transport.start();
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> stop() {
     return transport.stop();
   }
 
+  @CheckReturnValue
   @Override
   public Flux<TransportEvent> events() {
     return transport.events();
@@ -417,6 +427,10 @@ public final class FaultyTransport implements RaftTransport {
     transport.removedMembers(removed);
   }
 
+  /**
+   * @hidden
+   */
+  @InternalApi
   @Override
   public Optional<Executor> shareEventLoop() {
     return transport.shareEventLoop();

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.spring;
 
+import io.raftwire.InternalApi;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ import org.springframework.util.unit.DataSize;
  * The properties with the prefix {@code raftwire}. Those that are not set, or are empty, have the
  * defaults of {@link io.raftwire.raft.node.AbstractRaftBuilder}. An unknown one fails the start.
  *
+ * @hidden
  * @param directory This member's own data directory, which is created if it is missing. Required
  *     for a member.
  * @param url URL at which peers reach this member, such as http://raft-0.raft:2380. Required for a
@@ -56,6 +58,7 @@ import org.springframework.util.unit.DataSize;
  * @param clientPort The port at which this member serves clients.
  * @param client The client of a cluster, for an application that need not be a member.
  */
+@InternalApi
 @ConfigurationProperties(prefix = "raftwire", ignoreUnknownFields = false)
 public record RaftwireProperties(
     @Nullable String directory,
@@ -84,6 +87,7 @@ public record RaftwireProperties(
   /**
    * The properties with the prefix {@code raftwire.client-port}.
    *
+   * @hidden
    * @param url URL at which clients reach this member, such as http://raft-0.raft:2379. Without it,
    *     the port is closed.
    * @param listenUrl URL on which to listen for clients. By default it is the port's URL, with a
@@ -93,6 +97,7 @@ public record RaftwireProperties(
    * @param maxRequestSize Maximum size of a client's command or query in JSON, which is the codec's
    *     maxRequestBytes. It does not apply to a member's own commands, or to a Codec bean.
    */
+  @InternalApi
   public record ClientPort(
       @Nullable String url,
       @Nullable String listenUrl,
@@ -102,6 +107,7 @@ public record RaftwireProperties(
   /**
    * The properties with the prefix {@code raftwire.client}.
    *
+   * @hidden
    * @param urls URLs of the client ports of one or more members. The client learns the others.
    * @param sslBundle Name of the SSL bundle with the trusted certificates, and with the client's
    *     key for mutual TLS.
@@ -112,6 +118,7 @@ public record RaftwireProperties(
    * @param duplex Whether all requests to a URL share one exchange. Turn it off behind a proxy that
    *     buffers requests.
    */
+  @InternalApi
   public record Client(
       @DefaultValue List<String> urls,
       @Nullable String sslBundle,

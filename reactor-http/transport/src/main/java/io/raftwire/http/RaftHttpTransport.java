@@ -3,8 +3,10 @@
 package io.raftwire.http;
 
 import io.netty.buffer.ByteBuf;
+import io.raftwire.CheckReturnValue;
 import io.raftwire.ClusterId;
 import io.raftwire.Delivery;
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.Peer;
 import io.raftwire.PeerChannel;
@@ -77,7 +79,7 @@ import reactor.netty.http.server.HttpServerRoutes;
  */
 public final class RaftHttpTransport implements RaftTransport {
 
-  /** The path at which the peer port serves {@link TransportRecorder#report}. */
+  /** The path at which the peer port serves this member's JSON report for dashboards. */
   public static final String REPORT_PATH = Endpoint.REPORT.path().pattern();
 
   // This is Reactor Netty's default.
@@ -267,11 +269,13 @@ public final class RaftHttpTransport implements RaftTransport {
     return config.recorder();
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> start() {
     return lifecycle.start();
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> stop() {
     return Flux.concatDelayError(lifecycle.stop(), afterStop).then();
@@ -316,16 +320,19 @@ public final class RaftHttpTransport implements RaftTransport {
 
   // ---- messages ---------------------------------------------------------------------------------
 
+  @CheckReturnValue
   @Override
   public Flux<Message> inbound() {
     return inbox.messages().messages();
   }
 
+  @CheckReturnValue
   @Override
   public Flux<Delivery> deliveries(Selection selection) {
     return inbox.deliveries(selection);
   }
 
+  @CheckReturnValue
   @Override
   public Flux<TransportEvent> events() {
     return events.events();
@@ -341,12 +348,14 @@ public final class RaftHttpTransport implements RaftTransport {
     return receiver == null ? SendOutcome.UNKNOWN_PEER : receiver.offer(message);
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> sendSnapshot(Message snapshot) {
     Objects.requireNonNull(snapshot, "snapshot");
     return toReceiver(snapshot, receiver -> receiver.sendSnapshot(snapshot));
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> sendSnapshot(Message snapshot, Publisher<ByteBuf> body) {
     Objects.requireNonNull(snapshot, "snapshot");
@@ -354,6 +363,7 @@ public final class RaftHttpTransport implements RaftTransport {
     return toReceiver(snapshot, receiver -> receiver.sendSnapshot(snapshot, body));
   }
 
+  @CheckReturnValue
   @Override
   public Mono<Void> sendSnapshot(Message snapshot, Path body) {
     Objects.requireNonNull(snapshot, "snapshot");
@@ -420,7 +430,12 @@ public final class RaftHttpTransport implements RaftTransport {
     return List.copyOf(members.peers());
   }
 
-  /** {@inheritDoc} It is empty if the configuration has {@code loopResources}. */
+  /**
+   * {@inheritDoc} It is empty if the configuration has {@code loopResources}.
+   *
+   * @hidden
+   */
+  @InternalApi
   @Override
   public Optional<Executor> shareEventLoop() {
     return loops.share();

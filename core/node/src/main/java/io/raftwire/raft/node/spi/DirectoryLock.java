@@ -4,6 +4,7 @@ package io.raftwire.raft.node.spi;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.raft.storage.internal.directory.DataDirectory;
 import io.raftwire.raft.storage.internal.identity.Identity;
@@ -20,6 +21,7 @@ import java.io.StreamCorruptedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,12 +69,12 @@ public final class DirectoryLock implements Closeable {
   /**
    * Reads the directory's owner, without opening its log.
    *
-   * @return null for a new directory
+   * @return empty for a new directory
    * @throws StreamCorruptedException if the identity file is damaged
    */
-  public @Nullable Ownership owner() throws IOException {
-    Owner owner = new IdentityFile(directory).owner();
-    return owner == null ? null : new Ownership(owner.id(), owner.cluster(), owner.directoryId());
+  public Optional<Ownership> owner() throws IOException {
+    return Optional.ofNullable(new IdentityFile(directory).owner())
+        .map(owner -> new Ownership(owner.id(), owner.cluster(), owner.directoryId()));
   }
 
   /**
@@ -130,7 +132,9 @@ public final class DirectoryLock implements Closeable {
    * starts.
    *
    * @throws IOException if the directory is reserved already, or the lock is closed
+   * @hidden
    */
+  @InternalApi
   public Closeable borrow() throws IOException {
     return lock.borrow();
   }
