@@ -41,7 +41,7 @@
                   <excludes>
                     <exclude>**/*SimulationTest.java</exclude>
                     <exclude>**/SimulatedTimeTest.java</exclude>
-                    <exclude>**/simulation/scenario/*Test.java</exclude>
+                    <exclude>**/simulation/internal/scenario/*Test.java</exclude>
                   </excludes>
                 </configuration>
               </execution>
@@ -54,7 +54,7 @@
                   <includes combine.self="override">
                     <include>**/*SimulationTest.java</include>
                     <include>**/SimulatedTimeTest.java</include>
-                    <include>**/simulation/scenario/*Test.java</include>
+                    <include>**/simulation/internal/scenario/*Test.java</include>
                   </includes>
                   <forkCount>1</forkCount>
                   <argLine>${argLine} -XX:TieredStopAtLevel=4 -Xms768m</argLine>
