@@ -20,8 +20,7 @@ public interface ClientRecorder {
   ClientRecorder NONE = new ClientRecorder() {};
 
   /**
-   * Starts the span of a request to a group, on the subscribing thread. See {@link
-   * GroupSpan#around}.
+   * Starts the span of a request to a group, on the subscribing thread.
    *
    * @param channel {@code CLIENT} or {@code FORWARD}
    * @param direction whether this process sends the request or has received it

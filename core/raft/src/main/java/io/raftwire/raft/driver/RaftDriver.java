@@ -674,9 +674,7 @@ public final class RaftDriver implements Raft {
 
     /**
      * Changes the algorithm's settings, such as its timeouts in ticks. The driver's defaults differ
-     * from those of {@link RaftConfig}: it sends at most 256 KiB in one append and 4 MiB in flight,
-     * and it turns on {@code piggyback}, {@code catchUpByPreVote}, {@code emptyProbes} and {@code
-     * earlierSnapshots}.
+     * from those of {@link RaftConfig}: it sends at most 256 KiB in one append and 4 MiB in flight.
      *
      * @param customizer must not set {@code applied}, nor turn off {@code asyncStorageWrites} or
      *     {@code stepDownOnRemoval}

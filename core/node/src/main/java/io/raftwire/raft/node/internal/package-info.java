@@ -21,7 +21,7 @@
  *
  * (a) from Peers.send on one member to Inbound.step on another
  *            a single node                       a host of many groups
- *   raft     MemberTransport, RaftBinding.send   HostRouter.send, HostPeer.send
+ *   raft     MemberTransport, RaftBinding.offer  HostRouter.send, HostPeer.offer
  *   netty    Lane, OutgoingStream or Pipeline    FairLane, OutgoingStream
  *   netty    Inbox, RaftTransport.deliveries     InboundFrames, MultiplexTransport.inbound
  *            RaftBinding, Mailbox.process        FrameSubscriber splits a frame by worker
