@@ -51,7 +51,8 @@ public interface HostPeer {
    * Offers one message without back-pressure, for a Raft engine, which must never wait for a peer.
    *
    * @return whether the message was queued, or why not. Nothing is queued for a host that is not
-   *     connected; the result is then {@link SendOutcome#FULL}. After the host's removal, it is {@link SendOutcome#UNKNOWN_PEER}.
+   *     connected; the result is then {@link SendOutcome#FULL}. After the host's removal, it is
+   *     {@link SendOutcome#UNKNOWN_PEER}.
    */
   SendOutcome offer(GroupMessage message);
 

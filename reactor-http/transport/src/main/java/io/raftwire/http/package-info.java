@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * etcd's peer protocol (rafthttp) over Reactor Netty. The entry point is {@link
- * io.raftwire.http.RaftHttpTransport}. The following packages are below {@code internal}, and are not API.
+ * io.raftwire.http.RaftHttpTransport}. The following packages are below {@code internal}, and are
+ * not API.
  *
  * <pre>
  * package   contents                                       in rafthttp

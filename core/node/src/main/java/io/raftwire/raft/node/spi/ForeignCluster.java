@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.spi;
 
+import io.raftwire.CheckReturnValue;
 import io.raftwire.ClusterId;
+import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.node.RaftNodeBuilder;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster of another implementation, such as etcd, whose log a node shares; see {@link
- * RaftNodeBuilder#build(ForeignCluster)}.
+ * RaftNodeBuilder#build(ForeignCluster)}. Create one with {@link #of}.
  *
  * @param clusterId the id that the other implementation has given the cluster
  * @param proposals how its entries store the id of a proposal
@@ -36,7 +38,12 @@ public record ForeignCluster(
     long knownIndex,
     LongSupplier retainLogFrom,
     @Nullable DirectoryLock lock) {
-  /** Validates the index and copies the map. */
+  /**
+   * Validates the index and copies the map.
+   *
+   * @hidden
+   */
+  @InternalApi
   public ForeignCluster {
     Objects.requireNonNull(clusterId, "clusterId");
     Objects.requireNonNull(proposals, "proposals");
@@ -46,5 +53,29 @@ public record ForeignCluster(
       throw new IllegalArgumentException("knownIndex: " + knownIndex + " (expected: at least 0)");
     }
     knownMembers = Map.copyOf(Objects.requireNonNull(knownMembers, "knownMembers"));
+  }
+
+  /** Returns a cluster without known members, a retained log or a lock. */
+  public static ForeignCluster of(ClusterId id, ProposalFormat proposals, MemberFormat members) {
+    return new ForeignCluster(id, proposals, members, Map.of(), 0, () -> Long.MAX_VALUE, null);
+  }
+
+  /** Returns a copy with these {@link #knownMembers}, and this {@link #knownIndex}. */
+  @CheckReturnValue
+  public ForeignCluster withKnownMembers(Map<MemberId, PeerUrls> known, long index) {
+    return new ForeignCluster(clusterId, proposals, members, known, index, retainLogFrom, lock);
+  }
+
+  /** Returns a copy with this {@link #retainLogFrom}. */
+  @CheckReturnValue
+  public ForeignCluster withRetainLogFrom(LongSupplier index) {
+    return new ForeignCluster(clusterId, proposals, members, knownMembers, knownIndex, index, lock);
+  }
+
+  /** Returns a copy with this {@link #lock}. */
+  @CheckReturnValue
+  public ForeignCluster withLock(@Nullable DirectoryLock held) {
+    return new ForeignCluster(
+        clusterId, proposals, members, knownMembers, knownIndex, retainLogFrom, held);
   }
 }

@@ -75,14 +75,11 @@ public final class Assembly {
       settings.accept(builder);
       this.node =
           builder.build(
-              new ForeignCluster(
-                  self.clusterId(),
-                  new EtcdProposals(),
-                  members.apply(stateMachine::store),
-                  known,
-                  knownIndex,
-                  retainLogFrom,
-                  lock));
+              ForeignCluster.of(
+                      self.clusterId(), new EtcdProposals(), members.apply(stateMachine::store))
+                  .withKnownMembers(known, knownIndex)
+                  .withRetainLogFrom(retainLogFrom)
+                  .withLock(lock));
     } catch (RuntimeException e) {
       stateMachine.close();
       throw e;

@@ -83,6 +83,7 @@ public final class Applier<C, R extends @Nullable Object> implements Timekeeper.
 
   /** The member warns when the same deadline has fired this many times in a row. */
   private static final int SUSPICIOUS_FIRINGS = 100;
+
   // A later deadline has no representation in milliseconds.
   private static final Instant NEVER = Instant.ofEpochMilli(Long.MAX_VALUE - 1);
 
