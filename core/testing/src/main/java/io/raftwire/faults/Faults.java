@@ -19,16 +19,16 @@ import java.util.Set;
  * @param duplicate the probability that a message is delivered twice, 0 to 1
  * @param delay the fixed delay of each message
  * @param reorder the maximum additional random delay, which reorders messages
- * @param only the affected message types; empty for all
- * @param largerThan the protobuf size in bytes that a message must exceed to be affected
+ * @param types the affected message types; empty for all
+ * @param sizeAbove the protobuf size in bytes that a message must exceed to be affected
  */
 public record Faults(
     double drop,
     double duplicate,
     Duration delay,
     Duration reorder,
-    Set<MessageType> only,
-    int largerThan) {
+    Set<MessageType> types,
+    int sizeAbove) {
 
   private static final Faults NONE = new Faults(0, 0, Duration.ZERO, Duration.ZERO, Set.of(), 0);
 
@@ -44,7 +44,7 @@ public record Faults(
     checkProbability("duplicate", duplicate);
     checkTime("delay", delay);
     checkTime("reorder", reorder);
-    only = Set.copyOf(only);
+    types = Set.copyOf(types);
   }
 
   /** Returns an instance that injects no faults. */
@@ -55,37 +55,37 @@ public record Faults(
   /** Returns a copy that drops messages with the given probability. */
   @CheckReturnValue
   public Faults withDrop(double probability) {
-    return new Faults(probability, duplicate, delay, reorder, only, largerThan);
+    return new Faults(probability, duplicate, delay, reorder, types, sizeAbove);
   }
 
   /** Returns a copy that duplicates messages with the given probability. */
   @CheckReturnValue
   public Faults withDuplicate(double probability) {
-    return new Faults(drop, probability, delay, reorder, only, largerThan);
+    return new Faults(drop, probability, delay, reorder, types, sizeAbove);
   }
 
   /** Returns a copy that delays each message by the given duration, preserving order. */
   @CheckReturnValue
   public Faults withDelay(Duration time) {
-    return new Faults(drop, duplicate, time, reorder, only, largerThan);
+    return new Faults(drop, duplicate, time, reorder, types, sizeAbove);
   }
 
   /** Returns a copy that adds a random delay of up to the given duration, reordering messages. */
   @CheckReturnValue
   public Faults withReorder(Duration within) {
-    return new Faults(drop, duplicate, delay, within, only, largerThan);
+    return new Faults(drop, duplicate, delay, within, types, sizeAbove);
   }
 
   /** Returns a copy that affects only the given message types. */
   @CheckReturnValue
-  public Faults withTypes(MessageType... types) {
-    return new Faults(drop, duplicate, delay, reorder, Set.of(types), largerThan);
+  public Faults withTypes(MessageType... affected) {
+    return new Faults(drop, duplicate, delay, reorder, Set.of(affected), sizeAbove);
   }
 
   /** Returns a copy that affects only messages above a size in bytes, as a wrong MTU does. */
   @CheckReturnValue
   public Faults withSizeAbove(int bytes) {
-    return new Faults(drop, duplicate, delay, reorder, only, bytes);
+    return new Faults(drop, duplicate, delay, reorder, types, bytes);
   }
 
   private static void checkProbability(String name, double probability) {

@@ -191,8 +191,8 @@ public final class FaultyTransport implements RaftTransport {
 
   private Faults faultsOf(Message message) {
     Faults faults = faultsByPeer.getOrDefault(receiver(message), this.faults);
-    boolean affected = faults.only().isEmpty() || faults.only().contains(message.getType());
-    return affected && message.getSerializedSize() > faults.largerThan() ? faults : Faults.none();
+    boolean affected = faults.types().isEmpty() || faults.types().contains(message.getType());
+    return affected && message.getSerializedSize() > faults.sizeAbove() ? faults : Faults.none();
   }
 
   private boolean isPartitioned(MemberId peer, Direction direction) {
