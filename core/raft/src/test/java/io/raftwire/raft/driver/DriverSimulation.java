@@ -360,6 +360,7 @@ final class DriverSimulation {
   }
 
   // An exception would only terminate the driver that has called.
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation would be a new dependency.
   void check(boolean condition, String format, Object... arguments) {
     if (!condition) {
       fail(new AssertionError(format.formatted(arguments)));

@@ -57,6 +57,7 @@ class DriverThreadsTest {
   }
 
   @Test
+  @SuppressWarnings("ThreadPriorityCheck") // The yield only spares the processor.
   void theTicksGoOnWhileAResultAndReactorsThreadsAreBlocked() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
     Runnable block =

@@ -5,6 +5,7 @@ package io.raftwire.examples.snippets;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.source.tree.CompilationUnitTree;
+import com.sun.source.tree.MethodTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreePath;
@@ -66,11 +67,11 @@ final class InternalApiUses extends TreePathScanner<Void, Void> {
       if (element != null) {
         check(element);
       }
-      if (tree.getKind() == Tree.Kind.METHOD && element instanceof ExecutableElement method) {
+      if (tree instanceof MethodTree && element instanceof ExecutableElement method) {
         checkOverridden(method, method.getEnclosingElement().asType());
       }
     }
-    return super.scan(tree, unused);
+    return super.scan(tree, null);
   }
 
   private void checkOverridden(ExecutableElement method, TypeMirror type) {

@@ -71,7 +71,7 @@ class GrafanaDashboardTest {
     // Those of panels, annotations and the other variables.
     List<String> queries = new ArrayList<>(dashboard.findValuesAsText("expr"));
     for (JsonNode variable : dashboard.at("/templating/list")) {
-      if (variable != job && variable.has("definition")) {
+      if (!variable.equals(job) && variable.has("definition")) {
         queries.add(variable.at("/query/query").asText());
       }
     }

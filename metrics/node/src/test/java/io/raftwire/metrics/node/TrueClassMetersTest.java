@@ -34,6 +34,7 @@ import io.raftwire.raftpb.Snapshot;
 import io.raftwire.raftpb.SnapshotMetadata;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -181,10 +182,18 @@ class TrueClassMetersTest {
   void aSnapshotThatFailsWithinItsMessageStartsAndEnds() throws IOException {
     member(TWO, two, false);
     String request =
-        "POST /raft/snapshot HTTP/1.1\r\nHost: two\r\nX-Etcd-Cluster-ID: 1\r\n"
-            + "X-Server-Version: 3.4.0\r\nX-Min-Cluster-Version: 3.0.0\r\n"
-            + "Content-Length: 3\r\n\r\n\0\0\0";
-    try (Socket socket = new Socket("127.0.0.1", url(TWO).urls().get(0).port())) {
+        String.join(
+            "\r\n",
+            "POST /raft/snapshot HTTP/1.1",
+            "Host: two",
+            "X-Etcd-Cluster-ID: 1",
+            "X-Server-Version: 3.4.0",
+            "X-Min-Cluster-Version: 3.0.0",
+            "Content-Length: 3",
+            "",
+            "\0\0\0");
+    try (Socket socket =
+        new Socket(InetAddress.getLoopbackAddress(), url(TWO).urls().get(0).port())) {
       socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
       eventually(() -> two.meters.of("raftwire.snapshot.failures").isOne());
     }

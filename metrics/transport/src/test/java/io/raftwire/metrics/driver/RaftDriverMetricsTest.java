@@ -86,8 +86,10 @@ class RaftDriverMetricsTest {
 
     for (Member member : members.values()) {
       RaftStatus status = member.status();
-      assertThat(member.value(MemberMeter.TERM)).isEqualTo(status.term());
-      assertThat(member.value(MemberMeter.COMMITTED)).isEqualTo(status.commit()).isEqualTo(14);
+      assertThat(member.value(MemberMeter.TERM)).isEqualTo((double) status.term());
+      assertThat(member.value(MemberMeter.COMMITTED))
+          .isEqualTo((double) status.commit())
+          .isEqualTo(14);
       assertThat(member.value(MemberMeter.APPLIED)).isEqualTo(14);
       assertThat(member.value(MemberMeter.READY)).isOne();
       assertThat(member.value(MemberMeter.UNREADY_TIME)).isZero();
@@ -197,8 +199,12 @@ class RaftDriverMetricsTest {
 
     assertThat(one.value(MemberMeter.STAGE_ACTIVE, "stage", stage)).isEqualTo(20);
     assertThat(one.value(MemberMeter.APPLIED)).isEqualTo(4);
-    assertThat(one.value(MemberMeter.COMMITTED)).isEqualTo(one.status().commit()).isGreaterThan(4);
-    assertThat(one.value(MemberMeter.TERM)).isEqualTo(two.status().term()).isGreaterThan(2);
+    assertThat(one.value(MemberMeter.COMMITTED))
+        .isEqualTo((double) one.status().commit())
+        .isGreaterThan(4);
+    assertThat(one.value(MemberMeter.TERM))
+        .isEqualTo((double) two.status().term())
+        .isGreaterThan(2);
     assertThat(one.value(MemberMeter.IS_LEADER)).isZero();
     assertThat(one.value(MemberMeter.READY)).isZero();
     assertThat(one.report().path("condition").asText()).isEqualTo(stage + " stage hangs");
