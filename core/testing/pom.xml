@@ -21,7 +21,7 @@
       <groupId>io.raftwire</groupId>
       <artifactId>raftwire-node</artifactId>
     </dependency>
-    <!-- Only for LogStorageContract, whose user has JUnit. -->
+    <!-- Only for the two contracts, whose user has JUnit. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>

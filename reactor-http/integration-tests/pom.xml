@@ -28,6 +28,11 @@
     </dependency>
     <dependency>
       <groupId>io.raftwire</groupId>
+      <artifactId>raftwire-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.raftwire</groupId>
       <artifactId>raftwire-reactor-http-base</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

@@ -35,6 +35,10 @@ module io.raftwire.transport {
       io.raftwire.host,
       io.raftwire.node,
       io.raftwire.storage;
+  exports io.raftwire.internal.flow to
+      io.raftwire.http,
+      io.raftwire.http.multiplex,
+      io.raftwire.testing;
   exports io.raftwire.internal.linkage to
       io.raftwire.http,
       io.raftwire.http.base,

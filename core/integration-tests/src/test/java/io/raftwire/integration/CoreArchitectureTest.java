@@ -38,6 +38,7 @@ import io.raftwire.raft.node.internal.runtime.SystemEnvironment;
 import io.raftwire.raft.storage.DiskStorage;
 import io.raftwire.simulation.Simulation;
 import io.raftwire.testing.LogStorageContract;
+import io.raftwire.testing.RaftTransportContract;
 import io.raftwire.testing.TestCluster;
 import java.time.Clock;
 import java.time.Duration;
@@ -284,7 +285,10 @@ class CoreArchitectureTest {
     noClasses()
         .that(not(resideInAPackage("io.raftwire.raftpb..")))
         // These run on a test's thread, where waiting is the point.
-        .and(not(belongToAnyOf(TestCluster.class, LogStorageContract.class)))
+        .and(
+            not(
+                belongToAnyOf(
+                    TestCluster.class, LogStorageContract.class, RaftTransportContract.class)))
         .should()
         .callMethodWhere(
             target(

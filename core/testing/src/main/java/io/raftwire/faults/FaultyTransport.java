@@ -20,6 +20,8 @@ import io.raftwire.SendOutcome;
 import io.raftwire.TransportEvent;
 import io.raftwire.TransportRecorder;
 import io.raftwire.internal.TransportThreads;
+import io.raftwire.internal.Turns;
+import io.raftwire.internal.flow.Admission;
 import io.raftwire.raftpb.Message;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,10 +38,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.reactivestreams.Publisher;
+import org.reactivestreams.Subscription;
+import reactor.core.CoreSubscriber;
+import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Operators;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
+import reactor.util.context.Context;
 
 /**
  * A transport decorator that injects network partitions and faults, for tests.
@@ -273,7 +280,13 @@ public final class FaultyTransport implements RaftTransport {
   @CheckReturnValue
   @Override
   public Flux<Message> inbound() {
-    return deliveries(Selection.ALL).map(FaultyTransport::take);
+    return Flux.deferContextual(
+        context ->
+            deliveries(Selection.ALL)
+                .doOnDiscard(
+                    Delivery.class,
+                    delivery -> Operators.onDiscard(delivery.message(), Context.of(context)))
+                .map(FaultyTransport::take));
   }
 
   @CheckReturnValue
@@ -323,12 +336,7 @@ public final class FaultyTransport implements RaftTransport {
     public Mono<Void> send(Publisher<Message> messages) {
       Objects.requireNonNull(messages, "messages");
       return peer.send(
-          Flux.from(messages).map(this::addressed).filter(FaultyTransport.this::shouldSendNow));
-    }
-
-    // The faults depend on the recipient.
-    private Message addressed(Message message) {
-      return message.getTo() == 0 ? message.toBuilder().setTo(id().value()).build() : message;
+          sink -> messages.subscribe(new FaultyLink(id(), Operators.toCoreSubscriber(sink))));
     }
 
     @Override
@@ -351,6 +359,56 @@ public final class FaultyTransport implements RaftTransport {
       return isPartitionedTo(id()) || isPartitionedFrom(id())
           ? Optional.empty()
           : peer.activeSince();
+    }
+  }
+
+  /**
+   * Passes on the messages that no fault affects. With {@code filter}, an endless publisher would
+   * keep the requesting thread for as long as a partition lasts.
+   */
+  private final class FaultyLink extends BaseSubscriber<Message> {
+
+    private final MemberId peer;
+    private final CoreSubscriber<? super Message> sink;
+
+    FaultyLink(MemberId peer, CoreSubscriber<? super Message> sink) {
+      this.peer = peer;
+      this.sink = sink;
+    }
+
+    @Override
+    public Context currentContext() {
+      return sink.currentContext();
+    }
+
+    @Override
+    protected void hookOnSubscribe(Subscription subscription) {
+      sink.onSubscribe(this);
+    }
+
+    @Override
+    protected void hookOnNext(Message message) {
+      // The faults depend on the recipient.
+      if (shouldSendNow(Admission.addressed(message, peer))) {
+        sink.onNext(message);
+        return;
+      }
+      Operators.onDiscard(message, currentContext());
+      if (Turns.isOver()) {
+        Turns.TIMED.runLater(() -> request(1));
+      } else {
+        request(1);
+      }
+    }
+
+    @Override
+    protected void hookOnError(Throwable cause) {
+      sink.onError(cause);
+    }
+
+    @Override
+    protected void hookOnComplete() {
+      sink.onComplete();
     }
   }
 

@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.CheckReturnValue;
 import io.raftwire.ClusterId;
+import io.raftwire.DropReason;
 import io.raftwire.LinkException;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
@@ -36,7 +37,6 @@ import io.raftwire.raftpb.MessageType;
 import io.raftwire.testing.internal.InProcessHost;
 import io.raftwire.testing.internal.InProcessTransport;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +44,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -62,10 +64,13 @@ import reactor.core.scheduler.Schedulers;
  * message takes the same way, and needs no store. Any URL will do. To inject faults, wrap each
  * transport in a {@link FaultyTransport}, as {@link TestCluster} does.
  *
- * <p><b>Messages have no back-pressure.</b> A peer's sink requests all messages of its publisher at
- * once, and the receiver queues them without a limit until its subscriber requests them. An
- * infinite publisher can therefore fill the heap. To test a slow receiver, use the HTTP transport
- * on loopback.
+ * <p>A member's transport passes the {@link RaftTransportContract}, but reads no clock, so a test
+ * in virtual time is deterministic. Only the terminal signals after {@code removePeer} or {@code
+ * stop}, and a flux that has emitted more than 100,000 messages without a pause, move to {@link
+ * Schedulers#boundedElastic}. Its events report removals, but not the state of the links.
+ *
+ * <p><b>Only {@link io.raftwire.Peer#send} has back-pressure.</b> The messages of {@code offer},
+ * and those between hosts, wait without a limit until the receiver's subscriber requests them.
  *
  * <pre>{@code
  * MemoryNetwork network = new MemoryNetwork();
@@ -80,6 +85,9 @@ public final class MemoryNetwork implements TransportFactory {
   // The default of RaftHttpConfig, on which this module must not depend.
   private static final long MAX_MESSAGE_BYTES =
       Math.max(16L << 20, Math.min(512L << 20, Runtime.getRuntime().maxMemory() / 16));
+
+  // The scheduler is looked up for each task, because virtual time replaces it.
+  private static final Executor LATER = task -> Schedulers.boundedElastic().schedule(task);
 
   private final Map<PeerUrl, MemoryTransport> listening = new ConcurrentHashMap<>();
   private final Map<PeerUrl, MemoryHost> hosts = new ConcurrentHashMap<>();
@@ -284,7 +292,7 @@ public final class MemoryNetwork implements TransportFactory {
     private volatile boolean running;
 
     MemoryHost(MultiplexTransport.Context context) {
-      super(context);
+      super(context, LATER);
     }
 
     /** Returns the host at a URL, unless a partition is in between. */
@@ -333,11 +341,6 @@ public final class MemoryNetwork implements TransportFactory {
     @Override
     protected void peersChanged() {
       refreshAll();
-    }
-
-    @Override
-    protected Mono<Void> pause() {
-      return Mono.delay(Duration.ofMillis(10)).then();
     }
 
     @Override
@@ -432,12 +435,22 @@ public final class MemoryNetwork implements TransportFactory {
   /** The transport of a single member. */
   private final class MemoryTransport extends InProcessTransport {
 
+    // The remotes whose URLs are those of their latest message.
+    private final Set<MemberId> learned = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean used = new AtomicBoolean();
     private volatile boolean running;
-    private final Sinks.Many<TransportEvent> events = Sinks.many().replay().limit(64);
+    // Its queue serializes the events. A lock would be held while a subscriber runs.
+    private final Sinks.Many<TransportEvent> emitted =
+        Sinks.unsafe()
+            .many()
+            .unicast()
+            .onBackpressureBuffer(new ConcurrentLinkedQueue<TransportEvent>());
+    private final Flux<TransportEvent> events = emitted.asFlux().replay(64).autoConnect(0);
+    private final Mono<Void> start = Mono.<Void>fromRunnable(this::open).cache();
     private final Instant since = Instant.now();
 
     MemoryTransport(Context context) {
-      super(context);
+      super(context, LATER);
     }
 
     /** Returns the transport of a peer or remote, if it is started at one of its known URLs. */
@@ -453,7 +466,13 @@ public final class MemoryNetwork implements TransportFactory {
 
     @Override
     protected Optional<Instant> activeSince(MemberId peer, PeerUrls urls) {
-      return Optional.ofNullable(find(peer)).map(transport -> transport.since);
+      return Optional.ofNullable(running ? find(peer) : null).map(transport -> transport.since);
+    }
+
+    @Override
+    protected boolean isCongested(Message message) {
+      MemoryTransport peer = find(MemberId.of(message.getTo()));
+      return peer == null || !dial(peer) || peer.isFull(id(), message, this::resumePublishers);
     }
 
     @Override
@@ -464,18 +483,16 @@ public final class MemoryNetwork implements TransportFactory {
     @Override
     public SendOutcome offer(Message message) {
       MemberId to = MemberId.of(message.getTo());
-      if (message.getType() == MessageType.MsgSnap) {
-        return SendOutcome.SNAPSHOT;
-      }
       if (!running) {
         return SendOutcome.STOPPED;
       }
-      if (!peers.containsKey(to) && !remotes.containsKey(to)) {
+      if (urlsOf(to).isEmpty()) {
         return SendOutcome.UNKNOWN_PEER;
       }
       Message sent = withSender(message);
-      if (sent.getSerializedSize() > context.maxMessageBytes()) {
-        return SendOutcome.TOO_LARGE;
+      SendOutcome invalid = validate(sent);
+      if (invalid != null) {
+        return invalid;
       }
       MemoryTransport peer = find(to);
       if (peer != null && dial(peer)) {
@@ -484,19 +501,19 @@ public final class MemoryNetwork implements TransportFactory {
       return SendOutcome.QUEUED;
     }
 
-    private Message withSender(Message message) {
-      return message.getFrom() == 0 ? message.toBuilder().setFrom(id().value()).build() : message;
-    }
-
-    private synchronized void receive(Message message, MemoryTransport sender) {
+    private void receive(Message message, MemoryTransport sender) {
       // A joining member has no peers yet, but must be able to respond. The from of a forwarded
       // proposal would give another member the sender's URLs.
-      remotes.putIfAbsent(sender.id(), sender.context.urls());
-      deliver(message);
-    }
-
-    private synchronized void emit(TransportEvent event) {
-      events.tryEmitNext(event);
+      if (addRemote(sender.id(), sender.context.urls())) {
+        learned.add(sender.id());
+      } else if (learned.contains(sender.id())) {
+        remotes.replace(sender.id(), sender.context.urls());
+      }
+      if (!deliver(sender.id(), message)) {
+        emitted.tryEmitNext(
+            new TransportEvent.MessagesDropped(
+                sender.id(), PeerChannel.MSGAPP, DropReason.FULL, 1, message.getSerializedSize()));
+      }
     }
 
     @Override
@@ -560,15 +577,18 @@ public final class MemoryNetwork implements TransportFactory {
 
     @Override
     public Flux<TransportEvent> events() {
-      return events.asFlux();
+      return events;
     }
 
     @Override
     public Mono<Void> start() {
-      return Mono.fromRunnable(this::open);
+      return start;
     }
 
     private void open() {
+      if (used.getAndSet(true)) {
+        throw new TransportStoppedException("start");
+      }
       listen(listening, context.urls(), this);
       running = true;
       // A removed member would otherwise miss its removal if it added a peer before that started.
@@ -580,17 +600,19 @@ public final class MemoryNetwork implements TransportFactory {
 
     @Override
     public Mono<Void> stop() {
-      return Mono.fromRunnable(this::close);
-    }
-
-    private void close() {
-      running = false;
-      listening.values().removeIf(this::equals);
+      return Mono.fromRunnable(
+          () -> {
+            used.set(true);
+            running = false;
+            listening.values().removeIf(this::equals);
+            close();
+            LATER.execute(emitted::tryEmitComplete);
+          });
     }
 
     @Override
     public boolean addPeer(MemberId peer, PeerUrls urls) {
-      boolean added = peers.putIfAbsent(peer, urls) == null;
+      boolean added = super.addPeer(peer, urls);
       dialIfPeer(peer);
       return added;
     }
@@ -605,8 +627,8 @@ public final class MemoryNetwork implements TransportFactory {
     // As with a stream, even a member that sends nothing learns of its removal.
     private void dialIfPeer(MemberId member) {
       MemoryTransport peer = running && peers.containsKey(member) ? find(member) : null;
-      if (peer != null) {
-        dial(peer);
+      if (peer != null && dial(peer)) {
+        resumePublishers();
       }
     }
 
@@ -616,7 +638,7 @@ public final class MemoryNetwork implements TransportFactory {
       if (removed) {
         LinkFailure cause =
             LinkFailure.of(PeerChannel.MESSAGE, "send", Reason.REMOVED, "was removed");
-        emit(new TransportEvent.MemberRemoved(peer.id(), cause));
+        emitted.tryEmitNext(new TransportEvent.MemberRemoved(peer.id(), cause));
       }
       return !removed;
     }
@@ -627,8 +649,8 @@ public final class MemoryNetwork implements TransportFactory {
       if (other != null) {
         other.dial(this);
       }
-      remotes.remove(peer);
-      return dropPeer(peer);
+      learned.remove(peer);
+      return super.removePeer(peer);
     }
   }
 }

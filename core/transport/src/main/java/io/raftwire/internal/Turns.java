@@ -25,7 +25,7 @@ public final class Turns {
   private static final int STEPS_PER_READ = 8;
 
   // The length of a turn without a clock.
-  private static final int MAX_STEPS = 1 << 18;
+  private static final int MAX_STEPS = 1 << 19;
 
   // Null outside of a turn, so that a thread does not keep this class's loader.
   private static final ThreadLocal<@Nullable Turn> CURRENT = new ThreadLocal<>();
@@ -54,15 +54,23 @@ public final class Turns {
 
   /** Runs work in the calling thread's turn or in a new one. If that is over, runs it later. */
   public void run(Runnable work) {
-    newTurn().execute(work);
+    Turn current = CURRENT.get();
+    (current == null ? new Turn() : current).runUnlessOver(work, this);
   }
 
   /**
-   * Like {@link #run}, but all work of the returned executor shares one turn. The subscriptions to
-   * one publisher need that, because {@code repeat} and {@code retry} subscribe in a loop.
+   * Returns an executor for the subscriptions to one publisher. They share a turn, because {@code
+   * repeat} and {@code retry} subscribe in a loop. On a thread that is in a turn, it runs at once.
    */
   public Executor newTurn() {
-    return new Turn();
+    Turn shared = new Turn();
+    return work -> {
+      if (CURRENT.get() == null) {
+        shared.runUnlessOver(work, this);
+      } else {
+        work.run();
+      }
+    };
   }
 
   /** Runs work in a new turn on another thread. */
@@ -83,19 +91,16 @@ public final class Turns {
   }
 
   /** Threads that share a turn may race for its fields, which only changes when it is over. */
-  private final class Turn implements Executor {
+  private final class Turn {
     private int steps;
     private long startNanos;
     private boolean over;
 
-    @Override
-    public void execute(Runnable work) {
-      Turn current = CURRENT.get();
-      Turn turn = current == null ? this : current;
-      if (turn.step()) {
-        runLater(work);
+    void runUnlessOver(Runnable work, Turns next) {
+      if (step()) {
+        next.runLater(work);
       } else {
-        turn.enter(work);
+        enter(work);
       }
     }
 

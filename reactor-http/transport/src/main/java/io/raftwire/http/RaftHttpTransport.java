@@ -28,18 +28,22 @@ import io.raftwire.http.internal.peer.PeerRegistry;
 import io.raftwire.http.internal.peer.Remote;
 import io.raftwire.http.internal.pipeline.PipelineHandler;
 import io.raftwire.http.internal.probe.Prober;
-import io.raftwire.http.internal.queue.Inbox;
+import io.raftwire.http.internal.queue.StallReporter;
 import io.raftwire.http.internal.remote.EventBus;
 import io.raftwire.http.internal.server.Endpoint;
 import io.raftwire.http.internal.server.RequestGuard;
 import io.raftwire.http.internal.server.Router;
 import io.raftwire.http.internal.server.TransportLifecycle;
+import io.raftwire.http.internal.server.TransportLifecycle.Dropped;
 import io.raftwire.http.internal.server.TransportLifecycle.State;
 import io.raftwire.http.internal.server.TransportResources;
 import io.raftwire.http.internal.snapshot.SnapshotHandler;
 import io.raftwire.http.internal.stream.StreamHandler;
 import io.raftwire.http.internal.stream.StreamLoops;
 import io.raftwire.http.tls.PeerTls;
+import io.raftwire.internal.TransportThreads;
+import io.raftwire.internal.Turns;
+import io.raftwire.internal.flow.Inbox;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.nio.file.Path;
@@ -103,7 +107,7 @@ public final class RaftHttpTransport implements RaftTransport {
     this.loops = resources.loops();
     StreamLoops streams =
         new StreamLoops(loops::nextForStream, loops.linkScheduler(), resources.budget());
-    this.inbox = new Inbox(config.laneBytes(), config.recorder());
+    this.inbox = new Inbox(Turns.TIMED, config.laneBytes(), new StallReporter(config));
     this.members = new PeerRegistry(config, resources.connector(), streams, inbox, events);
     RequestGuard guard =
         new RequestGuard(config, members, resources.connector(), PeerChannel.CONTROL);
@@ -291,6 +295,9 @@ public final class RaftHttpTransport implements RaftTransport {
   }
 
   private final class PeerService implements TransportLifecycle.Service {
+
+    private volatile int neverEmitted;
+
     @Override
     public BiFunction<HttpServerRequest, HttpServerResponse, Publisher<Void>> handler() {
       return router.with(additionalRoutes);
@@ -308,13 +315,14 @@ public final class RaftHttpTransport implements RaftTransport {
 
     @Override
     public void onRequestsRefused() {
-      inbox.complete();
+      neverEmitted = inbox.complete();
     }
 
     @Override
-    public void onClosed() {
-      events.complete();
+    public Dropped onClosed() {
+      long unsent = events.complete();
       afterStop.onErrorComplete().subscribe(); // Even if the subscriber of stop() has cancelled.
+      return new Dropped(unsent, neverEmitted);
     }
   }
 
@@ -323,7 +331,7 @@ public final class RaftHttpTransport implements RaftTransport {
   @CheckReturnValue
   @Override
   public Flux<Message> inbound() {
-    return inbox.messages().messages();
+    return inbox.inbound();
   }
 
   @CheckReturnValue
@@ -373,21 +381,23 @@ public final class RaftHttpTransport implements RaftTransport {
 
   private Mono<Void> toReceiver(Message snapshot, Function<Remote, Mono<Void>> transfer) {
     return Mono.defer(
-        () -> {
-          if (snapshot.getType() != MessageType.MsgSnap) {
-            return Mono.error(
-                new IllegalArgumentException(
-                    "message type: " + snapshot.getType() + " (expected: MsgSnap)"));
-          }
-          if (lifecycle.state() != State.RUNNING) {
-            return Mono.error(new TransportStoppedException("send a snapshot"));
-          }
-          MemberId id = MemberId.of(snapshot.getTo());
-          Remote receiver = members.find(id);
-          return receiver == null
-              ? Mono.error(new UnknownPeerException(id))
-              : transfer.apply(receiver);
-        });
+            () -> {
+              if (snapshot.getType() != MessageType.MsgSnap) {
+                return Mono.error(
+                    new IllegalArgumentException(
+                        "message type: " + snapshot.getType() + " (expected: MsgSnap)"));
+              }
+              if (lifecycle.state() != State.RUNNING) {
+                return Mono.error(new TransportStoppedException("send a snapshot"));
+              }
+              MemberId id = MemberId.of(snapshot.getTo());
+              Remote receiver = members.find(id);
+              return receiver == null
+                  ? Mono.error(new UnknownPeerException(id))
+                  : transfer.apply(receiver);
+            })
+        // The result arises on an event loop, or within a call of removePeer or stop.
+        .publishOn(TransportThreads.WORKERS);
   }
 
   // ---- membership -------------------------------------------------------------------------------

@@ -10,9 +10,10 @@ import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.SendOutcome;
 import io.raftwire.TransportEvent;
-import io.raftwire.TransportStoppedException;
-import io.raftwire.UnknownPeerException;
 import io.raftwire.group.GroupService;
+import io.raftwire.internal.Turns;
+import io.raftwire.internal.flow.InboundQueue;
+import io.raftwire.internal.flow.PeerSink;
 import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.multiplex.HostPeer;
 import io.raftwire.multiplex.MultiplexTransport;
@@ -21,8 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -33,19 +34,35 @@ import reactor.core.publisher.Sinks;
 public abstract class InProcessHost implements MultiplexTransport {
 
   private volatile @Nullable GroupService service;
+  private volatile boolean completed;
 
   public final Context context;
 
   // The map is sorted, because a simulation must iterate over it in a reproducible order.
   protected final Map<MemberId, Remote> peers = new ConcurrentSkipListMap<>();
 
-  // A lock around the emission would deadlock two hosts that respond on the sender's thread.
-  private final Sinks.Many<Frame> inbound =
-      Sinks.unsafe().many().unicast().onBackpressureBuffer(new ConcurrentLinkedQueue<Frame>());
+  private final Turns turns;
+  private final InboundQueue<Waiting> inbound;
+  private final InboundQueue<Waiting>.Backlog frames;
   private final Sinks.Many<TransportEvent> events = Sinks.many().replay().limit(64);
 
-  protected InProcessHost(Context context) {
+  private record Waiting(Frame frame) implements InboundQueue.Item {
+    @Override
+    public int bytes() {
+      return 0;
+    }
+  }
+
+  /**
+   * Creates a transport without peers.
+   *
+   * @param executor signals a removal or the stop, and continues an endless flux
+   */
+  protected InProcessHost(Context context, Executor executor) {
     this.context = context;
+    this.turns = Turns.counted(executor);
+    this.inbound = new InboundQueue<>(turns, stall -> {}, () -> {});
+    this.frames = inbound.new Backlog(Long.MAX_VALUE);
   }
 
   protected abstract boolean running();
@@ -57,9 +74,6 @@ public abstract class InProcessHost implements MultiplexTransport {
 
   /** Sends a valid message, or returns {@link SendOutcome#FULL}. */
   protected abstract SendOutcome transmit(Remote peer, GroupMessage message);
-
-  /** Returns a {@code Mono} that completes when a refused message should be offered again. */
-  protected abstract Mono<Void> pause();
 
   protected boolean hasCapacity(Remote peer) {
     return isConnected(peer);
@@ -93,11 +107,16 @@ public abstract class InProcessHost implements MultiplexTransport {
 
   /** Emits a frame when there is demand. May be called concurrently. */
   public final void deliver(Frame frame) {
-    inbound.tryEmitNext(frame);
+    frames.add(new Waiting(frame));
+    inbound.drain();
   }
 
-  /** Reports the state of a link, if it has changed. Calls must not overlap. */
+  /**
+   * Makes the waiting publishers of a link try again, and reports its state if that has changed.
+   * Calls must not overlap.
+   */
   protected final void report(Remote peer, boolean active) {
+    peer.sink.signal();
     if (peer.active == active) {
       return;
     }
@@ -119,8 +138,10 @@ public abstract class InProcessHost implements MultiplexTransport {
   }
 
   protected final void complete() {
-    inbound.tryEmitComplete();
-    events.tryEmitComplete();
+    completed = true;
+    peers.values().forEach(peer -> peer.sink.close());
+    inbound.complete();
+    turns.runLater(events::tryEmitComplete);
   }
 
   @Override
@@ -135,6 +156,9 @@ public abstract class InProcessHost implements MultiplexTransport {
     }
     Remote peer = peers.computeIfAbsent(host, id -> new Remote(id, urls));
     peer.add(urls);
+    if (completed) {
+      peer.sink.close();
+    }
     peersChanged();
     return peer;
   }
@@ -143,7 +167,8 @@ public abstract class InProcessHost implements MultiplexTransport {
   public void removePeer(MemberId host) {
     Remote peer = peers.get(host);
     if (peer != null && peer.added && peers.remove(host, peer)) {
-      peer.removal.tryEmitError(new UnknownPeerException(host));
+      peer.sink.markRemoved();
+      peer.sink.close();
     }
     if (peer == null || peer.added) {
       peersChanged();
@@ -157,7 +182,7 @@ public abstract class InProcessHost implements MultiplexTransport {
 
   @Override
   public Flux<Frame> inbound() {
-    return inbound.asFlux();
+    return inbound.flux(Waiting::frame, waiting -> {});
   }
 
   @Override
@@ -168,13 +193,14 @@ public abstract class InProcessHost implements MultiplexTransport {
   /** A host that was added, or that has connected by itself. */
   public final class Remote implements HostPeer {
     private final MemberId id;
-    private final Sinks.Empty<Void> removal = Sinks.empty();
+    private final PeerSink<GroupMessage> sink;
     private volatile PeerUrls urls;
     private volatile boolean added;
     private boolean active;
 
     private Remote(MemberId id, PeerUrls urls) {
       this.id = id;
+      this.sink = new PeerSink<>(id, turns, message -> message.message().getType());
       this.urls = urls;
     }
 
@@ -238,24 +264,7 @@ public abstract class InProcessHost implements MultiplexTransport {
 
     @Override
     public Mono<Void> send(Publisher<GroupMessage> messages) {
-      return Mono.firstWithSignal(
-          removal.asMono(), Flux.from(messages).concatMap(this::sendOne, 0).then());
-    }
-
-    private Mono<SendOutcome> sendOne(GroupMessage message) {
-      return Mono.fromSupplier(() -> offer(message))
-          .filter(outcome -> outcome != SendOutcome.FULL)
-          .repeatWhenEmpty(attempts -> attempts.concatMap(attempt -> pause().thenReturn(attempt)))
-          .handle(
-              (outcome, sink) -> {
-                if (outcome == SendOutcome.STOPPED) {
-                  sink.error(new TransportStoppedException("send"));
-                } else if (outcome == SendOutcome.UNKNOWN_PEER) {
-                  sink.error(new UnknownPeerException(id));
-                } else if (!outcome.queued()) {
-                  sink.error(new IllegalArgumentException("message: " + outcome));
-                }
-              });
+      return sink.send(messages, this::offer, GroupMessage::group);
     }
   }
 

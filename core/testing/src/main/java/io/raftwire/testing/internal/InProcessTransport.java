@@ -7,14 +7,18 @@ import io.netty.buffer.Unpooled;
 import io.raftwire.ClusterId;
 import io.raftwire.Delivery;
 import io.raftwire.MemberId;
+import io.raftwire.MessageClass;
 import io.raftwire.Peer;
 import io.raftwire.PeerUrl;
 import io.raftwire.PeerUrls;
 import io.raftwire.RaftTransport;
+import io.raftwire.SendOutcome;
 import io.raftwire.TransportFactory;
-import io.raftwire.UnknownPeerException;
+import io.raftwire.internal.Turns;
+import io.raftwire.internal.flow.Admission;
+import io.raftwire.internal.flow.Inbox;
+import io.raftwire.internal.flow.PeerSink;
 import io.raftwire.raftpb.Message;
-import io.raftwire.raftpb.MessageType;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -25,28 +29,42 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 
 /** The members and inbound fluxes of a transport without sockets. Subclasses carry the messages. */
 public abstract class InProcessTransport implements RaftTransport {
+
+  // A publisher is paused while this many bytes of one stream wait, like an HTTP transport's lane.
+  private static final long STREAM_BYTES = 16L << 20;
+
+  private record StreamId(MemberId sender, boolean bulk) {}
 
   public final TransportFactory.Context context;
 
   // The maps are sorted, because a simulation must iterate over them in a reproducible order.
   protected final Map<MemberId, PeerUrls> peers = new ConcurrentSkipListMap<>();
   protected final Map<MemberId, PeerUrls> remotes = new ConcurrentSkipListMap<>();
-  public final Sinks.Many<Delivery> inbound = Sinks.many().unicast().onBackpressureBuffer();
-  public final Sinks.Many<Delivery> proposals = Sinks.many().unicast().onBackpressureBuffer();
-  // Each one fails the publishers of a peer that was looked up, when that peer is removed.
-  private final Map<MemberId, Sinks.Empty<Void>> removals = new ConcurrentHashMap<>();
+  private final Map<MemberId, PeerSink<Message>> sinks = new ConcurrentSkipListMap<>();
+  private final Map<StreamId, Inbox.Stream> streams = new ConcurrentHashMap<>();
+  private final Turns turns;
+  private final Inbox inbox;
   private volatile Predicate<MemberId> removed = member -> false;
+  private volatile boolean closed;
 
-  protected InProcessTransport(TransportFactory.Context context) {
+  /**
+   * Creates a transport without peers.
+   *
+   * @param executor signals a removal or the stop, and continues an endless flux
+   */
+  protected InProcessTransport(TransportFactory.Context context, Executor executor) {
     this.context = context;
+    this.turns = Turns.counted(executor);
+    this.inbox = new Inbox(turns, Long.MAX_VALUE, stall -> {});
   }
 
   /** Implements {@link Peer#activeSince}. */
@@ -57,23 +75,61 @@ public abstract class InProcessTransport implements RaftTransport {
     return 0;
   }
 
-  /** Emits a received message. Calls must not overlap. */
-  protected final void deliver(Message message) {
-    Delivery delivery = new NoAckDelivery(message);
-    if (!divert(delivery)) {
-      inbound.tryEmitNext(delivery);
-    }
+  /** Returns whether a publisher must wait with a message for an active peer. */
+  protected boolean isCongested(Message message) {
+    return false;
   }
 
-  /** Emits a proposal to the subscriber of proposals, and returns whether there is one. */
-  private boolean divert(Delivery delivery) {
-    if (delivery.message().getType() != MessageType.MsgProp
-        || proposals.currentSubscriberCount() == 0) {
-      return false;
-    }
+  /** Emits a received message, and returns false if it is a proposal that does not fit. */
+  protected final boolean deliver(MemberId sender, Message message) {
+    boolean added = stream(sender, message).add(message, message.getSerializedSize());
+    inbox.drain();
+    return added;
+  }
+
+  /**
+   * Returns whether too many messages like this one wait for the subscriber.
+   *
+   * @param onCapacity runs when that has changed
+   */
+  protected final boolean isFull(MemberId sender, Message message, Runnable onCapacity) {
+    Inbox.Stream stream = stream(sender, message);
+    stream.onCapacity(onCapacity);
+    return stream.isFull();
+  }
+
+  private Inbox.Stream stream(MemberId sender, Message message) {
+    StreamId id = new StreamId(sender, Admission.isBulk(message.getType()));
+    return streams.computeIfAbsent(id, any -> inbox.new Stream(STREAM_BYTES));
+  }
+
+  /** Makes the waiting publishers try again. */
+  protected final void resumePublishers() {
+    sinks.values().forEach(PeerSink::signal);
+  }
+
+  /** Removes the peers, fails their publishers, and completes the inbound fluxes. */
+  protected final void close() {
+    List<PeerSink<Message>> open;
     synchronized (this) {
-      return proposals.tryEmitNext(delivery).isSuccess();
+      closed = true;
+      open = List.copyOf(sinks.values());
+      peers.clear();
+      remotes.clear();
+      sinks.clear();
     }
+    open.forEach(PeerSink::close);
+    inbox.complete();
+  }
+
+  /** Returns why a message that has its sender can never be sent, or null if it is valid. */
+  protected final @Nullable SendOutcome validate(Message message) {
+    return Admission.validate(message, MessageClass.of(message), id(), maxMessageBytes());
+  }
+
+  /** Returns a message with this member in its {@code from}, unless that is set. */
+  protected final Message withSender(Message message) {
+    return message.getFrom() == 0 ? message.toBuilder().setFrom(id().value()).build() : message;
   }
 
   /** Returns the URLs of a peer or remote; none for an unknown member. */
@@ -116,22 +172,35 @@ public abstract class InProcessTransport implements RaftTransport {
 
   @Override
   public Flux<Message> inbound() {
-    return deliveries(Selection.ALL).map(Delivery::message);
+    return inbox.inbound();
   }
 
   @Override
   public Flux<Delivery> deliveries(Selection selection) {
-    Objects.requireNonNull(selection, "selection");
-    return selection == Selection.PROPOSALS
-        ? proposals.asFlux()
-        : inbound.asFlux().filter(waiting -> !divert(waiting));
+    return inbox.deliveries(selection);
   }
 
   @Override
-  public boolean addRemote(MemberId member, PeerUrls urls) {
+  public synchronized boolean addPeer(MemberId member, PeerUrls urls) {
+    if (!mayAdd(member, urls)) {
+      return false;
+    }
+    sinks.put(member, new PeerSink<>(member, turns, Message::getType));
+    peers.put(member, urls);
+    remotes.remove(member);
+    return true;
+  }
+
+  @Override
+  public synchronized boolean addRemote(MemberId member, PeerUrls urls) {
+    return mayAdd(member, urls) && remotes.putIfAbsent(member, urls) == null;
+  }
+
+  private boolean mayAdd(MemberId member, PeerUrls urls) {
     Objects.requireNonNull(member, "member");
     Objects.requireNonNull(urls, "urls");
-    return !peers.containsKey(member) && remotes.putIfAbsent(member, urls) == null;
+    Admission.checkPeerId(member, id());
+    return !closed && !peers.containsKey(member);
   }
 
   @Override
@@ -144,22 +213,27 @@ public abstract class InProcessTransport implements RaftTransport {
   @Override
   public Optional<Peer> findPeer(MemberId member) {
     Objects.requireNonNull(member, "member");
-    Sinks.Empty<Void> removal =
-        removals.computeIfAbsent(member, id -> peers.containsKey(id) ? Sinks.empty() : null);
+    PeerSink<Message> sink = sinks.get(member);
     PeerUrls urls = peers.get(member);
-    return removal == null || urls == null
+    return sink == null || urls == null
         ? Optional.empty()
-        : Optional.of(new InProcessPeer(this, member, urls, removal.asMono()));
+        : Optional.of(new InProcessPeer(this, member, urls, sink));
   }
 
-  /** Removes a peer and fails its publishers. Returns whether it existed. */
-  protected final boolean dropPeer(MemberId member) {
-    boolean existed = peers.remove(member) != null;
-    Sinks.Empty<Void> removal = removals.remove(member);
-    if (removal != null) {
-      removal.tryEmitError(new UnknownPeerException(member));
+  @Override
+  public boolean removePeer(MemberId member) {
+    Objects.requireNonNull(member, "member");
+    PeerSink<Message> sink;
+    synchronized (this) {
+      peers.remove(member);
+      sink = sinks.remove(member);
     }
-    return existed;
+    if (sink == null) {
+      return remotes.remove(member) != null;
+    }
+    sink.markRemoved();
+    sink.close();
+    return true;
   }
 
   @Override
@@ -179,41 +253,34 @@ public abstract class InProcessTransport implements RaftTransport {
   }
 
   private record InProcessPeer(
-      InProcessTransport transport, MemberId id, PeerUrls urls, Mono<Void> removal)
+      InProcessTransport transport, MemberId id, PeerUrls addedUrls, PeerSink<Message> sink)
       implements Peer {
 
     @Override
+    public PeerUrls urls() {
+      return transport.peers.getOrDefault(id, addedUrls);
+    }
+
+    @Override
     public Optional<Instant> activeSince() {
-      return transport.activeSince(id, urls);
+      return transport.activeSince(id, urls());
     }
 
     @Override
     public long receiveProgress() {
-      return transport.receiveProgress(urls);
+      return transport.receiveProgress(urls());
     }
 
     @Override
     public Mono<Void> send(Publisher<Message> messages) {
-      Objects.requireNonNull(messages, "messages");
-      return Mono.firstWithSignal(removal, Flux.from(messages).doOnNext(this::offer).then());
+      return sink.send(messages, this::enqueue, message -> Admission.isBulk(message.getType()));
     }
 
-    private void offer(Message message) {
-      if (message.getTo() != 0 && message.getTo() != id.value()) {
-        throw new IllegalArgumentException(
-            "to: " + MemberId.of(message.getTo()) + " (expected: " + id + ")");
-      }
-      transport.offer(message.toBuilder().setTo(id.value()).build());
+    private SendOutcome enqueue(Message message) {
+      Message addressed = Admission.addressed(message, id);
+      return activeSince().isEmpty() || transport.isCongested(addressed)
+          ? SendOutcome.FULL
+          : transport.offer(addressed);
     }
-  }
-
-  /** A delivery whose sender does not wait for an acknowledgement. */
-  private record NoAckDelivery(Message message) implements Delivery {
-
-    @Override
-    public void acknowledge() {}
-
-    @Override
-    public void fail(Throwable cause) {}
   }
 }

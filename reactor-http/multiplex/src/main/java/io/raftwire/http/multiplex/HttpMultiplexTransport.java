@@ -232,8 +232,8 @@ public final class HttpMultiplexTransport implements MultiplexTransport {
     }
 
     @Override
-    public void onClosed() {
-      hosts.complete();
+    public TransportLifecycle.Dropped onClosed() {
+      return hosts.complete();
     }
   }
 }

@@ -46,7 +46,7 @@ public final class SimulatedMultiplex extends InProcessHost implements Simulated
   private boolean dialing;
 
   public SimulatedMultiplex(Network network, SimulatedProcess process, Context context) {
-    super(context);
+    super(context, Runnable::run);
     this.network = network;
     this.process = process;
     this.address = Network.host(context.urls().urls().get(0));
@@ -198,12 +198,6 @@ public final class SimulatedMultiplex extends InProcessHost implements Simulated
     return connection == null
         ? SendOutcome.FULL
         : network.send(this, connection.url, peer.id(), message);
-  }
-
-  @Override
-  protected Mono<Void> pause() {
-    return Mono.create(
-        sink -> network.loop.after(network.settings.heartbeat, () -> process.run(sink::success)));
   }
 
   @Override

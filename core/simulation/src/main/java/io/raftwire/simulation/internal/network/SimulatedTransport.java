@@ -40,7 +40,7 @@ final class SimulatedTransport extends InProcessTransport implements SimulatedEn
   private boolean stopped;
 
   SimulatedTransport(Network network, SimulatedProcess process, TransportFactory.Context context) {
-    super(context);
+    super(context, Runnable::run);
     this.network = network;
     this.process = process;
     this.host = Network.host(context.urls().urls().get(0));
@@ -86,14 +86,14 @@ final class SimulatedTransport extends InProcessTransport implements SimulatedEn
     return Mono.fromRunnable(
         () -> {
           stopped = true;
-          inbound.tryEmitComplete();
-          proposals.tryEmitComplete();
+          close();
           events.tryEmitComplete();
         });
   }
 
   /** Dials each peer's streams, through which even an idle member learns of its removal. */
   private void redial() {
+    resumePublishers();
     for (PeerUrls urls : List.copyOf(peers.values())) {
       if (network.listener(urls.urls().get(0)) instanceof SimulatedTransport peer
           && !network.link(host, peer.host).blocked) {
@@ -126,7 +126,7 @@ final class SimulatedTransport extends InProcessTransport implements SimulatedEn
 
   @Override
   public void receive(SimulatedEndpoint sender, GroupMessage message) {
-    deliver(message.message());
+    deliver(sender.address(), message.message());
   }
 
   @Override
@@ -199,11 +199,7 @@ final class SimulatedTransport extends InProcessTransport implements SimulatedEn
     if (message.getSerializedSize() > context.maxMessageBytes()) {
       return SendOutcome.TOO_LARGE;
     }
-    return network.send(
-        this,
-        url,
-        MemberId.of(message.getTo()),
-        wrap(message.getFrom() == 0 ? message.toBuilder().setFrom(id().value()).build() : message));
+    return network.send(this, url, MemberId.of(message.getTo()), wrap(withSender(message)));
   }
 
   @Override
@@ -225,19 +221,5 @@ final class SimulatedTransport extends InProcessTransport implements SimulatedEn
   @Override
   public Flux<TransportEvent> events() {
     return events.asFlux();
-  }
-
-  @Override
-  public boolean addPeer(MemberId member, PeerUrls urls) {
-    if (member.equals(id())) {
-      throw new IllegalArgumentException("id: " + member + " (expected: another member's)");
-    }
-    remotes.remove(member);
-    return peers.putIfAbsent(member, urls) == null;
-  }
-
-  @Override
-  public boolean removePeer(MemberId member) {
-    return dropPeer(member) || remotes.remove(member) != null;
   }
 }

@@ -55,9 +55,12 @@ public final class TransportLifecycle {
     /** Called when the transport has begun to refuse all requests. */
     default void onRequestsRefused() {}
 
-    /** Called when all connections and event loops are closed. */
-    default void onClosed() {}
+    /** Called when all connections and event loops are closed. Returns what the stop has cost. */
+    Dropped onClosed();
   }
+
+  /** The messages that a transport had not sent when it stopped, and those it had not emitted. */
+  public record Dropped(long unsent, long received) {}
 
   private final RaftHttpConfig config;
   private final TransportResources resources;
@@ -70,6 +73,7 @@ public final class TransportLifecycle {
   private final Mono<Void> start = Mono.defer(this::startOnce).cache();
   private final Mono<Void> stop = Mono.defer(this::stopOnce).cache();
   private volatile boolean refusesRequests;
+  private volatile boolean drainExpired;
 
   public TransportLifecycle(TransportResources resources, RequestGuard guard, Service service) {
     this.config = resources.config();
@@ -92,12 +96,13 @@ public final class TransportLifecycle {
     return Optional.ofNullable(resources.headers().advertisedUrls());
   }
 
+  // What the application does next would otherwise run on an event loop.
   public Mono<Void> start() {
-    return start;
+    return start.publishOn(TransportThreads.WORKERS);
   }
 
   public Mono<Void> stop() {
-    return stop;
+    return stop.publishOn(TransportThreads.WORKERS);
   }
 
   private Mono<Void> startOnce() {
@@ -142,18 +147,33 @@ public final class TransportLifecycle {
             running ? bounded("the start", opened.onErrorComplete(), timeout) : Mono.empty(),
             Mono.fromRunnable(certificates::dispose),
             bounded("the listen ports", listeners.unbind(), timeout),
-            bounded("the peers", service.stop(drain), timeout),
+            bounded("the peers", stopService(drain), timeout),
             Mono.fromRunnable(() -> refusesRequests = true),
             Mono.fromRunnable(service::onRequestsRefused),
             bounded("accepted connections", listeners.close(), timeout),
             bounded("dialled connections", resources.connector().close(), timeout),
             bounded("the event loops", resources.loops().close(), timeout),
-            Mono.fromRunnable(service::onClosed))
-        .doOnComplete(
-            () ->
-                log.atLevel(hasCluster() ? Level.INFO : Level.DEBUG)
-                    .log("{}: stopped", config.id()))
+            Mono.fromRunnable(() -> logStop(service.onClosed())))
         .then();
+  }
+
+  private Mono<Void> stopService(Duration drain) {
+    long deadline = System.nanoTime() + drain.toNanos();
+    return service.stop(drain).doOnTerminate(() -> drainExpired = System.nanoTime() - deadline > 0);
+  }
+
+  private void logStop(Dropped dropped) {
+    if (dropped.unsent() + dropped.received() == 0) {
+      log.atLevel(hasCluster() ? Level.INFO : Level.DEBUG).log("{}: stopped", config.id());
+      return;
+    }
+    // Members that stop together drop a few heartbeats, which is no fault.
+    log.atLevel(drainExpired && dropped.unsent() > 0 ? Level.WARN : Level.INFO)
+        .log(
+            "{}: stopped, and dropped {} unsent and {} received message(s)",
+            config.id(),
+            dropped.unsent(),
+            dropped.received());
   }
 
   private Mono<Void> bounded(String name, Mono<Void> step, Duration timeout) {

@@ -5,8 +5,8 @@ package io.raftwire.http.multiplex.internal;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.EventLoop;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
+import io.raftwire.DropReason;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
 import io.raftwire.MessageClass;
@@ -37,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,9 +87,6 @@ final class HostLink implements LinkPeer.Link {
   private boolean closed;
   private volatile boolean up;
 
-  // The event loop of the latest outgoing stream, on which publishers continue.
-  private volatile @Nullable EventLoop publishing;
-
   // Changed under the lock of the HostLinks.
   private volatile LinkPeer peer;
   private volatile @Nullable PeerUrls configured;
@@ -114,7 +110,7 @@ final class HostLink implements LinkPeer.Link {
     clients.configuredUrls(url -> configuredUrls().contains(url));
     this.control = new FairLane(PeerChannel.MESSAGE, budget, member.recorder());
     this.data = new FairLane(PeerChannel.MSGAPP, budget, member.recorder());
-    this.peer = new LinkPeer(member.id(), this, this::resumePublisher);
+    this.peer = new LinkPeer(member.id(), this);
     this.prober = new Prober(member, clients);
     this.readers =
         List.of(
@@ -143,17 +139,6 @@ final class HostLink implements LinkPeer.Link {
   @Override
   public boolean isUp() {
     return up;
-  }
-
-  private void resumePublisher(Runnable task) {
-    EventLoop loop = publishing;
-    try {
-      if (loop != null) {
-        StreamLoops.runAfterIo(loop, task);
-      }
-    } catch (RejectedExecutionException e) {
-      // The transport has stopped, which has failed the publisher.
-    }
   }
 
   // ---- dialling ---------------------------------------------------------------------------------
@@ -193,9 +178,7 @@ final class HostLink implements LinkPeer.Link {
   private final class IncomingFrames extends IncomingStream implements GroupFrameDecoder.Sink {
     private final GroupFrameDecoder decoder =
         new GroupFrameDecoder(member().config().maxMessageBytes());
-    private final Executor afterIo = this::runAfterIo;
     private final Channel connection;
-    private final Runnable resume = this::resume;
     private final InboundFrames.Backlog backlog;
     private final ClassTotals totals = new ClassTotals();
     private List<GroupMessage> messages = new ArrayList<>();
@@ -213,6 +196,11 @@ final class HostLink implements LinkPeer.Link {
           instanceof MaxMessagesRecvByteBufAllocator reads) {
         reads.maxMessagesPerRead(READS_PER_TURN);
       }
+    }
+
+    @Override
+    protected void onOpened() {
+      backlog.onCapacity(this::resume);
     }
 
     @Override
@@ -265,7 +253,7 @@ final class HostLink implements LinkPeer.Link {
       }
       if (!messages.isEmpty()) {
         totals.drain((type, count, bytes) -> member.recorder().received(kind, type, count, bytes));
-        backlog.add(new MultiplexTransport.Frame(member.id(), messages), heapBytes, wanted, resume);
+        backlog.add(new MultiplexTransport.Frame(member.id(), messages), heapBytes, wanted);
         messages = new ArrayList<>();
         heapBytes = 0;
       }
@@ -273,12 +261,22 @@ final class HostLink implements LinkPeer.Link {
 
     @Override
     protected void afterRead() {
-      inbound.drain(afterIo);
+      inbound.drain();
     }
 
     @Override
     protected boolean hasDemand() {
       return !backlog.isFull();
+    }
+
+    @Override
+    protected void onPeerSilent(LinkFailure cause) {
+      streamClosed(this, Direction.RECEIVE, cause);
+    }
+
+    @Override
+    protected void onPeerActive() {
+      streamOpened(this, kind, Direction.RECEIVE);
     }
 
     @Override
@@ -317,7 +315,6 @@ final class HostLink implements LinkPeer.Link {
             // The first frame, a link heartbeat, shows the reader that the lane accepts records.
             .doOnSubscribe(attached -> stream.tick());
     if (stream.start(batches)) {
-      publishing = channel.eventLoop();
       streamOpened(stream, kind, Direction.SEND);
     }
   }
@@ -448,7 +445,7 @@ final class HostLink implements LinkPeer.Link {
     }
     LinkPeer removed = peer;
     configured = null;
-    peer = new LinkPeer(member.id(), this, this::resumePublisher);
+    peer = new LinkPeer(member.id(), this);
     return removed;
   }
 
@@ -543,8 +540,11 @@ final class HostLink implements LinkPeer.Link {
     List.copyOf(streams.keySet()).forEach(slot -> end(slot, cause));
     readers.forEach(StreamReader::stop);
     prober.stop();
-    control.completeWhenDrained();
-    data.completeWhenDrained();
+    for (FairLane lane : List.of(control, data)) {
+      // The lane records these itself, when its stream closes.
+      member.reportDrops(lane.channel(), DropReason.STREAM_LOST, lane.messages(), lane.bytes());
+      lane.completeWhenDrained();
+    }
     member.recorder().close();
     clients.close().onErrorComplete().subscribe();
   }

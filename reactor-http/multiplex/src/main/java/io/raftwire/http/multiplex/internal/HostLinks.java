@@ -16,9 +16,11 @@ import io.raftwire.http.internal.remote.EventBus;
 import io.raftwire.http.internal.remote.RemoteMember;
 import io.raftwire.http.internal.server.Callers;
 import io.raftwire.http.internal.server.Refusal;
+import io.raftwire.http.internal.server.TransportLifecycle.Dropped;
 import io.raftwire.http.internal.snapshot.BandwidthLimiter;
 import io.raftwire.http.internal.snapshot.SnapshotSender;
 import io.raftwire.http.internal.stream.StreamLoops;
+import io.raftwire.internal.TransportThreads;
 import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.multiplex.HostPeer;
 import io.raftwire.multiplex.MultiplexTransport;
@@ -138,14 +140,14 @@ public final class HostLinks implements Callers {
       all = List.copyOf(hosts.values());
     }
     sweeping.dispose();
+    events.markStopping();
     all.forEach(host -> host.peer().close());
     return all;
   }
 
   /** Completes the fluxes, after the connections have been closed. */
-  public void complete() {
-    inbound.complete();
-    events.complete();
+  public Dropped complete() {
+    return new Dropped(events.complete(), inbound.complete());
   }
 
   // Unused links are closed late, so that queued messages are sent and a restarted group finds
@@ -176,7 +178,7 @@ public final class HostLinks implements Callers {
           "host id: " + id + " (expected: another host's, neither 0 nor " + config.id() + ")");
     }
     if (stopped) {
-      LinkPeer closed = new LinkPeer(id, null, Runnable::run);
+      LinkPeer closed = new LinkPeer(id, null);
       closed.close();
       return closed;
     }
@@ -211,23 +213,26 @@ public final class HostLinks implements Callers {
     Objects.requireNonNull(snapshot, "snapshot");
     Objects.requireNonNull(body, "body");
     return Mono.defer(
-        () -> {
-          MessageType type = snapshot.message().getType();
-          if (type != MessageType.MsgSnap) {
-            throw new IllegalArgumentException("message type: " + type + " (expected: MsgSnap)");
-          }
-          if (!running) {
-            throw new TransportStoppedException("send a snapshot");
-          }
-          HostLink host = hosts.get(id);
-          if (host == null || !host.isInUse()) {
-            throw new UnknownPeerException(id);
-          }
-          SnapshotSender sender =
-              new SnapshotSender(
-                  host.member(), host.clients(), limiter, LinkPaths.snapshot(snapshot));
-          return host.peer().unlessClosed(sender.send(snapshot.message(), body));
-        });
+            () -> {
+              MessageType type = snapshot.message().getType();
+              if (type != MessageType.MsgSnap) {
+                throw new IllegalArgumentException(
+                    "message type: " + type + " (expected: MsgSnap)");
+              }
+              if (!running) {
+                throw new TransportStoppedException("send a snapshot");
+              }
+              HostLink host = hosts.get(id);
+              if (host == null || !host.isInUse()) {
+                throw new UnknownPeerException(id);
+              }
+              SnapshotSender sender =
+                  new SnapshotSender(
+                      host.member(), host.clients(), limiter, LinkPaths.snapshot(snapshot));
+              return host.peer().unlessClosed(sender.send(snapshot.message(), body));
+            })
+        // The result arises on an event loop, or within a call of removePeer.
+        .publishOn(TransportThreads.WORKERS);
   }
 
   /**

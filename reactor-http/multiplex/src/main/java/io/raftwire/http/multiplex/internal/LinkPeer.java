@@ -6,13 +6,13 @@ import io.raftwire.MemberId;
 import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import io.raftwire.SendOutcome;
-import io.raftwire.http.internal.peer.PeerSink;
 import io.raftwire.http.internal.remote.RemoteMember;
+import io.raftwire.internal.Turns;
+import io.raftwire.internal.flow.Admission;
+import io.raftwire.internal.flow.PeerSink;
 import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.multiplex.HostPeer;
 import io.raftwire.raftpb.Message;
-import java.util.Objects;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Mono;
@@ -35,7 +35,7 @@ final class LinkPeer implements HostPeer {
   private record QueueId(long group, PeerChannel channel) {}
 
   private final MemberId id;
-  private final PeerSink sink;
+  private final PeerSink<GroupMessage> sink;
   private final Runnable signal;
 
   // Null once the peer is closed.
@@ -46,12 +46,11 @@ final class LinkPeer implements HostPeer {
    * Creates a peer.
    *
    * @param link null for a peer that the caller closes at once
-   * @param resumer runs the publishers that have waited or yielded
    */
-  LinkPeer(MemberId id, @Nullable Link link, Executor resumer) {
+  LinkPeer(MemberId id, @Nullable Link link) {
     this.id = id;
     this.link = link;
-    this.sink = new PeerSink(id, resumer, resumer);
+    this.sink = new PeerSink<>(id, Turns.TIMED, record -> record.message().getType());
     this.signal = sink::signal;
   }
 
@@ -95,12 +94,10 @@ final class LinkPeer implements HostPeer {
 
   @Override
   public Mono<Void> send(Publisher<GroupMessage> messages) {
-    Objects.requireNonNull(messages, "messages");
     return sink.send(
         messages,
         this::enqueueOrAwait,
-        record -> new QueueId(record.group(), channel(record.message())),
-        record -> record.message().getType());
+        record -> new QueueId(record.group(), channel(record.message())));
   }
 
   private SendOutcome enqueueOrAwait(GroupMessage record) {
@@ -122,8 +119,9 @@ final class LinkPeer implements HostPeer {
     Message message = record.message();
     // The transport does not know the members of a group, so it accepts any sender.
     SendOutcome invalid =
-        PeerSink.validate(
-            message, MessageClass.of(message), MemberId.of(message.getFrom()), current.member());
+        current
+            .member()
+            .validate(message, MessageClass.of(message), MemberId.of(message.getFrom()));
     if (invalid != null) {
       return invalid;
     }
@@ -133,7 +131,7 @@ final class LinkPeer implements HostPeer {
   }
 
   private static PeerChannel channel(Message message) {
-    return PeerSink.isBulk(message.getType()) ? PeerChannel.MSGAPP : PeerChannel.MESSAGE;
+    return Admission.isBulk(message.getType()) ? PeerChannel.MSGAPP : PeerChannel.MESSAGE;
   }
 
   /** Returns a mono that mirrors a transfer, but fails when the peer is closed. */
@@ -153,7 +151,7 @@ final class LinkPeer implements HostPeer {
     close();
   }
 
-  /** Refuses further messages, and fails the publishers and transfers on the calling thread. */
+  /** Refuses further messages, and fails the publishers and transfers. */
   void close() {
     link = null;
     sink.close();

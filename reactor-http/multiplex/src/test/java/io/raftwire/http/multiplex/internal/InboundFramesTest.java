@@ -32,24 +32,25 @@ class InboundFramesTest {
   @Test
   void unknownHostsShareALimitThatDoesNotConcernAddedOnes() {
     for (int host = 0; host < 18; host++) {
-      inbound.new Backlog().add(FRAME, MIB, false, () -> {});
+      inbound.new Backlog().add(FRAME, MIB, false);
     }
     InboundFrames.Backlog late = inbound.new Backlog();
 
-    assertThatIllegalStateException().isThrownBy(() -> late.add(FRAME, 1, false, () -> {}));
-    inbound.new Backlog().add(FRAME, MIB, true, () -> {});
+    assertThatIllegalStateException().isThrownBy(() -> late.add(FRAME, 1, false));
+    inbound.new Backlog().add(FRAME, MIB, true);
 
     StepVerifier.create(inbound.frames().take(19)).expectNextCount(19).verifyComplete();
-    late.add(FRAME, MIB, false, () -> {});
+    late.add(FRAME, MIB, false);
     assertThat(late.isFull()).isTrue();
   }
 
   @Test
-  void anEmittedFrameResumesItsStream() {
+  void aBacklogThatIsNoLongerFullResumesItsStream() {
     InboundFrames.Backlog backlog = inbound.new Backlog();
     List<Boolean> fullWhenResumed = new ArrayList<>();
+    backlog.onCapacity(() -> fullWhenResumed.add(backlog.isFull()));
     for (int i = 0; i < 2; i++) {
-      backlog.add(FRAME, MIB, true, () -> fullWhenResumed.add(backlog.isFull()));
+      backlog.add(FRAME, MIB, true);
     }
 
     StepVerifier.create(inbound.frames(), 2)
@@ -57,6 +58,6 @@ class InboundFramesTest {
         .then(inbound::complete)
         .verifyComplete();
 
-    assertThat(fullWhenResumed).containsExactly(true, false);
+    assertThat(fullWhenResumed).containsExactly(false);
   }
 }

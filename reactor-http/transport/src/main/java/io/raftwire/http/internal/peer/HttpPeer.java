@@ -7,17 +7,17 @@ import io.raftwire.Peer;
 import io.raftwire.PeerUrls;
 import io.raftwire.SendOutcome;
 import io.raftwire.http.internal.probe.Prober;
-import io.raftwire.http.internal.queue.Inbox;
 import io.raftwire.http.internal.queue.Lane;
 import io.raftwire.http.internal.stream.StreamLoops;
 import io.raftwire.http.internal.stream.StreamReader;
 import io.raftwire.http.internal.stream.StreamType;
 import io.raftwire.http.internal.stream.StreamWriter;
+import io.raftwire.internal.flow.Admission;
+import io.raftwire.internal.flow.Inbox;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
 import java.util.Optional;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Mono;
@@ -90,7 +90,7 @@ public final class HttpPeer extends Remote implements Peer {
     // etcd's stream of appends carries only MsgApp.
     boolean bulk =
         member().terms().raftwire()
-            ? PeerSink.isBulk(message.getType())
+            ? Admission.isBulk(message.getType())
             : message.getType() == MessageType.MsgApp;
     if (bulk && appWriter.attached()) {
       return appWriter.lane();
@@ -122,23 +122,11 @@ public final class HttpPeer extends Remote implements Peer {
 
   @Override
   public Mono<Void> send(Publisher<Message> messages) {
-    Objects.requireNonNull(messages, "messages");
-    return sink().send(messages, this::enqueueIfActive, this::lane, Message::getType);
+    return sink().send(messages, this::enqueueIfActive, this::lane);
   }
 
   private SendOutcome enqueueIfActive(Message message) {
-    Message addressed = addressed(message);
+    Message addressed = Admission.addressed(message, id());
     return member().status().active() ? enqueue(addressed) : SendOutcome.FULL;
-  }
-
-  private Message addressed(Message message) {
-    if (message.getTo() == 0) {
-      return message.toBuilder().setTo(id().value()).build();
-    }
-    if (message.getTo() != id().value()) {
-      throw new IllegalArgumentException(
-          "message to " + MemberId.of(message.getTo()) + " (expected: to " + id() + ")");
-    }
-    return message;
   }
 }

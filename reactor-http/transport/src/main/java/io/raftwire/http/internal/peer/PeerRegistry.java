@@ -7,7 +7,6 @@ import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrls;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.internal.dial.Connector;
-import io.raftwire.http.internal.queue.Inbox;
 import io.raftwire.http.internal.remote.EventBus;
 import io.raftwire.http.internal.remote.RemoteMember;
 import io.raftwire.http.internal.server.Callers;
@@ -16,6 +15,8 @@ import io.raftwire.http.internal.stream.StreamLoops;
 import io.raftwire.http.internal.stream.StreamType;
 import io.raftwire.http.internal.stream.StreamWriter;
 import io.raftwire.internal.LogLimiter;
+import io.raftwire.internal.flow.Admission;
+import io.raftwire.internal.flow.Inbox;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -78,6 +79,7 @@ public final class PeerRegistry implements Callers {
   public Mono<Void> stop(Duration drain) {
     return Mono.defer(
         () -> {
+          events.markStopping();
           List<Remote> all;
           synchronized (this) {
             stopped = true;
@@ -91,7 +93,7 @@ public final class PeerRegistry implements Callers {
   }
 
   public synchronized boolean addPeer(MemberId id, PeerUrls urls) {
-    checkPeerId(id);
+    Admission.checkPeerId(id, config.id());
     Remote existing = members.get(id);
     if (stopped || existing instanceof HttpPeer) {
       return false;
@@ -113,7 +115,7 @@ public final class PeerRegistry implements Callers {
   }
 
   private synchronized boolean addRemote(MemberId id, PeerUrls urls, boolean configured) {
-    checkPeerId(id);
+    Admission.checkPeerId(id, config.id());
     if (stopped || members.containsKey(id)) {
       return false;
     }
@@ -127,13 +129,6 @@ public final class PeerRegistry implements Callers {
   private Remote newRemote(MemberId id, PeerUrls urls) {
     RemoteMember member = new RemoteMember(config, id, urls, events);
     return new Remote(member, connector.newClients(member.recorder()), snapshotLimiter);
-  }
-
-  private void checkPeerId(MemberId id) {
-    if (id.value() == 0 || id.equals(config.id())) {
-      throw new IllegalArgumentException(
-          "peer id: " + id + " (expected: another member's, neither 0 nor " + config.id() + ")");
-    }
   }
 
   private void add(MemberId id, Remote member) {

@@ -11,7 +11,8 @@ import io.raftwire.http.internal.queue.Lane;
 import io.raftwire.http.internal.remote.RemoteMember;
 import io.raftwire.http.internal.snapshot.BandwidthLimiter;
 import io.raftwire.http.internal.snapshot.SnapshotSender;
-import io.raftwire.internal.TransportThreads;
+import io.raftwire.internal.Turns;
+import io.raftwire.internal.flow.PeerSink;
 import io.raftwire.raftpb.Message;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,13 +29,13 @@ public class Remote {
   private final HttpClients clients;
   private final Pipeline pipeline;
   private final SnapshotSender snapshots;
-  private final PeerSink sink;
+  private final PeerSink<Message> sink;
 
   /** Creates a remote whose pipeline is not started yet. */
   public Remote(RemoteMember member, HttpClients clients, BandwidthLimiter snapshotLimiter) {
     this.member = member;
     this.clients = clients;
-    this.sink = new PeerSink(member.id(), Runnable::run, TransportThreads.WORKERS::schedule);
+    this.sink = new PeerSink<>(member.id(), Turns.TIMED, Message::getType);
     this.pipeline = new Pipeline(member, clients, sink::signal);
     this.snapshots = new SnapshotSender(member, clients, snapshotLimiter);
   }
@@ -92,7 +93,7 @@ public class Remote {
   final SendOutcome enqueue(Message message) {
     MessageClass messageClass = MessageClass.of(message);
     Message sent = withSender(message);
-    SendOutcome invalid = PeerSink.validate(sent, messageClass, member.local(), member);
+    SendOutcome invalid = member.validate(sent, messageClass, member.local());
     if (invalid != null) {
       return invalid;
     }
@@ -104,7 +105,7 @@ public class Remote {
     return pipeline.lane(message);
   }
 
-  final PeerSink sink() {
+  final PeerSink<Message> sink() {
     return sink;
   }
 

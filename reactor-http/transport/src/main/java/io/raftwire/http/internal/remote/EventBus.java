@@ -30,16 +30,35 @@ public final class EventBus {
 
   private final Set<Sinks.Many<TransportEvent>> subscribers = ConcurrentHashMap.newKeySet();
   private boolean completed;
+  private volatile boolean stopping;
+  private long droppedAtStop;
 
   /** Publishes an event. */
   public synchronized void publish(TransportEvent event) {
+    if (stopping && event instanceof MessagesDropped dropped) {
+      droppedAtStop += dropped.messages();
+    }
     subscribers.forEach(subscriber -> subscriber.tryEmitNext(event));
   }
 
-  /** Completes the flux of every current and future subscriber. */
-  public synchronized void complete() {
+  /** Notes that the transport has begun to stop. */
+  public void markStopping() {
+    stopping = true;
+  }
+
+  boolean isStopping() {
+    return stopping;
+  }
+
+  /**
+   * Completes the flux of every current and future subscriber.
+   *
+   * @return the number of messages that were reported as dropped since {@link #markStopping}
+   */
+  public synchronized long complete() {
     completed = true;
     subscribers.forEach(Sinks.Many::tryEmitComplete);
+    return droppedAtStop;
   }
 
   /** Returns the events published after subscription, emitted on a worker thread. */

@@ -9,14 +9,18 @@ import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.PeerUrls;
+import io.raftwire.SendOutcome;
 import io.raftwire.TransportEvent;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.internal.server.Callers;
 import io.raftwire.internal.LogLimiter;
+import io.raftwire.internal.flow.Admission;
+import io.raftwire.raftpb.Message;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -113,8 +117,16 @@ public final class RemoteMember implements Callers.KnownCaller {
     return Math.min(config.maxMessageBytes(), terms.maxMessageBytes());
   }
 
-  /** Logs, rate-limited, that a message exceeds {@link #maxMessageBytes}. */
-  public void tooLarge(int bytes) {
+  /** Like {@link Admission#validate}, and logs, rate-limited, that a message is too large. */
+  public @Nullable SendOutcome validate(Message message, MessageClass type, MemberId sender) {
+    SendOutcome invalid = Admission.validate(message, type, sender, maxMessageBytes());
+    if (invalid == SendOutcome.TOO_LARGE) {
+      logTooLarge(message.getSerializedSize());
+    }
+    return invalid;
+  }
+
+  private void logTooLarge(int bytes) {
     tooLarge.warn(
         log,
         "{}: did not send a message of {} bytes to peer {}, whose maxMessageBytes is {}; the local"
@@ -186,7 +198,8 @@ public final class RemoteMember implements Callers.KnownCaller {
   public void reportDrops(PeerChannel channel, DropReason reason, long messages, long bytes) {
     if (messages > 0) {
       // A stream that closes is logged by itself, and may have been closed by an orderly shutdown.
-      if (reason != DropReason.STREAM_LOST && !status.mayBeAbsent()) {
+      // A transport that stops has one line for all peers.
+      if (reason != DropReason.STREAM_LOST && !status.mayBeAbsent() && !events.isStopping()) {
         logDrops(channel, reason, messages);
       }
       events.publish(new TransportEvent.MessagesDropped(id, channel, reason, messages, bytes));

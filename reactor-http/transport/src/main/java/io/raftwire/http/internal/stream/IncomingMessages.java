@@ -10,16 +10,13 @@ import io.raftwire.MessageClass;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.http.internal.codec.MessageSink;
 import io.raftwire.http.internal.codec.StreamDecoder;
-import io.raftwire.http.internal.queue.Admission;
-import io.raftwire.http.internal.queue.InboundMessage;
-import io.raftwire.http.internal.queue.Inbox;
 import io.raftwire.http.internal.remote.RemoteMember;
 import io.raftwire.http.internal.server.ReceiveBudget;
+import io.raftwire.internal.flow.Admission;
+import io.raftwire.internal.flow.Inbox;
 import io.raftwire.raftpb.Message;
 import java.time.Duration;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,33 +25,32 @@ import org.slf4j.LoggerFactory;
  * messages that Raft has not yet consumed stay below a bound, so TCP flow control applies
  * back-pressure to the writer.
  */
-final class IncomingMessages extends IncomingStream implements MessageSink, InboundMessage.Source {
+final class IncomingMessages extends IncomingStream implements MessageSink {
 
   private static final Logger log = LoggerFactory.getLogger(IncomingMessages.class);
 
-  // Reading is suspended while this many bytes of messages are queued for Raft.
-  private static final long MAX_PENDING_BYTES = 1L << 20;
-
   private final Inbox inbox;
-  private final Leftovers leftovers;
+  private final Inbox.Stream backlog;
   private final StreamDecoder decoder;
-  private final AtomicLong pendingBytes = new AtomicLong();
   private final long startNanos = System.nanoTime();
   private final ClassTotals read = new ClassTotals();
+  // Whether the peer's status counts this stream.
+  private final AtomicBoolean up = new AtomicBoolean();
 
   IncomingMessages(
-      StreamType type, RemoteMember member, Inbox inbox, Leftovers leftovers, Channel channel) {
+      StreamType type, RemoteMember member, Inbox inbox, Inbox.Stream backlog, Channel channel) {
     super(type.channel(), member, channel);
     this.inbox = inbox;
-    this.leftovers = leftovers;
+    this.backlog = backlog;
     this.decoder = type.decoder(member.local(), member.id(), member.config().maxMessageBytes());
   }
 
   @Override
   protected void onOpened() {
+    backlog.onCapacity(this::resume);
     member.seen();
     member.recorder().streamOpened(kind, Direction.RECEIVE);
-    member.status().streamUp(kind, Direction.RECEIVE);
+    onPeerActive();
     member
         .logLimiter()
         .info(log, "{}: {} stream from peer {} opened", member.local(), kind.label(), member.id());
@@ -62,13 +58,25 @@ final class IncomingMessages extends IncomingStream implements MessageSink, Inbo
 
   @Override
   protected void onClosed(LinkFailure cause) {
-    leftovers.streams.add(pendingBytes);
     Duration age = Duration.ofNanos(System.nanoTime() - startNanos);
     member.recorder().streamClosed(kind, Direction.RECEIVE, cause.reason(), age);
-    member.status().streamDown(Direction.RECEIVE, cause);
+    onPeerSilent(cause);
     member
         .logLimiter()
         .info(log, "{}: stream from peer {} closed ({})", member.local(), member.id(), cause);
+  }
+
+  @Override
+  protected void onPeerActive() {
+    up.set(true);
+    member.status().streamUp(kind, Direction.RECEIVE);
+  }
+
+  @Override
+  protected void onPeerSilent(LinkFailure cause) {
+    if (up.getAndSet(false)) {
+      member.status().streamDown(Direction.RECEIVE, cause);
+    }
   }
 
   @Override
@@ -99,15 +107,7 @@ final class IncomingMessages extends IncomingStream implements MessageSink, Inbo
     DropReason refused = Admission.refuse(message, member.local(), member.id());
     if (refused != null) {
       drop(message, refused, bytes);
-      return;
-    }
-    boolean backPressures = !inbox.diverts(message);
-    InboundMessage.Source source = backPressures ? this : InboundMessage.Source.NOOP;
-    if (backPressures) {
-      pendingBytes.addAndGet(bytes);
-    }
-    if (inbox.offer(new InboundMessage(message, bytes, source)) == null) {
-      source.emitted(bytes);
+    } else if (!backlog.add(message, bytes)) {
       drop(message, DropReason.FULL, bytes);
     }
   }
@@ -125,8 +125,7 @@ final class IncomingMessages extends IncomingStream implements MessageSink, Inbo
   @Override
   protected void afterRead() {
     if (read.drain(this::received)) {
-      inbox.messages().drain(this::runAfterIo);
-      inbox.proposals().drain(this::runAfterIo);
+      inbox.drain();
     }
   }
 
@@ -136,22 +135,6 @@ final class IncomingMessages extends IncomingStream implements MessageSink, Inbo
 
   @Override
   protected boolean hasDemand() {
-    return pendingBytes.get() < MAX_PENDING_BYTES;
-  }
-
-  @Override
-  public void emitted(int bytes) {
-    pendingBytes.addAndGet(-bytes);
-    resume();
-  }
-
-  /** The messages of a reader's closed streams that Raft has not yet consumed. Thread-safe. */
-  static final class Leftovers {
-    private final Queue<AtomicLong> streams = new ConcurrentLinkedQueue<>();
-
-    boolean isFull() {
-      streams.removeIf(bytes -> bytes.get() == 0);
-      return streams.stream().mapToLong(AtomicLong::get).sum() >= MAX_PENDING_BYTES;
-    }
+    return !backlog.isFull();
   }
 }

@@ -58,6 +58,7 @@ public abstract class IncomingStream extends ChannelInboundHandlerAdapter {
   private @Nullable ScheduledFuture<?> idleCheck;
   private ReceiveBudget.@Nullable Account account;
   private boolean terminated;
+  private boolean peerSilent;
   private volatile boolean suspended;
 
   /** Creates a handler for a connection whose response head has been received. */
@@ -85,6 +86,15 @@ public abstract class IncomingStream extends ChannelInboundHandlerAdapter {
 
   /** Called before the first bytes are decoded. */
   protected void onOpened() {}
+
+  /**
+   * Called when the peer has fallen silent while this stream is not read. The stream stays open,
+   * because the messages in its socket would otherwise be lost.
+   */
+  protected abstract void onPeerSilent(LinkFailure cause);
+
+  /** Called when the peer shows activity again after {@link #onPeerSilent}. */
+  protected abstract void onPeerActive();
 
   /** Called after the content of one read has been decoded, even if that has failed. */
   protected void afterRead() {}
@@ -244,6 +254,23 @@ public abstract class IncomingStream extends ChannelInboundHandlerAdapter {
     if (!suspended && ++silentChecks > CHECKS_PER_TIMEOUT) {
       long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastReadNanos);
       terminate(failure(Reason.READ_IDLE, "nothing arrived for " + millis + " ms"));
+    } else if (suspended || peerSilent) {
+      checkPeer();
+    }
+  }
+
+  /** A stream that is not read cannot notice that its peer has vanished, but the probes can. */
+  private void checkPeer() {
+    // A probe is sent within each link timeout, and gets the rest for its response.
+    Duration limit = member.config().linkTimeout().multipliedBy(3).dividedBy(2);
+    if (peerSilent == member.isSilentFor(limit)) {
+      return;
+    }
+    peerSilent = !peerSilent;
+    if (peerSilent) {
+      onPeerSilent(failure(Reason.READ_IDLE, "no activity for " + limit.toMillis() + " ms"));
+    } else {
+      onPeerActive();
     }
   }
 

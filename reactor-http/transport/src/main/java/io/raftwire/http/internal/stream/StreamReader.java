@@ -14,9 +14,9 @@ import io.raftwire.PeerUrl;
 import io.raftwire.http.internal.dial.HttpClients;
 import io.raftwire.http.internal.headers.PeerHeaders;
 import io.raftwire.http.internal.netty.Failures;
-import io.raftwire.http.internal.queue.Inbox;
 import io.raftwire.http.internal.remote.PeerResponses;
 import io.raftwire.http.internal.remote.RemoteMember;
+import io.raftwire.internal.flow.Inbox;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -36,6 +36,9 @@ import reactor.netty.http.client.HttpClientResponse;
 public final class StreamReader {
 
   private static final Logger log = LoggerFactory.getLogger(StreamReader.class);
+
+  // One of etcd's streams is not read while this many bytes of its messages wait for Raft.
+  private static final long BACKLOG_BYTES = 1L << 20;
 
   private final PeerChannel kind;
   private final String path;
@@ -77,15 +80,15 @@ public final class StreamReader {
   /** Returns a reader of one of etcd's streams. */
   public static StreamReader of(
       StreamType type, RemoteMember member, HttpClients clients, StreamLoops loops, Inbox inbox) {
-    IncomingMessages.Leftovers leftovers = new IncomingMessages.Leftovers();
+    Inbox.Stream backlog = inbox.new Stream(BACKLOG_BYTES);
     return new StreamReader(
         type.channel(),
         type.path(member.local()),
         member,
         url -> clients.dedicated(url, type.channel()),
-        leftovers::isFull,
+        backlog::isFull,
         loops,
-        channel -> new IncomingMessages(type, member, inbox, leftovers, channel),
+        channel -> new IncomingMessages(type, member, inbox, backlog, channel),
         member.status()::failed);
   }
 

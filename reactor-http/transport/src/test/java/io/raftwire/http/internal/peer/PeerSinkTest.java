@@ -18,6 +18,8 @@ import io.raftwire.http.testkit.RawHttp;
 import io.raftwire.http.testkit.RawRequest;
 import io.raftwire.http.testkit.RawServer;
 import io.raftwire.http.testkit.Sample;
+import io.raftwire.internal.Turns;
+import io.raftwire.internal.flow.PeerSink;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.time.Duration;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.test.publisher.PublisherProbe;
 
 /** {@link Peer#send(org.reactivestreams.Publisher)} with synchronous publishers. */
@@ -50,6 +53,8 @@ class PeerSinkTest {
 
   private final RaftHttpTransport sender = start(1);
   private final RaftHttpTransport receiver = start(2);
+  private final PeerSink<Message> sink =
+      new PeerSink<>(MemberId.of(2), Turns.counted(Runnable::run), Message::getType);
   private final AtomicInteger produced = new AtomicInteger();
   private final Flux<Message> heartbeats =
       Flux.range(1, MANY).doOnNext(produced::set).map(n -> HEARTBEAT);
@@ -60,32 +65,51 @@ class PeerSinkTest {
   }
 
   @Test
-  void aFatalErrorOfAPublisherDoesNotReachTheThreadThatResumedIt() {
-    PeerSink sink = new PeerSink(MemberId.of(2), Runnable::run, Runnable::run);
+  void aFatalErrorOfAPublisherFailsItsSendAndNotTheThreadThatResumedIt() {
     AtomicReference<SendOutcome> outcome = new AtomicReference<>(SendOutcome.FULL);
     Flux<Message> failing =
-        heartbeats
-            .hide()
-            .doOnNext(
-                message -> {
-                  if (produced.get() == 100) {
-                    throw new NoClassDefFoundError("missing");
-                  }
-                });
-    sink.send(failing, message -> outcome.get(), message -> "lane", Message::getType)
-        .onErrorComplete()
-        .subscribe();
+        heartbeats.doOnNext(
+            message -> {
+              if (produced.get() == 100) {
+                throw new NoClassDefFoundError("missing");
+              }
+            });
+    CompletableFuture<Void> sent =
+        sink.send(failing, message -> outcome.get(), message -> "lane").toFuture();
     outcome.set(SendOutcome.QUEUED);
 
     sink.signal();
 
+    assertThatThrownBy(sent::join).hasCauseInstanceOf(NoClassDefFoundError.class);
     assertThat(produced).hasValue(100);
+  }
+
+  // An interval or a direct sink fails as soon as it lacks demand, however briefly.
+  @Test
+  void aPublisherThatEmitsByItselfNeverLacksDemandWhileTheLaneHasCapacity() {
+    PeerSink<Message> timed = new PeerSink<>(MemberId.of(2), Turns.TIMED, Message::getType);
+    Sinks.Many<Message> hot = Sinks.many().multicast().directBestEffort();
+    Thread emitting = Thread.currentThread();
+    AtomicBoolean direct = new AtomicBoolean();
+    Function<Message, SendOutcome> enqueue =
+        message -> {
+          direct.set(Thread.currentThread().equals(emitting));
+          return SendOutcome.QUEUED;
+        };
+    timed.send(hot.asFlux(), enqueue, message -> "lane").subscribe();
+    // On a busy machine, the subscription may have moved to a worker.
+    while (!hot.tryEmitNext(HEARTBEAT).isSuccess() || !direct.get()) {
+      Thread.onSpinWait();
+    }
+
+    for (long start = System.nanoTime(); System.nanoTime() - start < 50_000_000; ) {
+      assertThat(hot.tryEmitNext(HEARTBEAT)).isEqualTo(Sinks.EmitResult.OK);
+    }
   }
 
   // A lane signals inside of an offer if its subscriber takes the message at once.
   @Test
   void twoThreadsThatSignalDuringTheirOffersDoNotWaitForEachOther() throws Exception {
-    PeerSink sink = new PeerSink(MemberId.of(2), Runnable::run, Runnable::run);
     AtomicBoolean open = new AtomicBoolean();
     Phaser bothOffer = new Phaser(2);
     Function<Message, SendOutcome> enqueue =
@@ -99,8 +123,7 @@ class PeerSinkTest {
         };
     CompletableFuture<Void> sent =
         Flux.just("one lane", "another")
-            .flatMap(
-                lane -> sink.send(Mono.just(HEARTBEAT), enqueue, message -> lane, Message::getType))
+            .flatMap(lane -> sink.send(Mono.just(HEARTBEAT), enqueue, message -> lane))
             .then()
             .toFuture();
     open.set(true);
@@ -116,7 +139,6 @@ class PeerSinkTest {
 
   @Test
   void aSignalDuringAnOfferThatFailsIsNotLost() {
-    PeerSink sink = new PeerSink(MemberId.of(2), Runnable::run, Runnable::run);
     AtomicInteger offers = new AtomicInteger();
     Function<Message, SendOutcome> enqueue =
         message -> {
@@ -126,9 +148,7 @@ class PeerSinkTest {
           return offers.get() <= 2 ? SendOutcome.FULL : SendOutcome.QUEUED;
         };
 
-    assertThat(
-            sink.send(Mono.just(HEARTBEAT), enqueue, message -> "lane", Message::getType)
-                .toFuture())
+    assertThat(sink.send(Mono.just(HEARTBEAT), enqueue, message -> "lane").toFuture())
         .isCompleted();
   }
 
