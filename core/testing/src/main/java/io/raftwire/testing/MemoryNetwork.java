@@ -65,9 +65,10 @@ import reactor.core.scheduler.Schedulers;
  * transport in a {@link FaultyTransport}, as {@link TestCluster} does.
  *
  * <p>A member's transport passes the {@link RaftTransportContract}, but reads no clock, so a test
- * in virtual time is deterministic. Only the terminal signals after {@code removePeer} or {@code
- * stop}, and a flux that has emitted more than 100,000 messages without a pause, move to {@link
- * Schedulers#boundedElastic}. Its events report removals, but not the state of the links.
+ * in virtual time is deterministic. Only the error for a second subscriber, the terminal signals
+ * after {@code removePeer} or {@code stop}, and a flux that has emitted more than 100,000 messages
+ * without a pause, move to {@link Schedulers#boundedElastic}. Its events report removals, but not
+ * the state of the links.
  *
  * <p><b>Only {@link io.raftwire.Peer#send} has back-pressure.</b> The messages of {@code offer},
  * and those between hosts, wait without a limit until the receiver's subscriber requests them.

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.internal;
 
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ public final class Turns {
 
   // Reading the clock for each step would cost small messages a tenth of their rate.
   private static final int STEPS_PER_READ = 8;
+
+  // How long a worker waits for the thread of the previous turn, which may be blocked.
+  private static final long MAX_EXIT_MILLIS = 20;
 
   // The length of a turn without a clock.
   private static final int MAX_STEPS = 1 << 19;
@@ -55,27 +59,52 @@ public final class Turns {
   /** Runs work in the calling thread's turn or in a new one. If that is over, runs it later. */
   public void run(Runnable work) {
     Turn current = CURRENT.get();
-    (current == null ? new Turn() : current).runUnlessOver(work, this);
+    if (current == null) {
+      new Turn().run(work);
+    } else if (current.step()) {
+      runLater(work);
+    } else {
+      work.run();
+    }
   }
 
   /**
-   * Returns an executor for the subscriptions to one publisher. They share a turn, because {@code
-   * repeat} and {@code retry} subscribe in a loop. On a thread that is in a turn, it runs at once.
+   * Returns an executor for the subscriptions to one publisher. They count as one turn, because
+   * {@code repeat} and {@code retry} subscribe in a loop. Within a turn, it runs them at once.
    */
-  public Executor newTurn() {
-    Turn shared = new Turn();
+  public Executor subscriptions() {
+    Turn shared = new Turn(); // A race for its fields only changes when it is over.
     return work -> {
-      if (CURRENT.get() == null) {
-        shared.runUnlessOver(work, this);
-      } else {
+      if (CURRENT.get() != null) {
         work.run();
+      } else if (shared.step()) {
+        runLater(work);
+      } else {
+        run(work);
       }
     };
   }
 
   /** Runs work in a new turn on another thread. */
   public void runLater(Runnable work) {
-    executor.execute(() -> new Turn().enter(work));
+    Turn current = CURRENT.get();
+    CountDownLatch exit = current == null ? null : current.exit;
+    executor.execute(
+        () -> {
+          awaitExit(exit);
+          new Turn().run(work);
+        });
+  }
+
+  // Demand that arrives before a publisher's loop has returned would keep that loop on its thread.
+  private void awaitExit(@Nullable CountDownLatch exit) {
+    try {
+      if (timed && exit != null) {
+        boolean unused = exit.await(MAX_EXIT_MILLIS, TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /**
@@ -90,44 +119,45 @@ public final class Turns {
     }
   }
 
-  /** Threads that share a turn may race for its fields, which only changes when it is over. */
   private final class Turn {
     private int steps;
     private long startNanos;
-    private boolean over;
+    // Null until the turn is over. It opens when the thread has left the turn.
+    private @Nullable CountDownLatch exit;
 
-    void runUnlessOver(Runnable work, Turns next) {
-      if (step()) {
-        next.runLater(work);
-      } else {
-        enter(work);
-      }
-    }
-
-    void enter(Runnable work) {
+    void run(Runnable work) {
       Turn outer = CURRENT.get();
       CURRENT.set(this);
       try {
+        step();
         work.run();
       } finally {
         CURRENT.set(outer);
+        if (exit != null) {
+          exit.countDown();
+        }
       }
     }
 
-    // The first steps all read the clock, so that a turn of slow steps ends after one of them.
+    /** Counts a step, and returns whether the turn is over. */
     boolean step() {
-      if (over) {
-        return true;
+      if (exit == null && isExceeded(steps++)) {
+        exit = new CountDownLatch(1);
       }
-      int step = steps++;
+      return exit != null;
+    }
+
+    private boolean isExceeded(int step) {
       if (!timed) {
-        over = step >= MAX_STEPS;
-      } else if (step == 0) {
-        startNanos = System.nanoTime();
-      } else if (step < STEPS_PER_READ || step % STEPS_PER_READ == 0) {
-        over = System.nanoTime() - startNanos > MAX_NANOS;
+        return step >= MAX_STEPS;
       }
-      return over;
+      if (step == 0) {
+        startNanos = System.nanoTime();
+        return false;
+      }
+      // The first steps all read the clock, so that a turn of slow steps ends after one of them.
+      return (step < STEPS_PER_READ || step % STEPS_PER_READ == 0)
+          && System.nanoTime() - startNanos > MAX_NANOS;
     }
   }
 }

@@ -75,7 +75,7 @@ public final class InboundQueue<M extends InboundQueue.Item> {
    */
   public InboundQueue(Turns turns, Consumer<Stall> onStall, Runnable onSubscriberChange) {
     this.turns = turns;
-    this.subscribing = turns.newTurn();
+    this.subscribing = turns.subscriptions();
     this.onStall = onStall;
     this.onSubscriberChange = onSubscriberChange;
   }

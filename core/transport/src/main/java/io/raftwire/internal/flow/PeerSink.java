@@ -80,13 +80,17 @@ public final class PeerSink<T> {
   public Mono<Void> send(
       Publisher<T> messages, Function<T, SendOutcome> enqueue, Function<T, Object> lane) {
     Objects.requireNonNull(messages, "messages");
-    Executor subscribing = turns.newTurn();
+    Executor subscribing = turns.subscriptions();
     return Mono.create(
         result -> {
           Sender sender = new Sender(messages, enqueue, lane, result);
           senders.add(sender);
           result.onCancel(sender::cancel);
-          subscribing.execute(sender::drainLoop);
+          if (closed) {
+            turns.runLater(sender::drainLoop);
+          } else {
+            subscribing.execute(sender::drainLoop);
+          }
         });
   }
 

@@ -29,6 +29,7 @@ public final class Recording implements TransportRecorder {
   private final Queue<MemberId> probeFailures = new ConcurrentLinkedQueue<>();
   private final Map<PeerChannel, Long> sent = new ConcurrentHashMap<>();
   private final Map<PeerChannel, Long> sentBytes = new ConcurrentHashMap<>();
+  private final Map<MessageClass, Long> received = new ConcurrentHashMap<>();
   private final Queue<MemberId> outgoingStreams = new ConcurrentLinkedQueue<>();
   private final Queue<String> log = new ConcurrentLinkedQueue<>();
 
@@ -47,6 +48,11 @@ public final class Recording implements TransportRecorder {
   /** Returns the protobuf size of those messages, including snapshot bodies. */
   public long sentBytes(PeerChannel channel) {
     return sentBytes.getOrDefault(channel, 0L);
+  }
+
+  /** Returns the number of received messages of a class, from all peers. */
+  public long received(MessageClass type) {
+    return received.getOrDefault(type, 0L);
   }
 
   /** How many probes of a peer failed. */
@@ -98,6 +104,12 @@ public final class Recording implements TransportRecorder {
         PeerChannel channel, MessageClass messageClass, long messages, long messageBytes) {
       sentBytes.merge(channel, messageBytes, Long::sum);
       sent.merge(channel, messages, Long::sum);
+    }
+
+    @Override
+    public void received(
+        PeerChannel channel, MessageClass messageClass, long messages, long messageBytes) {
+      received.merge(messageClass, messages, Long::sum);
     }
 
     @Override
