@@ -228,8 +228,8 @@ public final class RaftHttpTransport implements RaftTransport {
    * server must request client certificates. Without TLS, any client that knows the cluster id can
    * act as a peer.
    *
-   * <p>The transport first sees a connection when a request is routed to it, so the following is
-   * left to the server:
+   * <p>The transport's limits and meters begin when a request is routed to it, and end with the
+   * response. So the following is left to the server:
    *
    * <ul>
    *   <li>Validating the head of that request. Reactor Netty serves an unknown version such as
@@ -237,8 +237,8 @@ public final class RaftHttpTransport implements RaftTransport {
    *       to a malformed target such as {@code /raft/%zz}.
    *   <li>Timeouts for the TLS handshake, an incomplete head and an idle connection; see {@code
    *       HttpServer.idleTimeout}.
-   *   <li>Limiting connections. {@link RaftHttpConfig#maxConnections} does not apply, and no
-   *       capacity is reserved for peers.
+   *   <li>Limiting connections and pipelining. {@link RaftHttpConfig#maxConnections} does not
+   *       apply, and no capacity is reserved for peers.
    *   <li>Authenticating the clients of the application's other routes.
    * </ul>
    */

@@ -34,6 +34,7 @@ import reactor.netty.NettyPipeline;
 public final class PeerPipeline {
 
   private static final String LINGERING = "raftwire.lingering";
+  private static final String MALFORMED = "raftwire.malformed";
   private static final String REQUESTS = "raftwire.requests";
   private static final String STREAM = "raftwire.stream";
 
@@ -68,6 +69,20 @@ public final class PeerPipeline {
     channel.pipeline().addAfter(codecName(channel), REQUESTS, requests);
   }
 
+  /**
+   * Adds a guest's handlers around the server's queue of pipelined requests. The one for requests
+   * comes after it, and so sees only the present request.
+   */
+  public static void guest(Channel channel, ChannelHandler malformed, ChannelHandler requests) {
+    channel.pipeline().addAfter(codecName(channel), MALFORMED, malformed);
+    channel.pipeline().addAfter(NettyPipeline.HttpTrafficHandler, REQUESTS, requests);
+  }
+
+  /** Removes the handlers of a guest. */
+  public static void endGuest(Channel channel) {
+    remove(channel, MALFORMED, REQUESTS);
+  }
+
   /** Adds the handler that delays the close, unless the connection has one or is a stream. */
   public static void lingering(Channel channel, ChannelHandler lingering) {
     if (isHttp1(channel) && channel.pipeline().get(LINGERING) == null) {
@@ -77,9 +92,7 @@ public final class PeerPipeline {
 
   /** Removes the handler that delays the close, if there is one. */
   public static void endLingering(Channel channel) {
-    if (channel.pipeline().get(LINGERING) != null) {
-      channel.pipeline().remove(LINGERING);
-    }
+    remove(channel, LINGERING);
   }
 
   /** Sets the handler that {@link #stream} adds below the stream's, or none. From any thread. */
@@ -100,9 +113,13 @@ public final class PeerPipeline {
     if (compression != null) {
       pipeline.addBefore(STREAM, null, compression.get());
     }
-    for (String http : new String[] {REQUESTS, codec}) {
-      if (pipeline.get(http) != null) {
-        pipeline.remove(http);
+    remove(channel, MALFORMED, REQUESTS, codec);
+  }
+
+  private static void remove(Channel channel, String... handlers) {
+    for (String name : handlers) {
+      if (channel.pipeline().get(name) != null) {
+        channel.pipeline().remove(name);
       }
     }
   }

@@ -22,6 +22,7 @@ public final class SocketMeter extends ChannelDuplexHandler {
   private PeerRecorder recorder;
   private PeerChannel channel = PeerChannel.CONTROL;
   private boolean assigned;
+  private boolean paused;
   private long sent;
   private long received;
 
@@ -54,6 +55,19 @@ public final class SocketMeter extends ChannelDuplexHandler {
     meter.recorder = recorder;
     meter.channel = channel;
     meter.assigned = true;
+    meter.paused = false;
+  }
+
+  /**
+   * Counts nothing until the next {@link #assign}. The handler stays, because it would otherwise
+   * miss the read that brings the head of that request.
+   */
+  public static void pause(Channel connection) {
+    SocketMeter meter = connection.pipeline().get(SocketMeter.class);
+    if (meter != null) {
+      meter.record();
+      meter.paused = true;
+    }
   }
 
   @Override
@@ -61,11 +75,18 @@ public final class SocketMeter extends ChannelDuplexHandler {
     received += size(message);
     // Recorded afterwards, because these bytes may be the head of a request for another channel.
     ctx.fireChannelRead(message);
+    if (paused) {
+      received = 0;
+    }
     record();
   }
 
   @Override
   public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+    if (paused) {
+      ctx.write(message, promise);
+      return;
+    }
     long bytes = size(message);
     ChannelPromise written = promise.unvoid();
     written.addListener(
@@ -95,7 +116,7 @@ public final class SocketMeter extends ChannelDuplexHandler {
       recorder.transferred(channel, Direction.SEND, sent);
       sent = 0;
     }
-    if (assigned && received > 0) {
+    if (assigned && !paused && received > 0) {
       recorder.transferred(channel, Direction.RECEIVE, received);
       received = 0;
     }

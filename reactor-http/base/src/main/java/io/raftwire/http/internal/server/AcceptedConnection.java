@@ -8,8 +8,10 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
@@ -24,6 +26,7 @@ import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.raftwire.http.internal.netty.PeerPipeline;
+import io.raftwire.http.internal.netty.SocketMeter;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.X509Certificate;
@@ -58,6 +61,9 @@ import reactor.netty.http.server.HttpServerRequest;
  *
  * <p>A body or a response may take any time, as long as it makes progress.
  *
+ * <p>On the application's server, an instance is a guest: it exists for one request, and sees no
+ * other one. Pipelined requests are then left to the server.
+ *
  * <p>Everything except the accessors runs on the connection's event loop.
  */
 public final class AcceptedConnection {
@@ -88,6 +94,8 @@ public final class AcceptedConnection {
   private final ScheduledFuture<?> ticks;
   private final ReceiveBudget.Account responses;
   private final Requests requests = new Requests();
+  private final ChannelFutureListener onClose = closed -> release();
+  private boolean guest;
 
   // The state of the in-flight requests.
   private boolean inBody;
@@ -129,11 +137,15 @@ public final class AcceptedConnection {
     long period = limitNanos / 4;
     this.ticks =
         channel.eventLoop().scheduleAtFixedRate(this::tick, period, period, TimeUnit.NANOSECONDS);
-    channel.closeFuture().addListener(closed -> ticks.cancel(false));
     this.responses = budget.open();
-    channel.closeFuture().addListener(closed -> responses.close());
-    channel.closeFuture().addListener(closed -> releaseCharge());
+    channel.closeFuture().addListener(onClose);
     channel.attr(KEY).set(this);
+  }
+
+  private void release() {
+    ticks.cancel(false);
+    responses.close();
+    releaseCharge();
   }
 
   /** Installs the handlers on a connection that the transport's listener has just accepted. */
@@ -153,8 +165,7 @@ public final class AcceptedConnection {
 
   /**
    * Returns the instance for a request's connection. If the application's server accepted the
-   * connection and this is its first peer request, creates the instance; the request must have just
-   * begun.
+   * connection, creates a guest; the request must have just begun.
    *
    * @throws Refusal if the connection does not use HTTP/1.1
    */
@@ -172,9 +183,25 @@ public final class AcceptedConnection {
     }
     AcceptedConnection connection =
         new AcceptedConnection(channel, linkTimeout, budget, System::nanoTime);
+    connection.guest = true;
     connection.begin(request.uri());
-    PeerPipeline.requests(channel, connection.requests);
+    PeerPipeline.guest(channel, connection.new Malformed(), connection.requests);
     return connection;
+  }
+
+  /** Returns the connection to the application, whose next request must not meet these limits. */
+  private void leave(ChannelFuture lastWrite) {
+    channel.attr(KEY).set(null);
+    PeerPipeline.endGuest(channel);
+    lastWrite.addListener(
+        written -> {
+          channel.closeFuture().removeListener(onClose);
+          release();
+          // A pipelined request of a peer may have begun already, and must stay counted.
+          if (channel.attr(KEY).get() == null) {
+            SocketMeter.pause(channel);
+          }
+        });
   }
 
   /** Returns the instance of a connection whose request has passed the router. */
@@ -411,6 +438,19 @@ public final class AcceptedConnection {
     }
   }
 
+  /** Keeps a guest's malformed chunk from Reactor Netty, which would complete the body. */
+  private final class Malformed extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) {
+      if (inBody && message instanceof HttpContent part && part.decoderResult().isFailure()) {
+        requests.checkContent(part);
+        part.release();
+      } else {
+        ctx.fireChannelRead(message);
+      }
+    }
+  }
+
   /** Validates requests and tracks responses. */
   private final class Requests extends ChannelDuplexHandler {
 
@@ -557,21 +597,24 @@ public final class AcceptedConnection {
       if (!isResponseUnread()) {
         lastActivityNanos = now();
       }
-      ctx.write(message, promise.unvoid())
-          .addListener(
-              written -> {
-                unwrittenBytes -= bytes;
-                if (bytes > 0) {
-                  fits(0); // Lowers the charge.
-                }
-                lastActivityNanos = now();
-                if (last) {
-                  pendingResponses--;
-                  pipelinedBytes -= pipelined.isEmpty() ? 0 : pipelined.remove();
-                  // Further input is discarded, so the connection cannot be reused.
-                  closeIf(abandoned);
-                }
-              });
+      ChannelFuture write = ctx.write(message, promise.unvoid());
+      write.addListener(
+          written -> {
+            unwrittenBytes -= bytes;
+            if (bytes > 0) {
+              fits(0); // Lowers the charge.
+            }
+            lastActivityNanos = now();
+            if (last) {
+              pendingResponses--;
+              pipelinedBytes -= pipelined.isEmpty() ? 0 : pipelined.remove();
+              // Further input is discarded, so the connection cannot be reused.
+              closeIf(abandoned);
+            }
+          });
+      if (last && guest) {
+        leave(write);
+      }
     }
   }
 }
