@@ -128,8 +128,10 @@ public final class RaftHttpTransport implements RaftTransport {
 
   /**
    * Creates a transport, which opens no socket until it is started. It resolves a peer's name for
-   * each connection, also from a changed hosts file. A connection that carries single requests is
-   * renewed after 30 s, so those requests need DNS. A stream keeps its connection.
+   * each connection, also from a changed hosts file. If the name servers are slow or do not know
+   * the name, {@code InetAddress} resolves it, and the JVM's cache applies. A connection that
+   * carries single requests is renewed after 30 s, so those requests need DNS. A stream keeps its
+   * connection.
    */
   public static RaftHttpTransport create(RaftHttpConfig config) {
     return new RaftHttpTransport(config, null);

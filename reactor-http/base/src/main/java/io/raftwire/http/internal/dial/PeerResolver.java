@@ -26,6 +26,7 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import io.raftwire.PeerUrl;
 import io.raftwire.http.internal.netty.ChannelOwner;
+import io.raftwire.internal.TransportThreads;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -37,10 +38,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import reactor.core.publisher.Mono;
 import reactor.netty.resources.LoopResources;
@@ -52,6 +54,9 @@ import reactor.netty.resources.LoopResources;
  * <p>Netty asks the next name server only after a query has timed out, and starts over for each
  * search domain, which takes longer than a dial may. So each server gets a lookup of its own,
  * shortly after the one before it, and the first addresses win.
+ *
+ * <p>The last lookup is the JVM's, which has further sources and waits longer for a slow server. It
+ * is not the only one, because its cache would hide an address change for 30 s.
  */
 public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> {
 
@@ -60,14 +65,23 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
   private final LoopResources loops;
   private final Duration timeout;
   private final DnsServerAddressStreamProvider servers;
+  private final Platform platform;
+  private final Map<String, CompletableFuture<List<InetAddress>>> running =
+      new ConcurrentHashMap<>();
   private final ChannelOwner channels = new ChannelOwner();
   private final long seed = ThreadLocalRandom.current().nextLong();
   // How often each name of a client port has failed over.
   private final Map<String, Integer> failovers = new ConcurrentHashMap<>();
 
+  /** The JVM's lookup, which blocks. */
+  @FunctionalInterface
+  public interface Platform {
+    InetAddress[] resolve(String host) throws UnknownHostException;
+  }
+
   /** Creates a resolver that queries the system's name servers. */
   PeerResolver(LoopResources loops, Duration timeout) {
-    this(loops, timeout, systemServers());
+    this(loops, timeout, systemServers(), InetAddress::getAllByName);
   }
 
   // Netty reads files for this, which should not happen on an event loop. On macOS it also warns
@@ -79,10 +93,14 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
   }
 
   public PeerResolver(
-      LoopResources loops, Duration timeout, DnsServerAddressStreamProvider servers) {
+      LoopResources loops,
+      Duration timeout,
+      DnsServerAddressStreamProvider servers,
+      Platform platform) {
     this.loops = loops;
     this.timeout = timeout;
     this.servers = servers;
+    this.platform = platform;
   }
 
   /** Returns the socket address of a URL, unresolved if its host is a name. */
@@ -123,6 +141,27 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
     ordered.sort(Comparator.comparing(one -> one.getClass() != addresses.get(0).getClass()));
     Collections.rotate(ordered, -count);
     return ordered;
+  }
+
+  /**
+   * Resolves a name as the JVM does, on a worker. Callers share a lookup that is running, and none
+   * cancels it. Otherwise, dials that time out would each block a thread, and none would succeed.
+   */
+  public Mono<List<InetAddress>> askPlatform(String host) {
+    return Mono.fromFuture(
+        () -> {
+          CompletableFuture<List<InetAddress>> lookup = new CompletableFuture<>();
+          CompletableFuture<List<InetAddress>> earlier = running.putIfAbsent(host, lookup);
+          if (earlier != null) {
+            return earlier;
+          }
+          Mono.fromCallable(() -> List.of(platform.resolve(host)))
+              .subscribeOn(TransportThreads.WORKERS)
+              .doOnEach(signal -> running.remove(host, lookup))
+              .subscribe(lookup::complete, lookup::completeExceptionally);
+          return lookup;
+        },
+        true);
   }
 
   /** Closes the resolvers and completes when their sockets are closed. Later lookups fail. */
@@ -167,7 +206,7 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
     return channel;
   }
 
-  /** The lookups of one event loop, on which all their callbacks run. */
+  /** The lookups of one event loop. */
   private final class Lookups extends InetNameResolver {
 
     private final EventLoop loop;
@@ -194,22 +233,31 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
     protected void doResolveAll(String host, Promise<List<InetAddress>> result) {
       DnsServerAddressStream stream = servers.nameServerAddressStream(host);
       int count = stream.size();
-      AtomicInteger remaining = new AtomicInteger(count);
+      List<Throwable> failures = new CopyOnWriteArrayList<>();
       Consumer<Throwable> onFailure =
           cause -> {
-            if (remaining.decrementAndGet() == 0) {
-              result.tryFailure(cause);
+            failures.add(cause);
+            if (failures.size() > count) {
+              // The JVM's cached failures have no reason, so the name server's is reported.
+              result.tryFailure(failures.get(0));
             }
           };
       for (int i = 0; i < count; i++) {
         InetSocketAddress server = stream.next();
-        Future<?> timer =
-            loop.schedule(
-                () -> ask(server, host, result, onFailure),
-                i * NEXT_SERVER_DELAY_MILLIS,
-                TimeUnit.MILLISECONDS);
-        result.addListener(done -> timer.cancel(false));
+        inTurn(i, result, () -> ask(server, host, result, onFailure));
       }
+      inTurn(
+          count,
+          result,
+          () ->
+              askPlatform(host)
+                  .subscribe(found -> result.trySuccess(inOrder(host, found)), onFailure));
+    }
+
+    private void inTurn(int turn, Promise<?> result, Runnable lookup) {
+      Future<?> timer =
+          loop.schedule(lookup, turn * NEXT_SERVER_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+      result.addListener(done -> timer.cancel(false));
     }
 
     private void ask(

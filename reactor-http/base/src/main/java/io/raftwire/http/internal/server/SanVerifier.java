@@ -102,15 +102,18 @@ final class SanVerifier {
         client instanceof Inet4Address
             ? ResolvedAddressTypes.IPV4_ONLY
             : ResolvedAddressTypes.IPV6_ONLY;
+    Flux<String> names = Flux.fromIterable(sans).filter(san -> !isWildcard(san));
     return Mono.using(
             () -> resolvers.builder(loop).resolvedAddressTypes(family).build(),
             dns ->
                 Flux.merge(
                         reverseLookup(dns, client).map(name -> matches(name, sans)),
-                        Flux.fromIterable(sans)
-                            .filter(san -> !isWildcard(san))
+                        names
                             .flatMap(san -> lookup(() -> dns.resolveAll(san), List::copyOf))
-                            .map(client::equals))
+                            .map(client::equals),
+                        names
+                            .flatMap(san -> resolvers.askPlatform(san).onErrorComplete())
+                            .map(addresses -> addresses.contains(client)))
                     .any(match -> match),
             DnsNameResolver::close)
         .timeout(timeout, Mono.just(false), TransportThreads.TIMER);

@@ -3,6 +3,7 @@
 package io.raftwire.http.internal.dial;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
@@ -22,14 +23,17 @@ import io.netty.handler.codec.dns.DnsSection;
 import io.netty.resolver.HostsFileEntriesResolver;
 import io.netty.resolver.dns.SequentialDnsServerAddressStreamProvider;
 import io.netty.resolver.dns.SingletonDnsServerAddressStreamProvider;
+import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,6 +47,7 @@ import reactor.netty.resources.LoopResources;
 class PeerResolverTest {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final String NAME = "etcd-0.example.org";
   private static final int AN_HOUR = 3600;
 
   private final LoopResources loops = LoopResources.create("dns", 1, true);
@@ -82,12 +87,7 @@ class PeerResolverTest {
 
   @Test
   void addressChangeTakesEffectImmediately() {
-    try (PeerResolver names =
-        new PeerResolver(
-            loops,
-            TIMEOUT,
-            new SingletonDnsServerAddressStreamProvider(
-                (InetSocketAddress) server.localAddress()))) {
+    try (PeerResolver names = resolver(PeerResolverTest::unknown)) {
       lastByte = 1;
       assertThat(resolve(names)).isEqualTo("127.0.0.1");
 
@@ -100,17 +100,11 @@ class PeerResolverTest {
   void aClientStaysAtAnAddressUntilItFailsAndThenTriesEachOtherOne() {
     lastByte = 1;
     records = 3;
-    try (PeerResolver names =
-        new PeerResolver(
-            loops,
-            TIMEOUT,
-            new SingletonDnsServerAddressStreamProvider(
-                (InetSocketAddress) server.localAddress()))) {
+    try (PeerResolver names = resolver(PeerResolverTest::unknown)) {
       List<String> used = new ArrayList<>();
       for (int i = 0; i < 3; i++) {
         // All connections to an address fail together.
-        List<Runnable> connections =
-            Stream.generate(() -> names.failover("etcd-0.example.org")).limit(3).toList();
+        List<Runnable> connections = Stream.generate(() -> names.failover(NAME)).limit(3).toList();
         used.add(resolve(names));
         assertThat(resolve(names)).isEqualTo(used.get(i));
         connections.forEach(Runnable::run);
@@ -130,7 +124,8 @@ class PeerResolverTest {
                 Duration.ofHours(1),
                 new SequentialDnsServerAddressStreamProvider(
                     (InetSocketAddress) silent.getLocalSocketAddress(),
-                    (InetSocketAddress) server.localAddress()))) {
+                    (InetSocketAddress) server.localAddress()),
+                PeerResolverTest::unknown)) {
       assertThat(resolve(names)).isEqualTo("127.0.0.7");
     }
   }
@@ -148,14 +143,58 @@ class PeerResolverTest {
     Flux.interval(Duration.ofMillis(1)).filter(tick -> file.entries().equals(after)).blockFirst();
   }
 
+  @Test
+  void dialsShareASlowLookupOfThePlatformAndDoNotCancelIt() {
+    records = 0;
+    AtomicInteger lookups = new AtomicInteger();
+    CompletableFuture<InetAddress[]> response = new CompletableFuture<>();
+    try (PeerResolver names =
+        resolver(
+            host -> {
+              lookups.incrementAndGet();
+              return response.join();
+            })) {
+      Future<InetSocketAddress> abandoned = lookUp(names);
+      await().atMost(TIMEOUT).until(() -> lookups.get() == 1);
+      abandoned.cancel(false);
+      names.askPlatform(NAME).subscribe().dispose();
+      CompletableFuture<List<InetAddress>> later = names.askPlatform(NAME).toFuture();
+
+      response.complete(new InetAddress[] {InetAddress.getLoopbackAddress()});
+
+      assertThat(later.join()).containsExactly(InetAddress.getLoopbackAddress());
+      assertThat(lookups).hasValue(1);
+      assertThat(resolve(names)).isEqualTo(InetAddress.getLoopbackAddress().getHostAddress());
+      assertThat(lookups).hasValue(2);
+    }
+  }
+
+  @Test
+  void aNameThatNoSourceKnowsFails() {
+    records = 0;
+    try (PeerResolver names = resolver(PeerResolverTest::unknown)) {
+      assertThat(lookUp(names).awaitUninterruptibly().cause())
+          .isInstanceOf(UnknownHostException.class)
+          .hasMessageContaining(NAME);
+    }
+  }
+
+  private static InetAddress[] unknown(String host) throws UnknownHostException {
+    throw new UnknownHostException(host);
+  }
+
+  private PeerResolver resolver(PeerResolver.Platform platform) {
+    InetSocketAddress address = (InetSocketAddress) server.localAddress();
+    return new PeerResolver(
+        loops, TIMEOUT, new SingletonDnsServerAddressStreamProvider(address), platform);
+  }
+
+  private Future<InetSocketAddress> lookUp(PeerResolver names) {
+    return names.getResolver(loop).resolve(InetSocketAddress.createUnresolved(NAME, 2380));
+  }
+
   private String resolve(PeerResolver names) {
-    return names
-        .getResolver(loop)
-        .resolve(InetSocketAddress.createUnresolved("etcd-0.example.org", 2380))
-        .syncUninterruptibly()
-        .getNow()
-        .getAddress()
-        .getHostAddress();
+    return lookUp(names).syncUninterruptibly().getNow().getAddress().getHostAddress();
   }
 
   private final class DnsHandler extends SimpleChannelInboundHandler<DatagramDnsQuery> {

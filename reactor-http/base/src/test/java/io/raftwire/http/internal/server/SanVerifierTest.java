@@ -107,6 +107,8 @@ class SanVerifierTest {
     "192.0.2.1, missing.example forward.example, true",
     "2001:db8::1, forward.example, true",
     "192.0.2.1, other.example missing.example, false",
+    "192.0.2.1, jvm.example, true",
+    "192.0.2.2, jvm.example, false",
     "192.0.2.1, first.example, true",
     "192.0.2.1, *.pods.example, true",
     "2001:db8::1, *.pods.example, true",
@@ -145,7 +147,10 @@ class SanVerifierTest {
     InetAddress address = InetAddress.getByName(client);
     var servers =
         new SingletonDnsServerAddressStreamProvider((InetSocketAddress) server.localAddress());
-    SanVerifier verifier = new SanVerifier(new PeerResolver(loops, WAIT, servers), timeout);
+    PeerResolver.Platform platform =
+        host -> InetAddress.getAllByName(host.equals("jvm.example") ? "192.0.2.1" : "192.0.2.9");
+    SanVerifier verifier =
+        new SanVerifier(new PeerResolver(loops, WAIT, servers, platform), timeout);
     // On the event loop, where BlockHound detects a blocking lookup.
     return Mono.defer(() -> verifier.verify(certificate, address, loop))
         .subscribeOn(Schedulers.fromExecutor(loop))
