@@ -115,6 +115,11 @@ public final class HttpClients {
     this.configured = configured;
   }
 
+  /** Returns whether the application has given the URL; see {@link #configuredUrls}. */
+  public boolean isConfigured(PeerUrl url) {
+    return configured.test(url);
+  }
+
   /** Returns a client for short requests to the URL, over pooled connections. */
   public HttpClient pooled(PeerUrl url, PeerChannel channel) {
     return to(url, counted(pooled, channel));

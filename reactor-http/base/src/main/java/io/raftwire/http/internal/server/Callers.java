@@ -33,7 +33,8 @@ public interface Callers {
   }
 
   /**
-   * Adds an unknown caller as a remote, provided that its URLs are valid.
+   * Adds an unknown caller as a remote, provided that its URLs are valid. They also replace URLs
+   * that were learned in this way and have failed.
    *
    * @param peerUrls its {@code X-PeerURLs}, or null
    */

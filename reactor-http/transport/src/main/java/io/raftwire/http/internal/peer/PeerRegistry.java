@@ -208,11 +208,11 @@ public final class PeerRegistry implements Callers {
 
   @Override
   public void learnRemote(MemberId id, @Nullable String peerUrls) {
+    Remote known = members.get(id);
     if (peerUrls == null
-        || members.containsKey(id)
         || id.equals(config.id())
         || id.value() == 0
-        || members.size() - peers().size() >= MAX_REMOTES) {
+        || (known == null ? members.size() - peers().size() >= MAX_REMOTES : !mayMove(known))) {
       return;
     }
     PeerUrls urls;
@@ -223,8 +223,25 @@ public final class PeerRegistry implements Callers {
           log, "{}: did not add remote {}: invalid X-PeerURLs header", config.id(), id);
       return;
     }
-    if (urls != null) {
+    if (urls != null && known != null) {
+      move(known, urls);
+    } else if (urls != null) {
       addRemote(id, urls, false);
+    }
+  }
+
+  // While a URL works, it stays: any client could otherwise redirect the messages to a remote.
+  private static boolean mayMove(Remote remote) {
+    return !remote.clients().isConfigured(remote.member().urls().pick())
+        && remote.member().status().hasFailed();
+  }
+
+  // Checks again under the lock, so that it never replaces the URLs of a concurrent addPeer.
+  private synchronized void move(Remote remote, PeerUrls urls) {
+    RemoteMember member = remote.member();
+    if (mayMove(remote) && !urls.equals(member.urls().urls())) {
+      member.urls().update(urls);
+      events.logLimiter().info(log, "{}: remote {} moved to {}", config.id(), member.id(), urls);
     }
   }
 

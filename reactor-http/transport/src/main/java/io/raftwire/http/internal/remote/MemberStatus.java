@@ -78,6 +78,11 @@ public final class MemberStatus {
     return activeSince != null;
   }
 
+  /** Returns whether the peer is inactive after a failure, and not only because it is new. */
+  public synchronized boolean hasFailed() {
+    return everInactive && !active();
+  }
+
   /** Returns whether the peer was added or has shut down recently, and has not connected since. */
   boolean mayBeAbsent() {
     return inGrace && nanoTime.getAsLong() - graceDeadline < 0;

@@ -36,6 +36,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
@@ -241,6 +243,47 @@ class MembershipTest {
         assertThat(one.transport().offer(Sample.message(MessageType.MsgAppResp, 1, id, 2)))
             .isEqualTo(SendOutcome.UNKNOWN_PEER);
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aUrlThatFailsIsReplacedOnlyIfItWasLearned(boolean configured) throws Exception {
+    Message response = Sample.message(MessageType.MsgAppResp, 1, 2, 1);
+    try (Member one = Member.start(1);
+        Member moved = Member.start(2)) {
+      try (Member two = Member.start(2)) {
+        if (configured) {
+          one.transport().addRemote(TWO, two.urls());
+        }
+        // Another client cannot redirect the responses, before the first one or after it.
+        postFromTwo(one, two.urls());
+        for (int i = 1; i <= 2; i++) {
+          int sent = i;
+          postFromTwo(one, moved.urls());
+          one.transport().offer(response);
+          await().atMost(WAIT).until(() -> two.inbound().size() == sent);
+        }
+      }
+      one.transport().offer(response);
+      await().atMost(WAIT).until(() -> !one.events(TransportEvent.PeerUnreachable.class).isEmpty());
+      long dropped = one.droppedMessages();
+
+      postFromTwo(one, moved.urls());
+      one.transport().offer(response);
+
+      await().atMost(WAIT).until(() -> moved.inbound().size() + one.droppedMessages() > dropped);
+      assertThat(moved.inbound()).hasSize(configured ? 0 : 1);
+    }
+  }
+
+  private static void postFromTwo(Member to, PeerUrls advertised) throws Exception {
+    Map<String, String> headers = RawClient.peerHeaders(2);
+    headers.put("X-PeerURLs", advertised.toString());
+    byte[] message = Sample.message(MessageType.MsgAppResp, 2, 1, 1).toByteArray();
+    try (RawClient client = RawClient.connect(to.port())) {
+      assertThat(client.request("POST", "/raft", headers, message).response().status())
+          .isEqualTo(204);
     }
   }
 
