@@ -11,6 +11,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.resolver.AddressResolver;
 import io.netty.resolver.AddressResolverGroup;
 import io.netty.resolver.InetNameResolver;
+import io.netty.resolver.ResolvedAddressTypes;
 import io.netty.resolver.dns.DnsNameResolver;
 import io.netty.resolver.dns.DnsNameResolverBuilder;
 import io.netty.resolver.dns.DnsServerAddressStream;
@@ -44,6 +45,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.netty.resources.LoopResources;
 
@@ -237,17 +239,22 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
       Consumer<Throwable> onFailure =
           cause -> {
             failures.add(cause);
-            if (failures.size() > count) {
+            if (failures.size() == count + 2) {
               // The JVM's cached failures have no reason, so the name server's is reported.
               result.tryFailure(failures.get(0));
             }
           };
       for (int i = 0; i < count; i++) {
         InetSocketAddress server = stream.next();
-        inTurn(i, result, () -> ask(server, host, result, onFailure));
+        inTurn(i, result, () -> ask(server, null, host, result, onFailure));
       }
+      // A server that ignores AAAA queries fails the other lookups at the first search domain.
       inTurn(
           count,
+          result,
+          () -> ask(stream.next(), ResolvedAddressTypes.IPV4_ONLY, host, result, onFailure));
+      inTurn(
+          count + 1,
           result,
           () ->
               askPlatform(host)
@@ -262,6 +269,7 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
 
     private void ask(
         InetSocketAddress server,
+        @Nullable ResolvedAddressTypes families,
         String host,
         Promise<List<InetAddress>> result,
         Consumer<Throwable> onFailure) {
@@ -269,6 +277,7 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
       try {
         dns =
             builder(loop)
+                .resolvedAddressTypes(families)
                 .nameServerProvider(new SingletonDnsServerAddressStreamProvider(server))
                 .build();
       } catch (RuntimeException e) {

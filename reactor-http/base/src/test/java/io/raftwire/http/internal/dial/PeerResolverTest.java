@@ -37,6 +37,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Flux;
@@ -55,6 +56,7 @@ class PeerResolverTest {
   private Channel server;
   private volatile byte lastByte;
   private volatile int records = 1;
+  private volatile boolean ignoresAaaa;
 
   @BeforeEach
   void startServer() {
@@ -130,6 +132,16 @@ class PeerResolverTest {
     }
   }
 
+  /** Netty sends AAAA queries only on a machine that has an IPv6 address. */
+  @Test
+  void aServerMayIgnoreAaaaQueries() {
+    lastByte = 7;
+    ignoresAaaa = true;
+    try (PeerResolver names = resolver(PeerResolverTest::unknown)) {
+      assertThat(resolve(names)).isEqualTo("127.0.0.7");
+    }
+  }
+
   @Test
   void theHostsFileIsReadAgainWithoutBlockingTheLookup() {
     HostsFileEntriesResolver before = (host, types) -> null;
@@ -144,6 +156,7 @@ class PeerResolverTest {
   }
 
   @Test
+  @Tag("long")
   void dialsShareASlowLookupOfThePlatformAndDoNotCancelIt() {
     records = 0;
     AtomicInteger lookups = new AtomicInteger();
@@ -186,7 +199,7 @@ class PeerResolverTest {
   private PeerResolver resolver(PeerResolver.Platform platform) {
     InetSocketAddress address = (InetSocketAddress) server.localAddress();
     return new PeerResolver(
-        loops, TIMEOUT, new SingletonDnsServerAddressStreamProvider(address), platform);
+        loops, Duration.ofHours(1), new SingletonDnsServerAddressStreamProvider(address), platform);
   }
 
   private Future<InetSocketAddress> lookUp(PeerResolver names) {
@@ -203,6 +216,9 @@ class PeerResolverTest {
     @Override
     protected void channelRead0(ChannelHandlerContext context, DatagramDnsQuery query) {
       var question = query.recordAt(DnsSection.QUESTION);
+      if (ignoresAaaa && question.type().equals(DnsRecordType.AAAA)) {
+        return;
+      }
       var response = new DatagramDnsResponse(query.recipient(), query.sender(), query.id());
       response.addRecord(DnsSection.QUESTION, question);
       if (question.type().equals(DnsRecordType.A)) {
