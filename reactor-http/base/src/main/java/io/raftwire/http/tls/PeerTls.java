@@ -11,6 +11,7 @@ import io.raftwire.CheckReturnValue;
 import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
 import io.raftwire.TransportRecorder;
+import io.raftwire.http.tls.internal.AllowedNames;
 import io.raftwire.http.tls.internal.CurrentSslContext;
 import java.nio.file.Path;
 import java.security.PublicKey;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.tls;
 
+import io.raftwire.http.tls.internal.AllowedNames;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;

@@ -5,6 +5,7 @@ package io.raftwire.http.tls;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.raftwire.http.tls.internal.AllowedNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

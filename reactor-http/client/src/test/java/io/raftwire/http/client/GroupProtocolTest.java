@@ -62,6 +62,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -1249,6 +1251,28 @@ class GroupProtocolTest {
 
     assertThat(alice.exchange(url, request(Kind.QUERY, "q")).blockLast(WAIT)).isEqualTo(ok("q"));
     assertThat(principals).containsExactly("spiffe://example.org/alice");
+  }
+
+  @Test
+  void aNameWithAnUnderscoreMustMatchTheCertificate(@TempDir Path directory) throws Exception {
+    X509Bundle ca = authority();
+    // CertificateBuilder does not accept an underscore.
+    GeneralNames san = new GeneralNames(new GeneralName(GeneralName.dNSName, "raft_1.localhost"));
+    CertificateBuilder names =
+        new CertificateBuilder()
+            .subject("CN=server")
+            .addExtensionOctetString("2.5.29.17", false, san.getEncoded());
+    bind(RaftHttpClientPort.builder("https://127.0.0.1:0").tls(tls(directory, names, ca, ca)));
+    RaftHttpConnector alice =
+        RaftHttpConnector.builder().tls(tls(directory, "alice", "10.1.2.3", ca, ca)).build();
+    closing.add(alice.close());
+    GroupRequest query = request(Kind.QUERY, "q");
+
+    PeerUrl other = new PeerUrl(true, "raft_2.localhost", url.port());
+    assertThat(alice.exchange(other, query).blockLast(WAIT).status()).isNotEqualTo(Status.OK);
+    assertThat(seen).isEmpty();
+    PeerUrl named = new PeerUrl(true, "raft_1.localhost", url.port());
+    assertThat(alice.exchange(named, query).blockLast(WAIT)).isEqualTo(ok("q"));
   }
 
   private static X509Bundle authority() throws Exception {

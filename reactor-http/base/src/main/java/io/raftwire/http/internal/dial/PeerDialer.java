@@ -74,13 +74,18 @@ public final class PeerDialer {
       providers.clear();
     }
     PeerTls given = tls;
+    boolean verify = given == null || !given.hasClient() || given.verifiesHostName();
+    boolean byEngine = verify && !HostNameCheck.isNeededFor(url.host());
+    if (verify && !byEngine) {
+      directed = directed.doOnChannelInit(new HostNameCheck(url.host()));
+    }
     if (given != null && given.hasClient()) {
-      return directed.secure(providers.computeIfAbsent(url, key -> provider(given, key)));
+      return directed.secure(providers.computeIfAbsent(url, key -> provider(given, key, byEngine)));
     }
     return directed
         .secure(
             providers.computeIfAbsent(
-                url, key -> provider(new NamedPeerContext(PlatformTrust::context, key), true)))
+                url, key -> provider(new NamedPeerContext(PlatformTrust::context, key), byEngine)))
         .mapConnect(connect -> PlatformTrust.LOADED.then(connect));
   }
 
@@ -90,11 +95,11 @@ public final class PeerDialer {
         .orElseGet(() -> PeerResolver.address(url));
   }
 
-  private SslProvider provider(PeerTls tls, PeerUrl url) {
+  private SslProvider provider(PeerTls tls, PeerUrl url, boolean verifyHostName) {
     SslContext context = tls.clientContext();
     return provider(
         url.socketPath().isPresent() ? new NamedPeerContext(() -> context, url) : context,
-        tls.verifiesHostName());
+        verifyHostName);
   }
 
   private SslProvider provider(SslContext context, boolean verifyHostName) {

@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-/** The delegating context that certificate reloading and the dialer share. Not exported. */
+/** The delegating context and the matching of names, which the dialer also uses. Not exported. */
 @NullMarked
 package io.raftwire.http.tls.internal;
 

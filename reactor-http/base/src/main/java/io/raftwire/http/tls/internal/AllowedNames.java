@@ -1,6 +1,6 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.http.tls;
+package io.raftwire.http.tls.internal;
 
 import io.netty.util.NetUtil;
 import java.security.cert.CertificateException;
@@ -15,20 +15,21 @@ import java.util.List;
  * @param hosts true for host names and IP addresses, false for common names
  * @param names the names, of which one must match; empty to allow any name
  */
-record AllowedNames(boolean hosts, List<String> names) {
+public record AllowedNames(boolean hosts, List<String> names) {
 
   // Subject alternative name types (RFC 5280, 4.2.1.6).
   private static final int DNS_NAME = 2;
   private static final int IP_ADDRESS = 7;
 
-  AllowedNames {
+  public AllowedNames {
     if (names.stream().anyMatch(String::isBlank)) {
       throw new IllegalArgumentException(
           "allowed names of peers: " + names + " (expected: none is blank)");
     }
   }
 
-  void check(X509Certificate certificate) throws CertificateException {
+  /** Throws unless the certificate has one of the names. */
+  public void check(X509Certificate certificate) throws CertificateException {
     if (names.isEmpty()) {
       return;
     }
