@@ -66,8 +66,9 @@ public interface TransportRecorder {
   default void certificateReloadFailed() {}
 
   /**
-   * Records when the certificate that this member presents to its peers expires. Called when the
-   * transport starts and after each check of its certificates, unless the expiry is unknown.
+   * Records when the certificate that this member presents to its peers expires, or its CA if that
+   * is earlier. Called when the transport starts and after each check of its certificates, unless
+   * the expiry is unknown.
    *
    * @param validity the length of the certificate's whole validity period
    */

@@ -8,6 +8,8 @@ import io.raftwire.internal.TransportThreads;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +44,7 @@ final class CertificateWatch {
   private @Nullable String lastError;
 
   // Guarded by this.
-  private String lastWarning = "";
+  private final Set<String> warnings = new HashSet<>();
 
   /** Creates a watch for the given member that is not yet started. */
   CertificateWatch(MemberId id, PeerTls tls, TransportRecorder recorder) {
@@ -125,27 +127,35 @@ final class CertificateWatch {
   }
 
   private synchronized void checkExpiry(Scheduler clock) {
-    X509Certificate certificate = tls.current().firstToExpire().orElse(null);
-    if (certificate == null) {
-      return;
-    }
+    Credentials current = tls.current();
+    current
+        .firstToExpire()
+        .ifPresent(
+            first -> recorder.certificateExpires(first.getNotAfter().toInstant(), validity(first)));
+    // A short-lived certificate always expires first, and must not hide the expiry of its CA.
     Instant now = Instant.ofEpochMilli(clock.now(TimeUnit.MILLISECONDS));
+    current.own().forEach(certificate -> warnIfDue(certificate, now));
+  }
+
+  private static Duration validity(X509Certificate of) {
+    return Duration.between(of.getNotBefore().toInstant(), of.getNotAfter().toInstant());
+  }
+
+  private void warnIfDue(X509Certificate certificate, Instant now) {
     Instant notAfter = certificate.getNotAfter().toInstant();
-    Duration validity = Duration.between(certificate.getNotBefore().toInstant(), notAfter);
-    recorder.certificateExpires(notAfter, validity);
     // A short-lived certificate is renewed after half or two thirds of its validity period.
-    Duration quarter = validity.dividedBy(4);
+    Duration quarter = validity(certificate).dividedBy(4);
     if (now.isAfter(notAfter.minus(quarter)) && now.isAfter(notAfter.minus(MAX_NOTICE))) {
       String warning =
-          "its certificate %s %s at %s"
+          "its %s %s %s at %s"
               .formatted(
+                  certificate.getBasicConstraints() < 0 ? "certificate" : "CA certificate",
                   certificate.getSubjectX500Principal(),
                   now.isAfter(notAfter) ? "has expired" : "expires",
                   notAfter);
-      if (!warning.equals(lastWarning)) {
-        log.warn("{}: {}; from then on, new TLS connections fail. Renew it: {}", id, warning, tls);
+      if (warnings.add(warning)) {
+        log.warn("{}: {}; from then on, peers may refuse {}. Renew it", id, warning, tls);
       }
-      lastWarning = warning;
     }
   }
 }

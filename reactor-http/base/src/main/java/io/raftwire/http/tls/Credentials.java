@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param files the source files; empty for user-supplied contexts
  * @param clientAuth whether connecting peers must present a certificate
  * @param peers verifies peers' certificates; null for user-supplied contexts
- * @param own the certificates that this member presents; empty if they are unknown
+ * @param own the certificates that this member presents, and their issuers; empty if they are
+ *     unknown
  */
 record Credentials(
     List<@Nullable PemFile> files,

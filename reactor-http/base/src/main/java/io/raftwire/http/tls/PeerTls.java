@@ -80,8 +80,8 @@ public final class PeerTls {
    *
    * @param server the context for inbound connections, or null if there are none
    * @param client the context for outbound connections, or null if there are none
-   * @param own the certificates that the contexts present, which Netty does not expose. Without
-   *     them, there is no warning and no meter of their {@link #expiry}.
+   * @param own the certificates that the contexts present and those of their CAs, which Netty does
+   *     not expose. Without them, there is no warning and no meter of their {@link #expiry}.
    */
   public static PeerTls of(
       @Nullable SslContext server, @Nullable SslContext client, X509Certificate... own) {
@@ -246,7 +246,8 @@ public final class PeerTls {
 
   /**
    * Returns when the first of the certificates expires that new connections present, including
-   * those of intermediate CAs. Empty if user-supplied contexts came without their certificates.
+   * those of the CAs that have issued them. Empty if user-supplied contexts came without their
+   * certificates.
    */
   public Optional<Instant> expiry() {
     return current().firstToExpire().map(certificate -> certificate.getNotAfter().toInstant());
@@ -280,8 +281,8 @@ public final class PeerTls {
    * #serverContext}. If a reload fails, it is logged and the previous credentials stay in use.
    *
    * <p>It logs the {@link #providerName}. It also checks the {@link #expiry}, at once and then
-   * every minute. It logs one warning when less than 7 days and less than a quarter of the
-   * certificate's validity period remain, and another when the certificate has expired.
+   * every minute. For the certificate and each of its CAs, it logs one warning when less than 7
+   * days and less than a quarter of the validity period remain, and another after the expiry.
    *
    * @param id the member that the log lines name
    * @param recorder is notified of each change, each failure and the expiry

@@ -14,6 +14,7 @@ import java.security.cert.X509CRL;
 import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
@@ -73,6 +74,25 @@ final class PeerTrust extends X509ExtendedTrustManager {
     return valid;
   }
 
+  /**
+   * Returns the first certificate of a chain and its issuers, as far as the chain or the trusted
+   * CAs have them. Of a CA that was renewed with the same key, only the latest certificate counts.
+   */
+  List<X509Certificate> path(X509Certificate[] chain) {
+    List<X509Certificate> path = new ArrayList<>();
+    X509Certificate next = chain[0];
+    while (!path.contains(next)) {
+      X509Certificate issued = next;
+      path.add(issued);
+      next =
+          Stream.concat(Stream.of(chain), Stream.of(chains.getAcceptedIssuers()))
+              .filter(issuer -> hasIssued(issuer, issued))
+              .max(Comparator.comparing(X509Certificate::getNotAfter))
+              .orElse(issued);
+    }
+    return path;
+  }
+
   private static boolean hasIssuer(X509Certificate certificate, List<X509Certificate> among) {
     return among.stream().anyMatch(one -> hasIssued(one, certificate));
   }
@@ -102,7 +122,24 @@ final class PeerTrust extends X509ExtendedTrustManager {
     }
   }
 
-  private void check(X509Certificate[] chain) throws CertificateException {
+  private interface Verification {
+    void run() throws CertificateException;
+  }
+
+  private void check(X509Certificate[] chain, Verification byJdk) throws CertificateException {
+    try {
+      byJdk.run();
+    } catch (CertificateException e) {
+      List<X509Certificate> trusted = List.of(chains.getAcceptedIssuers());
+      if (Stream.of(chain).anyMatch(one -> trusted.contains(one) || hasIssuer(one, trusted))) {
+        throw e;
+      }
+      // It has no cause, because the log would show that instead, and the JDK's names no CA.
+      throw new CertificateException(
+          "the certificate of %s is from another CA, %s (expected: a chain to a trusted CA)"
+              .formatted(chain[0].getSubjectX500Principal(), chain[0].getIssuerX500Principal())
+              .replaceAll("\\p{Cc}", " "));
+    }
     if (allRevoked) {
       throw new CertificateException("all trusted CAs are revoked (expected: one that is not)");
     }
@@ -133,45 +170,41 @@ final class PeerTrust extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    chains.checkClientTrusted(chain, type, engine);
-    check(chain);
+    check(chain, () -> chains.checkClientTrusted(chain, type, engine));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    chains.checkServerTrusted(chain, type, engine);
-    check(chain);
+    check(chain, () -> chains.checkServerTrusted(chain, type, engine));
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    chains.checkClientTrusted(chain, type, socket);
-    check(chain);
+    check(chain, () -> chains.checkClientTrusted(chain, type, socket));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    chains.checkServerTrusted(chain, type, socket);
-    check(chain);
+    check(chain, () -> chains.checkServerTrusted(chain, type, socket));
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    chains.checkClientTrusted(chain, type);
-    check(chain);
+    check(chain, () -> chains.checkClientTrusted(chain, type));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    chains.checkServerTrusted(chain, type);
-    check(chain);
+    check(chain, () -> chains.checkServerTrusted(chain, type));
   }
 
+  // A client withholds a certificate whose CA is not in this list, unless the list is empty. The
+  // server could then only log an empty chain.
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return chains.getAcceptedIssuers();
+    return new X509Certificate[0];
   }
 }

@@ -84,9 +84,9 @@ record PemFiles(
       server.keyManager(privateKey, chain);
       client.keyManager(clientPrivateKey, clientChain);
       server.clientAuth(clientAuth ? ClientAuth.REQUIRE : ClientAuth.NONE);
-      List<X509Certificate> presented =
-          Stream.concat(Stream.of(chain), Stream.of(clientChain)).toList();
-      return new Credentials(files, server.build(), client.build(), clientAuth, peers, presented);
+      List<X509Certificate> paths =
+          Stream.of(chain, clientChain).map(peers::path).flatMap(List::stream).toList();
+      return new Credentials(files, server.build(), client.build(), clientAuth, peers, paths);
     } catch (IOException | GeneralSecurityException e) {
       throw own.invalid("a matching certificate, key and CA", e);
     }

@@ -162,11 +162,12 @@ class PemFilesTest {
     PeerTls tls = new PemDirectory(directory).identity(member).trust(ca).tls().build();
     X509Bundle leaf = leaf().ecp256().buildIssuedBy(PemDirectory.ca("CN=other-ca"));
     PeerTls untrusted = new PemDirectory(directory).identity(leaf).trust(ca).tls().build();
-    assertThat(Handshake.between(tls, untrusted).clientRefusal()).contains("certification path");
-    assertThat(Handshake.between(untrusted, tls).refusal()).containsIgnoringCase("certificate");
+    assertThat(Handshake.between(tls, untrusted).clientRefusal())
+        .contains("another CA, CN=other-ca");
+    assertThat(Handshake.between(untrusted, tls).refusal()).contains("another CA, CN=other-ca");
     X509Bundle forged = leaf().ecp256().buildIssuedBy(PemDirectory.ca("CN=peer-ca"));
     PeerTls impostor = new PemDirectory(directory).identity(forged).trust(ca).tls().build();
-    assertThat(Handshake.between(impostor, tls).refusal()).containsIgnoringCase("signature");
+    assertThat(Handshake.between(impostor, tls).refusal()).contains("another CA, CN=peer-ca");
     PeerTls anonymous =
         PeerTls.of(null, SslContextBuilder.forClient().trustManager(ca.getCertificate()).build());
     assertThat(Handshake.between(anonymous, tls).refusal()).containsIgnoringCase("certificate");

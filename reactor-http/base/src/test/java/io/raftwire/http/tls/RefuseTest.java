@@ -107,7 +107,8 @@ class RefuseTest {
   void aCertificateOfAnotherCaIsRefused() throws Exception {
     X509Bundle untrusted = leaf().ecp256().buildIssuedBy(PemDirectory.ca("CN=peer-ca"));
     assertThat(responseBody(clientWith(untrusted)))
-        .startsWith("the peer's certificate is not trusted: PKIX path");
+        .startsWith(
+            "the peer's certificate is not trusted: the certificate of CN=member is from another CA");
   }
 
   @Test

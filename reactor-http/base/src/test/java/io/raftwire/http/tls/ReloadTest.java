@@ -89,7 +89,7 @@ class ReloadTest {
     Handshake.assertMutuallyAccepted(tls, other);
     assertThat(Handshake.between(left.withHostNameVerification(false), other).clientRefusal())
         .as("a member that still trusts only the old CA")
-        .contains("unable to find valid certification path");
+        .contains("is from another CA");
   }
 
   @Test

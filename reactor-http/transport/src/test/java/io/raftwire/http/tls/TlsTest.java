@@ -15,6 +15,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;
+import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -212,13 +213,34 @@ class TlsTest {
 
   @Test
   void aRejectedClientIsLogged() throws Exception {
+    assertLogged(
+        files(member).tls().allowedCommonNames("other").build(),
+        files(member).tls().build(),
+        "(expected: one of [other])");
+  }
+
+  @Test
+  void aClientOfAnotherCaIsLoggedAsThat() throws Exception {
+    PeerTls client = files(leaf().ecp256().buildIssuedBy(ca("CN=other-ca"))).tls().build();
+    assertLogged(files(member).tls().build(), client, "is from another CA, CN=other-ca");
+
+    // This context names its CAs to the client, which then withholds its certificate.
+    SslContext given =
+        SslContextBuilder.forServer(member.toKeyManagerFactory())
+            .trustManager(ca.getCertificate())
+            .clientAuth(ClientAuth.REQUIRE)
+            .build();
+    assertLogged(PeerTls.of(given, null), client, "no certificate, or has one from another CA");
+  }
+
+  private static void assertLogged(PeerTls server, PeerTls client, String cause) {
     Logger logger = (Logger) LoggerFactory.getLogger("io.raftwire.http");
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
     lines.list = new CopyOnWriteArrayList<>();
     lines.start();
     logger.addAppender(lines);
     try {
-      refused(files(member).tls().allowedCommonNames("other").build(), files(member).tls().build());
+      refused(server, client);
       await()
           .atMost(WAIT)
           .untilAsserted(
@@ -229,7 +251,7 @@ class TlsTest {
                           line ->
                               assertThat(line)
                                   .startsWith("2: the TLS handshake with /127.0.0.1:")
-                                  .endsWith("(expected: one of [other])")));
+                                  .contains(cause)));
     } finally {
       logger.detachAppender(lines);
     }
@@ -240,7 +262,7 @@ class TlsTest {
     X509Bundle otherCa = ca("CN=other-ca");
     PeerTls untrusted = files(leaf().ecp256().buildIssuedBy(otherCa)).tls().build();
     LinkFailure failure = refused(untrusted, files(member).tls().build());
-    assertThat(failure.detail()).contains("unable to find valid certification path");
+    assertThat(failure.detail()).contains("CN=member is from another CA, CN=other-ca");
     assertThat(failure.reason()).isEqualTo(Reason.CONNECT);
   }
 

@@ -266,7 +266,16 @@ public final class Listeners {
           "{}: the TLS handshake with {} failed: {}",
           config.id(),
           connection.channel().remoteAddress(),
-          Failures.text(failure));
+          explain(failure));
     }
+  }
+
+  // A context of the application names its CAs, and a client withholds a certificate from another.
+  private static String explain(Throwable failure) {
+    String text = Failures.text(failure);
+    return text.contains("Empty client certificate chain")
+            || text.contains("PEER_DID_NOT_RETURN_A_CERTIFICATE")
+        ? "the client has no certificate, or has one from another CA (expected: a trusted one)"
+        : text;
   }
 }
