@@ -47,6 +47,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.netty.resources.LoopResources;
 
 /**
@@ -70,6 +71,7 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
   private final Platform platform;
   private final Map<String, CompletableFuture<List<InetAddress>>> running =
       new ConcurrentHashMap<>();
+  private final Sinks.Empty<List<InetAddress>> stopped = Sinks.empty();
   private final ChannelOwner channels = new ChannelOwner();
   private final long seed = ThreadLocalRandom.current().nextLong();
   // How often each name of a client port has failed over.
@@ -150,25 +152,29 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
    * cancels it. Otherwise, dials that time out would each block a thread, and none would succeed.
    */
   public Mono<List<InetAddress>> askPlatform(String host) {
-    return Mono.fromFuture(
-        () -> {
-          CompletableFuture<List<InetAddress>> lookup = new CompletableFuture<>();
-          CompletableFuture<List<InetAddress>> earlier = running.putIfAbsent(host, lookup);
-          if (earlier != null) {
-            return earlier;
-          }
-          Mono.fromCallable(() -> List.of(platform.resolve(host)))
-              .subscribeOn(TransportThreads.WORKERS)
-              .doOnEach(signal -> running.remove(host, lookup))
-              .subscribe(lookup::complete, lookup::completeExceptionally);
-          return lookup;
-        },
-        true);
+    // A result after the stop would find no event loop, for which Netty logs an error.
+    return stopped.asMono().or(Mono.fromFuture(() -> sharedLookup(host), true));
+  }
+
+  private CompletableFuture<List<InetAddress>> sharedLookup(String host) {
+    CompletableFuture<List<InetAddress>> lookup = new CompletableFuture<>();
+    CompletableFuture<List<InetAddress>> earlier = running.putIfAbsent(host, lookup);
+    if (earlier != null) {
+      return earlier;
+    }
+    Mono.fromCallable(() -> List.of(platform.resolve(host)))
+        .subscribeOn(TransportThreads.WORKERS)
+        .doOnEach(signal -> running.remove(host, lookup))
+        .subscribe(lookup::complete, lookup::completeExceptionally);
+    return lookup;
   }
 
   /** Closes the resolvers and completes when their sockets are closed. Later lookups fail. */
   Mono<Void> closeSockets() {
-    return channels.close().then(Mono.fromRunnable(this::close));
+    return channels
+        .close()
+        .doFirst(() -> stopped.tryEmitError(new IllegalStateException("the transport is stopped")))
+        .then(Mono.fromRunnable(this::close));
   }
 
   @Override

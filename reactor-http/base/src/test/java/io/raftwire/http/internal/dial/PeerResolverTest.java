@@ -183,6 +183,18 @@ class PeerResolverTest {
   }
 
   @Test
+  void closingFailsALookupThatWaitsForThePlatform() {
+    CompletableFuture<InetAddress[]> response = new CompletableFuture<>();
+    PeerResolver names = resolver(host -> response.join());
+    CompletableFuture<List<InetAddress>> lookup = names.askPlatform(NAME).toFuture();
+
+    names.closeSockets().block(TIMEOUT);
+
+    assertThat(lookup).isCompletedExceptionally();
+    response.cancel(false);
+  }
+
+  @Test
   void aNameThatNoSourceKnowsFails() {
     records = 0;
     try (PeerResolver names = resolver(PeerResolverTest::unknown)) {
