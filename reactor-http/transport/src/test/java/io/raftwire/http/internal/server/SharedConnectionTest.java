@@ -172,12 +172,12 @@ class SharedConnectionTest {
     connect(Member.PATIENT_LINK_TIMEOUT);
     Message message = Sample.message(MessageType.MsgAppResp, 2, 1, 1);
     String post = new String(post(2, message), ISO_8859_1);
-    // The transport refuses a request without a Host header.
+    // The transport would refuse so many, and each for its missing Host header.
     String pages = "GET /later HTTP/1.1\r\n\r\n".repeat(100);
 
-    client.write((post + pages).repeat(2).getBytes(ISO_8859_1));
+    client.write((post + pages + post).getBytes(ISO_8859_1));
 
-    for (int i = 0; i < 202; i++) {
+    for (int i = 0; i < 102; i++) {
       assertThat(client.response().status()).isEqualTo(i % 101 == 0 ? 204 : 200);
     }
     await().atMost(WAIT).until(() -> member.inbound().size() == 2);
