@@ -127,7 +127,9 @@ public interface RaftTransport {
    * @param snapshot a MsgSnap; a {@code from} of 0 means this member
    * @param body the snapshot's bytes; the transport releases each buffer that it emits. The
    *     transport does not subscribe if it cannot reach the peer, so allocate buffers only on
-   *     subscription.
+   *     subscription. It subscribes and requests on a worker. After an abort, it cancels the body
+   *     with its next buffer, or after a fifth of the link timeout, so a single {@code publishOn}
+   *     leaks no buffer.
    * @return completes when the peer has saved the body and accepted the message. Fails with {@link
    *     LinkException} (an error of the body is its cause), {@link UnknownPeerException}, {@link
    *     TransportStoppedException}, or {@link IllegalArgumentException} for another message type.

@@ -18,7 +18,8 @@ public interface SnapshotStore {
    *     sender. On error the store must discard the partial body. The subscriber must release every
    *     buffer. Signals arrive on an I/O thread, which must not be blocked. A buffer may be a slice
    *     of a larger allocation of up to about 1 MiB, which is freed when all its slices are
-   *     released.
+   *     released. Copy and release it before {@code publishOn}, which can leak its queue when it is
+   *     cancelled.
    * @return the body's length in bytes, emitted once it is durable; the message is then delivered
    *     to raft. An error or an empty result rejects the snapshot; a {@link
    *     java.io.StreamCorruptedException} or an {@link IllegalArgumentException} means that the

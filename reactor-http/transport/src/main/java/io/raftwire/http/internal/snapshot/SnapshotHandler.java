@@ -174,8 +174,11 @@ public final class SnapshotHandler {
         });
   }
 
-  /** A chunk of the request body. The first one also carries the decoded message. */
-  private record Part(@Nullable Message head, ByteBuf body, AtomicBoolean taken) {
+  /**
+   * A chunk of a body, which is released once however often it is discarded. The first one that is
+   * received also carries the decoded message.
+   */
+  record Part(@Nullable Message head, ByteBuf body, AtomicBoolean taken) {
 
     Part(@Nullable Message head, ByteBuf body) {
       this(head, body, new AtomicBoolean());

@@ -30,6 +30,7 @@ import io.raftwire.http.internal.netty.LateSignals;
 import io.raftwire.http.internal.remote.PeerResponses;
 import io.raftwire.http.internal.remote.ProgressTimeout;
 import io.raftwire.http.internal.remote.RemoteMember;
+import io.raftwire.http.internal.snapshot.SnapshotHandler.Part;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.TransportThreads;
 import io.raftwire.raftpb.Message;
@@ -47,6 +48,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Operators;
 import reactor.core.publisher.SignalType;
 import reactor.netty.ByteBufFlux;
 import reactor.netty.NettyOutbound;
@@ -107,10 +109,7 @@ public final class SnapshotSender {
         .flatMap(
             size ->
                 new Transfer(snapshot, false, size)
-                    .post(
-                        ByteBufFlux.fromPath(file, limiter.sliceBytes())
-                            // Also moves reads that an event loop requests off that loop.
-                            .subscribeOn(TransportThreads.WORKERS)));
+                    .post(ByteBufFlux.fromPath(file, limiter.sliceBytes())));
   }
 
   private static long size(Path file) throws IOException {
@@ -257,7 +256,8 @@ public final class SnapshotSender {
 
     private Flux<ByteBuf> content(Publisher<ByteBuf> body, EventLoop loop) {
       Flux<ByteBuf> slices = compresses ? sliced(body).map(this::compress) : sliced(body);
-      Flux<ByteBuf> limited = limiter.limit(slices, loop);
+      // A body that reads or computes on request would keep the event loop from its other channels.
+      Flux<ByteBuf> limited = limiter.limit(slices.subscribeOn(TransportThreads.WORKERS), loop);
       return inMessage ? limited : Flux.concat(Mono.fromSupplier(this::frame), limited);
     }
 
@@ -280,12 +280,19 @@ public final class SnapshotSender {
           Unpooled.wrappedBuffer(snapshot.toByteArray()));
     }
 
-    // Reactor Netty's discard hook releases what is not sent. Hooks add up, so a further one here
-    // would release each of those buffers twice.
+    // Reactor Netty's discard hook releases what is not sent. Hooks add up, so a further one for
+    // buffers would release each of those buffers twice.
     private Flux<ByteBuf> sliced(Publisher<ByteBuf> body) {
+      Duration maxDelay = member.config().linkTimeout().dividedBy(5);
       return Flux.from(body)
           .hide() // With fusion, discarding a generated body would generate all of it.
-          .concatMapIterable(bytes -> slices(bytes, limiter.sliceBytes()), 1)
+          .transform(
+              Operators.<ByteBuf, ByteBuf>lift(
+                  (source, actual) -> new BodySubscriber(actual, maxDelay)))
+          // concatMapIterable discards an item twice if that arrives during its cancellation.
+          .map(bytes -> new Part(null, bytes))
+          .concatMapIterable(part -> slices(part.take(), limiter.sliceBytes()), 1)
+          .doOnDiscard(Part.class, Part::drop)
           .doOnNext(this::count)
           .onErrorMap(cause -> new LinkException(member.id(), ofBody(cause)));
     }
