@@ -48,6 +48,8 @@ public final class TransportThreads {
   /**
    * Signals a client's subscriber at once, but on a worker instead of the {@link #CLIENT_TIMER}.
    * Otherwise, while one subscriber blocks, no request of any client would time out or fail over.
+   * It also uses a worker if the calling thread's turn is over, so that a subscriber that is slow,
+   * or spins in {@code repeat} or {@code retry}, leaves the event loop.
    */
   public static final Scheduler CLIENT_RESULTS =
       Schedulers.fromExecutor(
@@ -55,7 +57,7 @@ public final class TransportThreads {
             if (Thread.currentThread().getName().equals(CLIENT_TIMER_NAME)) {
               WORKERS.schedule(task);
             } else {
-              task.run();
+              ReadTurn.signal(() -> Turns.TIMED.run(task));
             }
           });
 

@@ -19,7 +19,7 @@ public final class Turns {
   /** Turns of 2 ms, which continue on {@link TransportThreads#WORKERS}. */
   public static final Turns TIMED = new Turns(TransportThreads.WORKERS::schedule, true);
 
-  private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+  static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   // Reading the clock for each step would cost small messages a tenth of their rate.
   private static final int STEPS_PER_READ = 8;

@@ -13,6 +13,7 @@ import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.internal.TransportThreads;
 import io.raftwire.raft.client.internal.ClientSession;
 import io.raftwire.raft.client.internal.DefaultRaftGroup;
+import io.raftwire.raft.client.internal.OrderedCommands;
 import io.raftwire.raft.client.internal.RequestRouter;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -31,6 +32,7 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.context.Context;
 
 /**
@@ -69,6 +71,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
   private final Predicate<PeerUrl> learnable;
   private final GroupConnector connector;
   private final Scheduler timers;
+  private final Scheduler results;
   private final RequestRouter router;
   private final ClientSession session;
   private final Disposable refresh;
@@ -79,6 +82,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
     this.seeds = urls.urls();
     this.connector = connector;
     this.timers = builder.scheduler;
+    this.results = builder.results;
     // Behind a load balancer that terminates TLS, the hosts advertise URLs without it.
     boolean secure = seeds.stream().anyMatch(PeerUrl::secure);
     boolean discovery = builder.discovery;
@@ -101,12 +105,16 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
             .subscribe();
     closing =
         Mono.fromRunnable(refresh::dispose)
+            .then(Mono.fromRunnable(router::refuse))
+            // The caller may hold a lock that a subscriber or a producer needs.
+            .publishOn(timers)
             .then(Mono.fromRunnable(router::close))
             .then(Mono.fromRunnable(session::stop))
             .then(session.close().take(builder.requestTimeout, timers))
             .then(Mono.defer(connector::close))
             .onErrorComplete()
-            .cache();
+            .cache()
+            .publishOn(results);
   }
 
   /** Returns a builder for groups with the given codecs. */
@@ -123,8 +131,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
   /** Returns the handle of a group that has another type than the builder's. */
   public <D, T extends @Nullable Object, P, W extends @Nullable Object> RaftGroup<D, T, P, W> group(
       long id, Codecs<D, T, P, W> other) {
-    return new DefaultRaftGroup<>(
-        id, other, this::exchange, this::exchangeAll, TransportThreads.CLIENT_RESULTS);
+    return new DefaultRaftGroup<>(id, other, this::exchange, this::exchangeAll, results);
   }
 
   // The client refuses within subscribe if it is closed or full. A subscriber that retries
@@ -141,15 +148,16 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
   }
 
   private Flux<GroupResponse> exchangeAll(Flux<GroupRequest> requests, Scheduler results) {
-    // Without hide, a concurrent request could emit a response twice (reactor-core, issue 4406).
     return session
         .exchangeAll(requests, results)
         .concatMap(
             one ->
                 isRefusal(one)
                     ? Mono.just(one).publishOn(timers).publishOn(results)
-                    : Mono.just(one).hide(),
-            0);
+                    : OrderedCommands.inTurn(one, results),
+            0)
+        // This gives a turn to the thread that subscribes or requests.
+        .subscribeOn(results);
   }
 
   private static boolean isRefusal(@Nullable GroupResponse response) {
@@ -262,6 +270,7 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
     private boolean discovery = true;
     private Duration requestTimeout = Duration.ofSeconds(10);
     private Scheduler scheduler = TransportThreads.CLIENT_TIMER;
+    private Scheduler results = TransportThreads.CLIENT_RESULTS;
     private RandomGenerator random = new SecureRandom();
 
     private Builder(Codecs<C, R, Q, V> codecs) {
@@ -314,11 +323,13 @@ public final class RaftClient<C, R extends @Nullable Object, Q, V extends @Nulla
 
     /**
      * Replaces the timers, the clock and the source of the session's id, of jitter and of the order
-     * of the URLs, for a simulation.
+     * of the URLs, for a simulation. The client then moves no slow subscriber to a worker.
      */
     public Builder<C, R, Q, V> environment(Scheduler scheduler, RandomGenerator random) {
       this.scheduler = Objects.requireNonNull(scheduler, "scheduler");
       this.random = Objects.requireNonNull(random, "random");
+      // A simulation could not be repeated if the real clock moved signals to other threads.
+      this.results = Schedulers.fromExecutor(Runnable::run);
       return this;
     }
 

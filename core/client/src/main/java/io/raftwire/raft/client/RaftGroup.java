@@ -22,8 +22,9 @@ import reactor.core.publisher.Mono;
  *
  * <p>Methods may be called from any thread, and none blocks. Their publishers are cold. They signal
  * on a host's results thread, or on a client's event loop or worker, so a subscriber must not
- * block. They try other replicas until the request timeout, also if a host is full. Only an
- * overloaded group or client refuses them at once with {@code OVERLOADED}. They fail with:
+ * block. One that computes for long or spins leaves the event loop for a worker. They try other
+ * replicas until the request timeout, also if a host is full. Only an overloaded group or client
+ * refuses them at once with {@code OVERLOADED}. They fail with:
  *
  * <ul>
  *   <li>a {@link CommandRejectedException} with the message of the state machine's rejection;

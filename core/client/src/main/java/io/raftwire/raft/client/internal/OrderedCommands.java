@@ -6,6 +6,7 @@ import io.raftwire.group.GroupRequest;
 import io.raftwire.group.GroupResponse;
 import io.raftwire.group.GroupResponse.Status;
 import io.raftwire.internal.TakeUntil;
+import io.raftwire.internal.Turns;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -30,7 +31,7 @@ import reactor.core.scheduler.Scheduler;
  *
  * <p>Events arrive on any thread, and {@link #serially} runs them one at a time.
  */
-final class OrderedCommands {
+public final class OrderedCommands {
 
   /** One command, which is applied at most once in all of its attempts. */
   interface Attempts {
@@ -153,11 +154,19 @@ final class OrderedCommands {
     Item item = new Item(commands.apply(request), request.body().size());
     boolean full = heldBytes.addAndGet(item.bytes) > MAX_BYTES;
     serially(() -> unsent.add(item));
-    // Without hide, concatMap could emit an item twice and lose the next (reactor-core, issue
+    return full ? item.outcome.asMono().publishOn(results).thenReturn(item) : inTurn(item, results);
+  }
+
+  /**
+   * Returns a value for {@code concatMap}, which continues on the scheduler if the calling thread's
+   * turn is over. A slow producer or subscriber could otherwise keep that thread for the whole
+   * stream.
+   */
+  public static <T> Mono<T> inTurn(T value, Scheduler results) {
+    // Without hide, concatMap could emit a value twice and lose the next (reactor-core, issue
     // 4406).
-    return full
-        ? item.outcome.asMono().publishOn(results).thenReturn(item)
-        : Mono.just(item).hide();
+    Mono<T> next = Mono.just(value).hide();
+    return Turns.isOver() ? next.publishOn(results) : next;
   }
 
   private void serially(Runnable event) {

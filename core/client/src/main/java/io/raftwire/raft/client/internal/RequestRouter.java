@@ -95,9 +95,14 @@ public final class RequestRouter implements GroupService {
         : Flux.push(call, FluxSink.OverflowStrategy.LATEST);
   }
 
+  /** Fails the later requests, and leaves the pending ones to {@link #close} or the next sweep. */
+  public void refuse() {
+    closed = true;
+  }
+
   /** Fails the pending and the later requests. Sessions may still close. */
   public void close() {
-    closed = true;
+    refuse();
     // A node that terminates discards its timers, and with them the next sweep.
     long now = now();
     pending().forEach(call -> call.sweep(now));

@@ -17,6 +17,7 @@ import io.raftwire.http.internal.netty.CorruptStreamException;
 import io.raftwire.http.internal.netty.Failures;
 import io.raftwire.http.internal.netty.LateSignals;
 import io.raftwire.http.internal.server.Endpoint;
+import io.raftwire.internal.ReadTurn;
 import io.raftwire.internal.linkage.Linkage;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -232,6 +233,7 @@ final class ClientExchange implements FrameReader.Listener, FrameWriter.Source {
       return body.doOnNext(
               part -> {
                 silentTicks = 0;
+                ReadTurn.begin(channel.eventLoop());
                 reader.read(part);
               })
           .ignoreElements()
