@@ -36,10 +36,14 @@ public interface Peer {
    * which {@link TransportEvent.PeerUnreachable} reports. Order is kept within one stream, but not
    * while a stream connects or fails.
    *
-   * <p>Demand is signalled on event loops and other shared threads, so the publisher must not
-   * block. It may be synchronous and infinite. Several publishers may send to one peer at the same
-   * time. A Raft engine must never wait for one peer, and uses {@link RaftBinding#send(Publisher)}
-   * instead.
+   * <p>Demand is signalled on the subscribing thread, on the emitting one and on workers, so the
+   * publisher must not block. It may be synchronous, slow and infinite: it continues on a worker
+   * after about 2 ms. One that starts to emit on a thread of its own stays there. Several
+   * publishers may send to one peer at the same time. A Raft engine must never wait for one peer,
+   * and uses {@link RaftBinding#send(Publisher)} instead.
+   *
+   * <p>The messages before the publisher's error are queued first. After any other failure or a
+   * cancellation, those that are not queued go to the discard hook, such as {@code doOnDiscard}.
    *
    * @param messages a {@code to} of 0 means this peer, and a {@code from} of 0 means this member
    * @return a cold {@code Mono} that completes when the last message has been queued. It fails with

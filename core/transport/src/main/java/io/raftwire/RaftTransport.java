@@ -31,6 +31,11 @@ import reactor.core.publisher.Mono;
  *
  * <p>All methods may be called from any thread, none blocks, and the membership methods are
  * idempotent.
+ *
+ * <p><b>The application's code harms only itself.</b> It runs under no lock of the transport, and
+ * not within {@link #stop} or {@link #removePeer}. On an event loop, or on a thread that subscribes
+ * or requests, it runs for about 2 ms, and then continues on a worker of the transport. It must
+ * still not block.
  */
 public interface RaftTransport {
 
@@ -54,7 +59,7 @@ public interface RaftTransport {
   /**
    * Binds the listen addresses and starts to dial the peers. Completes when every address is bound;
    * if one cannot be bound, fails and leaves nothing open. Only the first subscription does the
-   * work. A stopped transport cannot be restarted.
+   * work. A stopped transport cannot be restarted. The result arrives on a worker.
    */
   @CheckReturnValue
   Mono<Void> start();
@@ -62,20 +67,24 @@ public interface RaftTransport {
   /**
    * Drains the lanes within the configured timeout, then closes everything that {@link #start}
    * opened. Completes when all threads, sockets and buffers are released. The first subscription
-   * starts the work, which cannot be cancelled.
+   * starts the work, which cannot be cancelled. One log line has the number of dropped messages.
+   * The stop does not wait until the subscribers have received their terminal signals.
    */
   @CheckReturnValue
   Mono<Void> stop();
 
   /**
-   * Returns the received messages, including forwarded proposals, in order for each stream. Without
-   * demand, connections are not read and TCP back-pressures the senders; no message is lost and no
-   * connection is closed for that reason. A POST is acknowledged once its message has been emitted.
+   * Returns the received messages, including forwarded proposals, in order for each stream. The
+   * streams take turns, so a heartbeat waits for no backlog of appends. Without demand, connections
+   * are not read and TCP back-pressures the senders; no message is lost and no connection is closed
+   * for that reason. A POST is acknowledged once its message has been emitted.
    *
    * <p>This flux and {@code deliveries(Selection.ALL)} together allow one subscriber at a time; a
    * second one receives an {@link IllegalStateException}. After a cancellation, the next subscriber
-   * continues with the next message. Signals arrive on event loops or on the requesting thread, so
-   * the subscriber must not block. The flux completes when the transport stops.
+   * continues with the next message. If messages wait for 1 s without a subscriber, the transport
+   * logs a warning. Signals arrive on event loops, on workers or on the requesting thread, so the
+   * subscriber must not block. The flux completes when the transport stops, and passes the messages
+   * that still wait to the discard hook.
    *
    * <p>A subscriber that throws is cancelled. {@link RaftBinding} continues with the next message
    * instead.
@@ -173,7 +182,7 @@ public interface RaftTransport {
 
   /**
    * Removes a peer or remote, closes its channels and drops its queued messages. Its publishers
-   * fail with {@link UnknownPeerException}.
+   * fail with {@link UnknownPeerException}, on another thread.
    *
    * @return whether it existed
    */

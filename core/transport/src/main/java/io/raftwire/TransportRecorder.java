@@ -45,12 +45,12 @@ public interface TransportRecorder {
   PeerRecorder unknownPeers(MemberId local);
 
   /**
-   * Records that messages are queued while the inbound subscriber has no demand. {@link
+   * Records that messages are queued while the inbound flux has no demand or no subscriber. {@link
    * #inboundStalled} follows if and when the stall is over.
    */
   default void inboundStallBegan() {}
 
-  /** Records how long messages were queued while the inbound subscriber had no demand. */
+  /** Records the length of a stall that is over. */
   default void inboundStalled(Duration stall) {}
 
   /**

@@ -84,7 +84,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} is not consuming inbound messages"
-          description: "The subscriber of the inbound flux has no demand, so the transport stops reading and the peers' lanes fill up."
+          description: "The inbound flux has no demand or no subscriber, so the transport stops reading and the peers' lanes fill up."
           runbook: "core/node/OPERATIONS.md#raftwireinboundstalled"
       - alert: RaftwireCertificateExpires
         # Without the second condition, it would always fire for a short-lived certificate.

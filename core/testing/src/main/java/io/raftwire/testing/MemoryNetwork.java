@@ -471,18 +471,21 @@ public final class MemoryNetwork implements TransportFactory {
     }
 
     @Override
-    protected boolean isCongested(Message message) {
-      MemoryTransport peer = find(MemberId.of(message.getTo()));
-      return peer == null || !dial(peer) || peer.isFull(id(), message, this::resumePublishers);
-    }
-
-    @Override
     protected Mono<ByteBuf> read(Path body) {
       return super.read(body).subscribeOn(Schedulers.boundedElastic());
     }
 
     @Override
     public SendOutcome offer(Message message) {
+      return send(message, false);
+    }
+
+    @Override
+    protected SendOutcome enqueue(Message message) {
+      return send(message, true);
+    }
+
+    private SendOutcome send(Message message, boolean canWait) {
       MemberId to = MemberId.of(message.getTo());
       if (!running) {
         return SendOutcome.STOPPED;
@@ -496,9 +499,13 @@ public final class MemoryNetwork implements TransportFactory {
         return invalid;
       }
       MemoryTransport peer = find(to);
-      if (peer != null && dial(peer)) {
-        peer.receive(copy(sent), this);
+      if (peer == null || !dial(peer)) {
+        return canWait ? SendOutcome.FULL : SendOutcome.QUEUED;
       }
+      if (canWait && peer.isFull(id(), sent, this::resumePublishers)) {
+        return SendOutcome.FULL;
+      }
+      peer.receive(copy(sent), this);
       return SendOutcome.QUEUED;
     }
 

@@ -80,7 +80,9 @@ public final class Turns {
       } else if (shared.step()) {
         runLater(work);
       } else {
-        run(work);
+        Turn own = new Turn();
+        own.run(work);
+        shared.steps += timed ? 0 : own.steps;
       }
     };
   }

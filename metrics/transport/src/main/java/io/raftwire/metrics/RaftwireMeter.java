@@ -301,7 +301,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       "raftwire.inbound.stalls",
       TIMER,
       "seconds",
-      "Periods in which inbound messages were queued and the subscriber had no demand"),
+      "Periods in which inbound messages waited for demand or for a subscriber"),
   /** Current stalls of the inbound flux. */
   INBOUND_STALLED(
       "raftwire.inbound.stalled", GAUGE, "", "Inbound fluxes that are currently stalled"),

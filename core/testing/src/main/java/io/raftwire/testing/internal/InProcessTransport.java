@@ -75,9 +75,9 @@ public abstract class InProcessTransport implements RaftTransport {
     return 0;
   }
 
-  /** Returns whether a publisher must wait with a message for an active peer. */
-  protected boolean isCongested(Message message) {
-    return false;
+  /** Like {@link #offer}, but returns {@code FULL} if the message's publisher must wait. */
+  protected SendOutcome enqueue(Message message) {
+    return offer(message);
   }
 
   /** Emits a received message, and returns false if it is a proposal that does not fit. */
@@ -278,9 +278,7 @@ public abstract class InProcessTransport implements RaftTransport {
 
     private SendOutcome enqueue(Message message) {
       Message addressed = Admission.addressed(message, id);
-      return activeSince().isEmpty() || transport.isCongested(addressed)
-          ? SendOutcome.FULL
-          : transport.offer(addressed);
+      return activeSince().isEmpty() ? SendOutcome.FULL : transport.enqueue(addressed);
     }
   }
 }

@@ -2,8 +2,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.snippets;
 
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Flux;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterEach;
+import java.util.function.UnaryOperator;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
+import java.io.OutputStream;
+import java.io.IOException;
+import io.raftwire.raftpb.Message;
+import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.RaftTransport;
+import io.raftwire.PeerUrls;
+import io.raftwire.Payloads;
+import io.raftwire.MemberId;
+import io.raftwire.ClusterId;
+import io.netty.buffer.ByteBuf;
+import com.google.protobuf.ByteString;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.raftwire.testkit.Ports;
 import java.io.ByteArrayOutputStream;
@@ -20,58 +43,180 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the snapshot's transfer of core/transport/README.md. */
+/** Runs the transport's snippets, each beside a peer that sends as fast as it can. */
 @Tag("long")
-@Timeout(120)
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class TransportGuideTest {
 
-  private static final Pattern BLOCK =
-      Pattern.compile("(?ms)^## Snapshots\n.*?^```java\n((?:import [^\n]*\n)*)(.*?)^```");
+  private static final String GUIDE = "core/transport/README.md";
+  private static final MemberId ONE = MemberId.of(1);
+  private static final MemberId TWO = MemberId.of(2);
 
+  // The nested RaftHttpTransport collects the transports of a snippet, so that they can be stopped.
   private static final String PROGRAM =
       """
       import io.raftwire.*;
+      import io.raftwire.http.config.RaftHttpConfig;
       import io.raftwire.raftpb.*;
       import java.nio.file.Path;
-      import reactor.core.publisher.Mono;
+      import java.time.Duration;
+      import java.util.List;
+      import reactor.core.publisher.*;
       %s
-      public class Transfer { public static void run(Path directory) throws Exception { %s } }
+      public class Snippet {
+        public static class Engine {
+          Mono<Void> step(Message m) { return Mono.fromRunnable(() -> System.out.println(m.getType())); }
+          Flux<Message> messages() { return Flux.never(); }
+        }
+        static class RaftHttpTransport {
+          static RaftTransport create(RaftHttpConfig config) {
+            created.add(io.raftwire.http.RaftHttpTransport.create(config));
+            return created.get(created.size() - 1);
+          }
+        }
+        static List<RaftTransport> created;
+        static RaftTransport transport;
+        public static void run(Path directory, List<RaftTransport> all, Flux<Message> outgoing) throws Exception {
+          created = all;
+          transport = all.get(0);
+          MemberId id = MemberId.of(2);
+          Engine engine = new Engine();
+          { %s }
+        }
+      }
       """;
 
   @TempDir private Path directory;
 
+  private final PeerUrls localUrls = PeerUrls.of(Ports.freeUrl());
+  private final PeerUrls peerUrls = PeerUrls.of(Ports.freeUrl());
+  private final List<RaftTransport> transports = new CopyOnWriteArrayList<>();
+  private final Queue<String> printed = new ConcurrentLinkedQueue<>();
+  private final AtomicLong arrived = new AtomicLong();
+  private final PrintStream console = System.out;
+
+  @BeforeEach
+  void captureTheOutput() throws IOException {
+    Files.writeString(directory.resolve("state.db"), "the state");
+    // A console is slower than the peer.
+    System.setOut(
+        new PrintStream(OutputStream.nullOutputStream()) {
+          @Override
+          public void println(Object line) {
+            for (long start = System.nanoTime(); System.nanoTime() - start < 50_000; ) {
+              Thread.onSpinWait();
+            }
+            printed.add(String.valueOf(line));
+          }
+
+          @Override
+          public void println(int line) {
+            println((Object) line);
+          }
+        });
+  }
+
+  @AfterEach
+  void stop() {
+    System.setOut(console);
+    Flux.fromIterable(transports).flatMap(RaftTransport::stop).blockLast();
+  }
+
+  @Test
+  void theReadmesTransportSendsAndReceives() throws Exception {
+    flood(create(TWO, 0x1000, peerUrls), ONE);
+    // The peer connects while the main thread is delayed after the start.
+    String delay = "while (transport.peer(id).activeSince().isEmpty()) Thread.sleep(5); Thread.sleep(300);";
+
+    run(
+        "README.md",
+        "The transport",
+        code ->
+            code.replace("http://10.0.0.1:2380", localUrls.toString())
+                .replace("http://10.0.0.2:2380", peerUrls.toString())
+                .replace("transport.start().block();", "transport.start().block();" + delay));
+
+    awaitTraffic("MsgBulkPayload", 10_000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Sending, MsgBulkPayload, 10000", "Any engine, 100, 3"})
+  void theGuidesSnippetSendsAndReceives(String section, String line, int sent) throws Exception {
+    RaftTransport local = create(ONE, 1, localUrls);
+    local.addPeer(TWO, peerUrls);
+    local.start().block();
+    flood(create(TWO, 1, peerUrls), ONE);
+    await().atMost(Duration.ofMinutes(1)).until(() -> local.peer(TWO).activeSince().isPresent());
+
+    run(GUIDE, section, code -> code);
+
+    awaitTraffic(line, sent);
+  }
+
   @Test
   void theReceiverNamesAFileWithTheSendersState() throws Exception {
-    Matcher block =
-        BLOCK.matcher(Files.readString(Documents.ROOT.resolve("core/transport/README.md")));
-    assertThat(block.find()).isTrue();
-    String code =
-        block
-            .group(2)
-            .replace("Path.of(", "directory.resolve(")
-            .replace("http://127.0.0.1:7001", Ports.freeUrl())
-            .replace("http://127.0.0.1:7002", Ports.freeUrl());
-    Files.writeString(directory.resolve("state.db"), "the state");
+    MemberId third = MemberId.of(3);
+    flood(create(third, 1, peerUrls), TWO);
+    String joinsThird = "receiver.addPeer(MemberId.of(3), PeerUrls.of(\"" + peerUrls + "\"));";
 
-    String output = run(PROGRAM.formatted(block.group(1), code));
+    run(
+        GUIDE,
+        "Snapshots",
+        code ->
+            code.replace("http://127.0.0.1:7001", Ports.freeUrl())
+                .replace("http://127.0.0.1:7002", localUrls.toString())
+                .replace("receiver.inbound()", joinsThird + "receiver.inbound()"));
 
     Path received = directory.resolve("snapshots/000000000000002a.snap.db");
-    assertThat(output.lines()).contains(received.toString());
+    assertThat(printed).contains(received.toString());
     assertThat(received).hasContent("the state");
   }
 
-  private String run(String source) throws Exception {
-    Path file = Files.writeString(directory.resolve("Transfer.java"), source);
+  private void awaitTraffic(String line, int sent) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> printed.size() > 10_000 && arrived.get() >= sent);
+    assertThat(printed).contains(line);
+  }
+
+  private RaftTransport create(MemberId id, long cluster, PeerUrls urls) {
+    RaftTransport transport =
+        RaftHttpTransport.create(
+            RaftHttpConfig.builder(id, ClusterId.of(cluster))
+                .listenUrls(urls)
+                .drainTimeout(Duration.ZERO)
+                .snapshotStore((snapshot, body) -> body.map(ByteBuf::release).count())
+                .build());
+    transports.add(transport);
+    return transport;
+  }
+
+  private void flood(RaftTransport sender, MemberId receiver) {
+    sender.addPeer(receiver, localUrls);
+    sender.inbound().subscribe(message -> arrived.incrementAndGet());
+    sender.start().then(sender.peer(receiver).send(endless(receiver))).onErrorComplete().subscribe();
+  }
+
+  private static Flux<Message> endless(MemberId to) {
+    return Mono.just(Payloads.bulk(to, ByteString.copyFrom(new byte[100]))).repeat();
+  }
+
+  /** Runs the first Java block of a section, and returns when its last line has returned. */
+  private void run(String document, String section, UnaryOperator<String> change) throws Exception {
+    Matcher block =
+        Pattern.compile("(?ms)^## " + section + "\n.*?^```java\n((?:import [^\n]*\n)*)(.*?)^```")
+            .matcher(Files.readString(Documents.ROOT.resolve(document)));
+    assertThat(block.find()).isTrue();
+    String code = change.apply(block.group(2).replace("Path.of(", "directory.resolve("));
+    Path file = directory.resolve("Snippet.java");
+    Files.writeString(file, PROGRAM.formatted(block.group(1), code));
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "" + file))
         .isZero();
-    ByteArrayOutputStream output = new ByteArrayOutputStream();
-    PrintStream console = System.out;
-    System.setOut(new PrintStream(output, true, UTF_8));
-    try (URLClassLoader loader = new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
-      loader.loadClass("Transfer").getMethod("run", Path.class).invoke(null, directory);
-    } finally {
-      System.setOut(console);
-    }
-    return output.toString(UTF_8);
+    // The loader stays open, because the snippet's subscribers run on.
+    ClassLoader loader = new URLClassLoader(new URL[] {directory.toUri().toURL()});
+    loader
+        .loadClass("Snippet")
+        .getMethod("run", Path.class, List.class, Flux.class)
+        .invoke(null, directory, transports, endless(TWO));
   }
 }

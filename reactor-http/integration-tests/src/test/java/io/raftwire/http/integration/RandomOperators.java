@@ -19,12 +19,13 @@ record RandomOperators<T>(List<Step<T>> steps) implements UnaryOperator<Flux<T>>
   /**
    * Returns up to three operators.
    *
+   * @param slow whether a step may compute
    * @param cleanUp what {@code doFinally} runs
    */
-  static <T> RandomOperators<T> of(Random random, Runnable cleanUp) {
+  static <T> RandomOperators<T> of(Random random, boolean slow, Runnable cleanUp) {
     return new RandomOperators<>(
         random
-            .ints(random.nextInt(4), 0, 11)
+            .ints(random.nextInt(4), 0, slow ? 11 : 10)
             .mapToObj(kind -> RandomOperators.<T>step(kind, 1 + random.nextInt(40), cleanUp))
             .toList());
   }

@@ -79,7 +79,6 @@ class RandomOperatorsTest {
   private final AtomicLong unsent = new AtomicLong();
   private final Queue<ByteBuf> buffers = new ConcurrentLinkedQueue<>();
   private boolean http;
-  private boolean stoppedEarly;
 
   static LongStream seeds() {
     long first = Long.getLong("operators.seed", new Random().nextInt(1 << 30));
@@ -93,7 +92,7 @@ class RandomOperatorsTest {
     try {
       // Neighbouring seeds would give a Random nearly the same first values.
       assertTimeoutPreemptively(WAIT, () -> run(new Random(seed * 0x9e3779b97f4a7c15L)));
-      await().pollDelay(Duration.ZERO).atMost(Member.WAIT).untilAsserted(this::verify);
+      await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(10)).atMost(Member.WAIT).untilAsserted(this::verify);
     } catch (RuntimeException | AssertionError e) {
       throw new AssertionError("seed " + seed + ", after\n" + String.join("\n", actions), e);
     } finally {
@@ -125,8 +124,6 @@ class RandomOperatorsTest {
     }
     Flux.fromIterable(nodes).flatMap(node -> node.transport.stop()).blockLast();
     subscriptions.dispose();
-    // What still waits goes to the discard hook of a subscriber.
-    nodes.forEach(node -> node.inbound().retry().blockLast());
   }
 
   private boolean isConnected() {
@@ -146,19 +143,17 @@ class RandomOperatorsTest {
         actions.add(node + " loses its accepted connections");
         node.proxy.closeConnections();
       }
-      default -> {
-        stoppedEarly = true;
-        node.close("stops", () -> node.transport.stop().subscribe());
-      }
+      default -> node.close("stops", () -> node.transport.stop().subscribe());
     }
   }
 
   private void verify() {
+    // What still waits goes to the discard hook of a subscriber.
+    nodes.forEach(node -> node.inbound().blockLast());
     assertThat(violations).isEmpty();
-    assertThat(buffers).as("leaked buffers").noneMatch(buffer -> buffer.refCnt() > 0);
+    assertThat(buffers.stream().filter(buffer -> buffer.refCnt() > 0).count()).as("leaked buffers").isZero();
     if (!http) {
-      // A message for a member that is stopping is lost, like one on a connection that breaks.
-      assertThat(emitted.get() - fates.size()).as("lost").isBetween(0L, stoppedEarly ? 32L : 0L);
+      assertThat(fates.size()).as("received or discarded").isEqualTo(emitted.get());
       return;
     }
     long sent = sum(RandomOperatorsTest::sent);
@@ -195,6 +190,11 @@ class RandomOperatorsTest {
     if (earlier != null) {
       violations.add("message " + message.getIndex() + " was " + earlier + " and " + fate);
     }
+  }
+
+  // A transport in memory counts its turns instead of timing them, so slow steps make them long.
+  private <T> RandomOperators<T> operators(Random random) {
+    return RandomOperators.of(random, http, this::cleanUp);
   }
 
   /** What the application does in {@code doFinally}. */
@@ -279,7 +279,7 @@ class RandomOperatorsTest {
 
     void receive(Random random) {
       RandomOperators<Message> operators =
-          RandomOperators.of(random, RandomOperatorsTest.this::cleanUp);
+          operators(random);
       // Otherwise the new subscriber is the second one, and fails.
       boolean replaces = random.nextInt(4) > 0;
       actions.add(
@@ -306,8 +306,8 @@ class RandomOperatorsTest {
               .get(random.nextInt(3));
       ByteString padding = ByteString.copyFrom(new byte[1 << random.nextInt(14)]);
       RandomOperators<Integer> before =
-          RandomOperators.of(random, RandomOperatorsTest.this::cleanUp);
-      RandomOperators<Void> after = RandomOperators.of(random, RandomOperatorsTest.this::cleanUp);
+          operators(random);
+      RandomOperators<Void> after = operators(random);
       actions.add(
           "%s sends %d %s of %d bytes%s to %s: send(source%s)%s"
               .formatted(
@@ -319,12 +319,10 @@ class RandomOperatorsTest {
                   other,
                   before,
                   after));
-      Flux<Integer> source =
-          Flux.range(0, count)
-              .concatWith(fails ? Mono.error(new ArithmeticException()) : Mono.empty());
       Flux<Message> messages =
           before
-              .apply(source)
+              .apply(Flux.range(0, count))
+              .concatWith(fails ? Mono.error(new ArithmeticException()) : Mono.empty())
               .map(
                   any ->
                       Message.newBuilder()
@@ -345,7 +343,8 @@ class RandomOperatorsTest {
 
     void sendSnapshot(Node other, Random random) {
       int parts = 1 + random.nextInt(300);
-      boolean hops = random.nextBoolean();
+      // In memory, the cancellation reaches publishOn at once, which can then leak its queue.
+      boolean hops = random.nextBoolean() && http;
       Duration timeout = Duration.ofMillis(1 + random.nextInt(30));
       actions.add(
           "%s sends a snapshot of %d parts%s to %s within %s"

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.conformance;
 
+import reactor.test.subscriber.TestSubscriber;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -72,7 +73,7 @@ class TroubleshootingTest {
   }
 
   @Test
-  void nothingArrivesAndNothingIsLogged() throws Exception {
+  void nothingArrives() throws Exception {
     assertThat(one.offer(APPEND)).isEqualTo(SendOutcome.STOPPED);
     one.start().block();
     assertThat(one.offer(APPEND)).isEqualTo(SendOutcome.UNKNOWN_PEER);
@@ -81,7 +82,7 @@ class TroubleshootingTest {
 
     assertThat(one.offer(APPEND)).isEqualTo(SendOutcome.QUEUED);
 
-    Await.during("no line", Duration.ofSeconds(1), lines::isEmpty);
+    assertQuotedAndLogged("inbound() has no subscriber");
   }
 
   @Test
@@ -106,10 +107,13 @@ class TroubleshootingTest {
   @Test
   void aPublisherPausesWithoutALineUntilTheReceiverHasDemand() throws Exception {
     RaftHttpTransport two = connect();
+    TestSubscriber<Message> paused = TestSubscriber.builder().initialRequest(0).build();
+    two.inbound().subscribe(paused);
     CompletableFuture<Void> sent = one.peer(TWO).send(Mono.just(APPEND).repeat(2000)).toFuture();
 
     Await.during("a silent pause", Duration.ofSeconds(2), () -> lines.isEmpty() && !sent.isDone());
 
+    paused.cancel();
     two.inbound().subscribe();
     sent.join();
   }

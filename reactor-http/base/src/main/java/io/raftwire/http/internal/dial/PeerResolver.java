@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.internal.dial;
 
+import io.raftwire.http.internal.netty.LateSignals;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
@@ -153,7 +154,10 @@ public final class PeerResolver extends AddressResolverGroup<InetSocketAddress> 
    */
   public Mono<List<InetAddress>> askPlatform(String host) {
     // A result after the stop would find no event loop, for which Netty logs an error.
-    return stopped.asMono().or(Mono.fromFuture(() -> sharedLookup(host), true));
+    return stopped
+        .asMono()
+        .or(Mono.fromFuture(() -> sharedLookup(host), true))
+        .contextWrite(LateSignals.context());
   }
 
   private CompletableFuture<List<InetAddress>> sharedLookup(String host) {

@@ -4,8 +4,8 @@
  * The bounded queues that carry the back-pressure. They are thread-safe.
  *
  * <p>A {@code Lane} holds outgoing messages, which a channel consumes as a flux on its event loop.
- * The {@code Inbox} merges the messages of all connections for a single subscriber. It emits on the
- * event loop that received a message, or on the thread that requests it.
+ * Received messages wait in the {@code Inbox} of {@code io.raftwire.internal.flow}, and the {@code
+ * StallReporter} reports it when they cannot leave.
  */
 @NullMarked
 package io.raftwire.http.internal.queue;
