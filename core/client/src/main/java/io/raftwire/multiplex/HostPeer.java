@@ -36,8 +36,8 @@ public interface HostPeer {
 
   /**
    * Sends the messages of a publisher with back-pressure. The publisher is paused while the host is
-   * not connected, or while its next message does not fit into the queue of its group. The
-   * threads and the discarded messages are those of {@link io.raftwire.Peer#send}.
+   * not connected, or while its next message does not fit into the queue of its group. The threads
+   * and the discarded messages are those of {@link io.raftwire.Peer#send}.
    *
    * @return a cold {@code Mono} that completes when the last message has been queued. It fails with
    *     the publisher's error, with an {@link IllegalArgumentException} for a message that may not

@@ -86,8 +86,10 @@ public interface MultiplexTransport {
   /**
    * Returns the received frames, in order for each stream. Without demand, connections are not read
    * and TCP back-pressures the senders; no message is lost and no connection is closed for that
-   * reason. The flux allows one subscriber at a time, signals on the threads of {@link RaftTransport#inbound}, and completes when the transport stops. Any client can pose as a host that was never
-   * added, so the connections of such a host may be closed if they are paused for long.
+   * reason. The flux allows one subscriber at a time, signals on the threads of {@link
+   * RaftTransport#inbound}, and completes when the transport stops. Any client can pose as a host
+   * that was never added, so the connections of such a host may be closed if they are paused for
+   * long.
    */
   @CheckReturnValue
   Flux<Frame> inbound();

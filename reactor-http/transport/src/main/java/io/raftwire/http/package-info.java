@@ -18,7 +18,8 @@
  * codec     the wire format                                msg_codec.go, msgappv2_codec.go
  * </pre>
  *
- * <p>The settings, TLS, dialling and the server are in the module {@code io.raftwire.http.base}. A peer's sink and the queue to Raft are in {@code io.raftwire.internal.flow}.
+ * <p>The settings, TLS, dialling and the server are in the module {@code io.raftwire.http.base}. A
+ * peer's sink and the queue to Raft are in {@code io.raftwire.internal.flow}.
  */
 @NullMarked
 package io.raftwire.http;

@@ -2,46 +2,44 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.snippets;
 
-import reactor.core.publisher.Mono;
-import reactor.core.publisher.Flux;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.AfterEach;
-import java.util.function.UnaryOperator;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.Queue;
-import java.io.OutputStream;
-import java.io.IOException;
-import io.raftwire.raftpb.Message;
-import io.raftwire.http.RaftHttpTransport;
-import io.raftwire.RaftTransport;
-import io.raftwire.PeerUrls;
-import io.raftwire.Payloads;
-import io.raftwire.MemberId;
-import io.raftwire.ClusterId;
-import io.netty.buffer.ByteBuf;
-import com.google.protobuf.ByteString;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
+import io.netty.buffer.ByteBuf;
+import io.raftwire.ClusterId;
+import io.raftwire.MemberId;
+import io.raftwire.Payloads;
+import io.raftwire.PeerUrls;
+import io.raftwire.RaftTransport;
+import io.raftwire.http.RaftHttpTransport;
+import io.raftwire.raftpb.Message;
 import io.raftwire.testkit.Ports;
-import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /** Runs the transport's snippets, each beside a peer that sends as fast as it can. */
 @Tag("long")
@@ -126,7 +124,8 @@ class TransportGuideTest {
   void theReadmesTransportSendsAndReceives() throws Exception {
     flood(create(TWO, 0x1000, peerUrls), ONE);
     // The peer connects while the main thread is delayed after the start.
-    String delay = "while (transport.peer(id).activeSince().isEmpty()) Thread.sleep(5); Thread.sleep(300);";
+    String delay =
+        "while (transport.peer(id).activeSince().isEmpty()) Thread.sleep(5); Thread.sleep(300);";
 
     run(
         "README.md",
@@ -194,7 +193,11 @@ class TransportGuideTest {
   private void flood(RaftTransport sender, MemberId receiver) {
     sender.addPeer(receiver, localUrls);
     sender.inbound().subscribe(message -> arrived.incrementAndGet());
-    sender.start().then(sender.peer(receiver).send(endless(receiver))).onErrorComplete().subscribe();
+    sender
+        .start()
+        .then(sender.peer(receiver).send(endless(receiver)))
+        .onErrorComplete()
+        .subscribe();
   }
 
   private static Flux<Message> endless(MemberId to) {

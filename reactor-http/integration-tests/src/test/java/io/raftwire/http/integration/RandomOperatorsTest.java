@@ -92,7 +92,11 @@ class RandomOperatorsTest {
     try {
       // Neighbouring seeds would give a Random nearly the same first values.
       assertTimeoutPreemptively(WAIT, () -> run(new Random(seed * 0x9e3779b97f4a7c15L)));
-      await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(10)).atMost(Member.WAIT).untilAsserted(this::verify);
+      await()
+          .pollDelay(Duration.ZERO)
+          .pollInterval(Duration.ofMillis(10))
+          .atMost(Member.WAIT)
+          .untilAsserted(this::verify);
     } catch (RuntimeException | AssertionError e) {
       throw new AssertionError("seed " + seed + ", after\n" + String.join("\n", actions), e);
     } finally {
@@ -151,7 +155,9 @@ class RandomOperatorsTest {
     // What still waits goes to the discard hook of a subscriber.
     nodes.forEach(node -> node.inbound().blockLast());
     assertThat(violations).isEmpty();
-    assertThat(buffers.stream().filter(buffer -> buffer.refCnt() > 0).count()).as("leaked buffers").isZero();
+    assertThat(buffers.stream().filter(buffer -> buffer.refCnt() > 0).count())
+        .as("leaked buffers")
+        .isZero();
     if (!http) {
       assertThat(fates.size()).as("received or discarded").isEqualTo(emitted.get());
       return;
@@ -278,8 +284,7 @@ class RandomOperatorsTest {
     }
 
     void receive(Random random) {
-      RandomOperators<Message> operators =
-          operators(random);
+      RandomOperators<Message> operators = operators(random);
       // Otherwise the new subscriber is the second one, and fails.
       boolean replaces = random.nextInt(4) > 0;
       actions.add(
@@ -305,8 +310,7 @@ class RandomOperatorsTest {
           List.of(MessageType.MsgApp, MessageType.MsgAppResp, MessageType.MsgBulkPayload)
               .get(random.nextInt(3));
       ByteString padding = ByteString.copyFrom(new byte[1 << random.nextInt(14)]);
-      RandomOperators<Integer> before =
-          operators(random);
+      RandomOperators<Integer> before = operators(random);
       RandomOperators<Void> after = operators(random);
       actions.add(
           "%s sends %d %s of %d bytes%s to %s: send(source%s)%s"
@@ -321,7 +325,8 @@ class RandomOperatorsTest {
                   after));
       Flux<Message> messages =
           before
-              .apply(Flux.range(0, count))
+              // With fusion, an operator that is cancelled would discard all of an endless range.
+              .apply(Flux.range(0, count).hide())
               .concatWith(fails ? Mono.error(new ArithmeticException()) : Mono.empty())
               .map(
                   any ->

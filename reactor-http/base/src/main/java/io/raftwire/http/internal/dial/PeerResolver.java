@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.http.internal.dial;
 
-import io.raftwire.http.internal.netty.LateSignals;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
@@ -28,6 +27,7 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import io.raftwire.PeerUrl;
 import io.raftwire.http.internal.netty.ChannelOwner;
+import io.raftwire.http.internal.netty.LateSignals;
 import io.raftwire.internal.TransportThreads;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
