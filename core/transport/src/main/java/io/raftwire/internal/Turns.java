@@ -50,6 +50,11 @@ public final class Turns {
     return new Turns(executor, false);
   }
 
+  /** Returns whether the calling thread is in a turn. */
+  public static boolean isInTurn() {
+    return CURRENT.get() != null;
+  }
+
   /** Counts a step, and returns whether the calling thread is in a turn that is over. */
   public static boolean isOver() {
     Turn turn = CURRENT.get();
@@ -75,7 +80,7 @@ public final class Turns {
   public Executor subscriptions() {
     Turn shared = new Turn(); // A race for its fields only changes when it is over.
     return work -> {
-      if (CURRENT.get() != null) {
+      if (isInTurn()) {
         work.run();
       } else if (shared.step()) {
         runLater(work);

@@ -48,6 +48,9 @@ public final class PeerSink<T> {
   // The number of messages requested from a publisher ahead of free lane capacity.
   private static final int PREFETCH = 32;
 
+  // A publisher that emits by itself gets new demand once it has used this much, which is cheaper.
+  private static final int REPLENISH = 8;
+
   private final MemberId peer;
   private final Turns turns;
   private final Function<T, MessageType> type;
@@ -253,20 +256,25 @@ public final class PeerSink<T> {
           terminate(error);
         } else if (last || pending == PREFETCH || (subscribed && upstream == null)) {
           return true;
+        } else if (!Turns.isInTurn()) {
+          if (PREFETCH - pending < REPLENISH) {
+            return true;
+          }
+          request(PREFETCH - pending);
         } else if (requested && Turns.isOver()) {
           // The first message is exempt, or successive sends of one message could swap places.
           // Further demand would keep a publisher that is still emitting on this thread.
           return pending > queue.size();
         } else {
-          requestNext();
+          request(1); // A synchronous publisher computes all that is requested.
         }
       }
       discard();
       return true;
     }
 
-    // One at a time, because a synchronous publisher computes all that is requested.
-    private void requestNext() {
+    /** Requests messages, or subscribes if this is the first call. */
+    private void request(int count) {
       try {
         Subscription subscription = upstream;
         if (subscription == null) {
@@ -274,8 +282,8 @@ public final class PeerSink<T> {
           messages.subscribe(this);
         } else {
           requested = true;
-          pending++;
-          subscription.request(1);
+          pending += count;
+          subscription.request(count);
         }
       } catch (Throwable fatal) {
         // Reactor rethrows a publisher's LinkageError, which would leave the result pending.

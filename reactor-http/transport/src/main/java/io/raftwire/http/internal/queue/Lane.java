@@ -94,6 +94,8 @@ public final class Lane extends AbstractLane<Message> {
   /** Queues a message. Returns false if the lane is full or closed. */
   public boolean offer(Message message, MessageClass messageClass) {
     int size = message.getSerializedSize();
+    // It reads the clock, for which the channel should not have to wait at the lock.
+    Queued queued = new Queued(message, size);
     Subscription idle;
     synchronized (this) {
       if (message.getType() == MessageType.MsgHeartbeat && supersede(message, size)) {
@@ -102,8 +104,6 @@ public final class Lane extends AbstractLane<Message> {
       if (closed || !hasCapacity(size, messageClass.urgent())) {
         return false;
       }
-      Queued queued = new Queued(message, size);
-
       queue.add(queued);
       bytes += size;
       if (message.getType() == MessageType.MsgHeartbeat) {
