@@ -5,7 +5,6 @@ package io.raftwire.http.multiplex.internal;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
-import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.raftwire.DropReason;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
@@ -186,15 +185,11 @@ final class HostLink implements LinkPeer.Link {
     private boolean opened;
 
     IncomingFrames(PeerChannel kind, Channel channel, InboundFrames.Backlog backlog) {
-      super(kind, HostLink.this.member, channel);
+      super(kind, HostLink.this.member, channel, READS_PER_TURN);
       this.connection = channel;
       this.backlog = backlog;
       if (kind == PeerChannel.MESSAGE) {
         channel.config().setOption(ChannelOption.SO_RCVBUF, CONTROL_BUFFER_BYTES);
-      }
-      if (channel.config().getRecvByteBufAllocator()
-          instanceof MaxMessagesRecvByteBufAllocator reads) {
-        reads.maxMessagesPerRead(READS_PER_TURN);
       }
     }
 

@@ -29,6 +29,9 @@ final class IncomingMessages extends IncomingStream implements MessageSink {
 
   private static final Logger log = LoggerFactory.getLogger(IncomingMessages.class);
 
+  // With Netty's default of 16, the responses to thousands of messages would wait for the last one.
+  private static final int READS_PER_TURN = 1;
+
   private final Inbox inbox;
   private final Inbox.Stream backlog;
   private final StreamDecoder decoder;
@@ -39,7 +42,7 @@ final class IncomingMessages extends IncomingStream implements MessageSink {
 
   IncomingMessages(
       StreamType type, RemoteMember member, Inbox inbox, Inbox.Stream backlog, Channel channel) {
-    super(type.channel(), member, channel);
+    super(type.channel(), member, channel, READS_PER_TURN);
     this.inbox = inbox;
     this.backlog = backlog;
     this.decoder = type.decoder(member.local(), member.id(), member.config().maxMessageBytes());

@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.raftwire.LinkFailure;
 import io.raftwire.LinkFailure.Reason;
@@ -35,8 +36,8 @@ public abstract class IncomingStream extends ChannelInboundHandlerAdapter {
   // event loop is not attributed to the peer.
   private static final int CHECKS_PER_TIMEOUT = 8;
 
-  // Netty limits how much it reads from one socket in a turn, to about half of this. Compressed
-  // input may expand a thousandfold, and would starve the other connections of the event loop.
+  // Compressed input may expand a thousandfold, and would starve the other connections of the
+  // event loop even within one read.
   private static final int MAX_TURN_BYTES = 2 << 20;
 
   /** The channel that identifies the stream in events and metrics. */
@@ -61,11 +62,20 @@ public abstract class IncomingStream extends ChannelInboundHandlerAdapter {
   private boolean peerSilent;
   private volatile boolean suspended;
 
-  /** Creates a handler for a connection whose response head has been received. */
-  protected IncomingStream(PeerChannel kind, RemoteMember member, Channel channel) {
+  /**
+   * Creates a handler for a connection whose response head has been received.
+   *
+   * @param readsPerTurn after how many reads of up to 64 KiB the loop serves its other connections
+   */
+  protected IncomingStream(
+      PeerChannel kind, RemoteMember member, Channel channel, int readsPerTurn) {
     this.kind = kind;
     this.member = member;
     this.channel = channel;
+    if (channel.config().getRecvByteBufAllocator()
+        instanceof MaxMessagesRecvByteBufAllocator reads) {
+      reads.maxMessagesPerRead(readsPerTurn);
+    }
   }
 
   /**
