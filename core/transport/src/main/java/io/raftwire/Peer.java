@@ -37,13 +37,16 @@ public interface Peer {
    * while a stream connects or fails.
    *
    * <p>Demand is signalled on the subscribing thread, on the emitting one and on workers, so the
-   * publisher must not block. It may be synchronous, slow and infinite: it continues on a worker
-   * after about 2 ms. One that starts to emit on a thread of its own stays there. Several
-   * publishers may send to one peer at the same time. A Raft engine must never wait for one peer,
-   * and uses {@link RaftBinding#send(Publisher)} instead.
+   * publisher must not block. It may be synchronous, slow and infinite: after about 2 ms, it gets
+   * further demand only from a worker. One that starts to emit on a thread of its own stays there.
+   * A source without back-pressure, such as an interval, needs an {@code onBackpressure} operator.
    *
-   * <p>The messages before the publisher's error are queued first. After any other failure or a
-   * cancellation, those that are not queued go to the discard hook, such as {@code doOnDiscard}.
+   * <p>Several publishers may send to one peer at the same time, and their messages may interleave.
+   * A Raft engine must never wait for one peer, and uses {@link RaftBinding#send(Publisher)}
+   * instead.
+   *
+   * <p>The publisher's error waits until the messages before it are queued. After any other failure
+   * or a cancellation, those that are not queued go to a {@code doOnDiscard} on the result.
    *
    * @param messages a {@code to} of 0 means this peer, and a {@code from} of 0 means this member
    * @return a cold {@code Mono} that completes when the last message has been queued. It fails with

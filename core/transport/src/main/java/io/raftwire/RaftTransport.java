@@ -32,10 +32,11 @@ import reactor.core.publisher.Mono;
  * <p>All methods may be called from any thread, none blocks, and the membership methods are
  * idempotent.
  *
- * <p><b>The application's code harms only itself.</b> It runs under no lock of the transport, and
- * not within {@link #stop} or {@link #removePeer}. On an event loop, or on a thread that subscribes
- * or requests, it runs for about 2 ms, and then continues on a worker of the transport. It must
- * still not block.
+ * <p><b>The application's code harms only itself, unless it blocks.</b> It runs under no lock of
+ * the transport, and not within {@link #stop} or {@link #removePeer}. After about 2 ms on an event
+ * loop, or in one call of {@code subscribe} or {@code request}, the transport continues on a
+ * worker. The current call is not interrupted, nor is an operator that works off its prefetched
+ * items.
  */
 public interface RaftTransport {
 

@@ -67,8 +67,9 @@ import reactor.core.scheduler.Schedulers;
  * <p>A member's transport passes the {@link RaftTransportContract}, but reads no clock, so a test
  * in virtual time is deterministic. Only the error for a second subscriber, the terminal signals
  * after {@code removePeer} or {@code stop}, and a flux that has emitted more than 100,000 messages
- * without a pause, move to {@link Schedulers#boundedElastic}. Its events report removals, but not
- * the state of the links.
+ * without a pause, move to {@link Schedulers#boundedElastic}. Its events arrive on the thread that
+ * causes them, even within another member's {@code removePeer}. They report removals, but not the
+ * state of the links.
  *
  * <p><b>Only {@link io.raftwire.Peer#send} has back-pressure.</b> The messages of {@code offer},
  * and those between hosts, wait without a limit until the receiver's subscriber requests them.

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -193,6 +194,17 @@ public abstract class RaftTransportContract {
 
     assertEquals(range(2_000), join(indexes(two.inbound(), 2_000)));
     join(sent);
+  }
+
+  /** A publisher that emits during the subscription, without waiting for demand, has some. */
+  @Test
+  public void requestsOnSubscription() {
+    connect();
+    CompletableFuture<List<Long>> received = indexes(two.inbound(), 1);
+    Flux<Message> eager =
+        Flux.create(sink -> sink.next(HEARTBEAT).complete(), FluxSink.OverflowStrategy.ERROR);
+    complete(one.peer(TWO).send(eager));
+    join(received);
   }
 
   /** A cancellation passes the messages that are not queued to the discard hook. */

@@ -175,7 +175,7 @@ class MemoryTransportsTest {
     sender.removePeer(TWO);
 
     assertThat(sender.findPeer(TWO)).isEmpty();
-    assertThatThrownBy(() -> running.getNow(null)).hasCauseInstanceOf(UnknownPeerException.class);
+    assertThatThrownBy(() -> running.join()).hasCauseInstanceOf(UnknownPeerException.class);
     sender.addPeer(TWO, urls(TWO));
     assertThatThrownBy(peer.send(Mono.empty())::block).isInstanceOf(UnknownPeerException.class);
     assertThat(sender.peer(TWO).send(Mono.empty()).toFuture()).isCompleted();

@@ -25,8 +25,10 @@ public final class Turns {
   // Reading the clock for each step would cost small messages a tenth of their rate.
   private static final int STEPS_PER_READ = 8;
 
-  // How long a worker waits for the thread of the previous turn, which may be blocked.
-  private static final long MAX_EXIT_MILLIS = 20;
+  // A worker checks this often whether the thread of the previous turn has blocked, and gives up on
+  // one that spins after 2 s.
+  private static final long EXIT_CHECK_MILLIS = 20;
+  private static final int MAX_EXIT_CHECKS = 100;
 
   // The length of a turn without a clock.
   private static final int MAX_STEPS = 1 << 19;
@@ -48,6 +50,11 @@ public final class Turns {
    */
   public static Turns counted(Executor executor) {
     return new Turns(executor, false);
+  }
+
+  /** Returns turns that continue on a limited number of threads at a time, and otherwise queue. */
+  public Turns withMaxThreads(int threads) {
+    return new Turns(new LimitedExecutor(executor, threads), timed);
   }
 
   /** Returns whether the calling thread is in a turn. */
@@ -95,19 +102,25 @@ public final class Turns {
   /** Runs work in a new turn on another thread. */
   public void runLater(Runnable work) {
     Turn current = CURRENT.get();
-    CountDownLatch exit = current == null ? null : current.exit;
+    CountDownLatch exit = current == null || !timed ? null : current.exit;
+    Thread previous = Thread.currentThread();
     executor.execute(
         () -> {
-          awaitExit(exit);
+          if (exit != null) {
+            await(exit, previous);
+          }
           new Turn().run(work);
         });
   }
 
   // Demand that arrives before a publisher's loop has returned would keep that loop on its thread.
-  private void awaitExit(@Nullable CountDownLatch exit) {
+  private static void await(CountDownLatch exit, Thread previous) {
     try {
-      if (timed && exit != null) {
-        boolean unused = exit.await(MAX_EXIT_MILLIS, TimeUnit.MILLISECONDS);
+      for (int i = 0; i < MAX_EXIT_CHECKS; i++) {
+        if (exit.await(EXIT_CHECK_MILLIS, TimeUnit.MILLISECONDS)
+            || previous.getState() != Thread.State.RUNNABLE) {
+          return;
+        }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -51,6 +51,10 @@ public final class PeerSink<T> {
   // A publisher that emits by itself gets new demand once it has used this much, which is cheaper.
   private static final int REPLENISH = 8;
 
+  // Thousands of pending sends would otherwise take a thread each. With only one, a subscriber that
+  // spins or blocks would delay the others.
+  private static final int MAX_THREADS = 8;
+
   private final MemberId peer;
   private final Turns turns;
   private final Function<T, MessageType> type;
@@ -68,7 +72,7 @@ public final class PeerSink<T> {
    */
   public PeerSink(MemberId peer, Turns turns, Function<T, MessageType> type) {
     this.peer = peer;
-    this.turns = turns;
+    this.turns = turns.withMaxThreads(MAX_THREADS);
     this.type = type;
   }
 
@@ -86,13 +90,13 @@ public final class PeerSink<T> {
     Executor subscribing = turns.subscriptions();
     return Mono.create(
         result -> {
-          Sender sender = new Sender(messages, enqueue, lane, result);
+          Sender sender = new Sender(enqueue, lane, result);
           senders.add(sender);
           result.onCancel(sender::cancel);
           if (closed) {
-            turns.runLater(sender::drainLoop);
+            sender.drain(turns::runLater);
           } else {
-            subscribing.execute(sender::drainLoop);
+            subscribing.execute(() -> sender.subscribeTo(messages));
           }
         });
   }
@@ -133,7 +137,6 @@ public final class PeerSink<T> {
   /** Fails the publishers and the snapshot transfers. */
   public void close() {
     closed = true;
-    // Each has a task of its own, so a subscriber that spins at the error delays no other.
     senders.forEach(sender -> sender.drain(turns::runLater));
     closing.tryEmitEmpty();
   }
@@ -141,13 +144,11 @@ public final class PeerSink<T> {
   /** One subscription to a publisher. Its drain loop signals the result. */
   private final class Sender implements CoreSubscriber<T> {
 
-    private final Publisher<T> messages;
     private final Function<T, SendOutcome> enqueue;
     private final Function<T, Object> lane;
     private final MonoSink<Void> result;
     private final Queue<T> queue = Queues.<T>get(PREFETCH).get();
-    // Starts at 1, because the subscription to the result enters the drain loop.
-    private final AtomicInteger wip = new AtomicInteger(1);
+    private final AtomicInteger wip = new AtomicInteger();
 
     private volatile @Nullable Subscription upstream;
     private volatile boolean cancelled;
@@ -157,20 +158,23 @@ public final class PeerSink<T> {
     private volatile @Nullable T refused;
 
     // Only touched inside the drain loop.
-    private boolean subscribed;
     private boolean requested;
     private boolean terminated;
     private int pending; // The messages that were requested, and are not in a lane yet.
 
-    Sender(
-        Publisher<T> messages,
-        Function<T, SendOutcome> enqueue,
-        Function<T, Object> lane,
-        MonoSink<Void> result) {
-      this.messages = messages;
+    Sender(Function<T, SendOutcome> enqueue, Function<T, Object> lane, MonoSink<Void> result) {
       this.enqueue = enqueue;
       this.lane = lane;
       this.result = result;
+    }
+
+    // Not inside the drain loop, or a publisher that emits at once would find no demand.
+    void subscribeTo(Publisher<T> messages) {
+      try {
+        messages.subscribe(this);
+      } catch (Throwable fatal) {
+        fail(fatal);
+      }
     }
 
     @Override
@@ -182,7 +186,7 @@ public final class PeerSink<T> {
     public void onSubscribe(Subscription subscription) {
       if (Operators.validate(upstream, subscription)) {
         upstream = subscription;
-        drain(turns::run);
+        drain(Turns.isInTurn() ? Runnable::run : turns::run);
       }
     }
 
@@ -233,7 +237,7 @@ public final class PeerSink<T> {
       }
     }
 
-    void drainLoop() {
+    private void drainLoop() {
       int missed = 1;
       do {
         if (!advance()) {
@@ -254,7 +258,7 @@ public final class PeerSink<T> {
           pending--;
         } else if (last && queue.isEmpty()) {
           terminate(error);
-        } else if (last || pending == PREFETCH || (subscribed && upstream == null)) {
+        } else if (last || pending == PREFETCH || upstream == null) {
           return true;
         } else if (!Turns.isInTurn()) {
           if (PREFETCH - pending < REPLENISH) {
@@ -273,18 +277,11 @@ public final class PeerSink<T> {
       return true;
     }
 
-    /** Requests messages, or subscribes if this is the first call. */
     private void request(int count) {
+      requested = true;
+      pending += count;
       try {
-        Subscription subscription = upstream;
-        if (subscription == null) {
-          subscribed = true;
-          messages.subscribe(this);
-        } else {
-          requested = true;
-          pending += count;
-          subscription.request(count);
-        }
+        Objects.requireNonNull(upstream).request(count);
       } catch (Throwable fatal) {
         // Reactor rethrows a publisher's LinkageError, which would leave the result pending.
         fail(fatal);

@@ -132,7 +132,15 @@ class ApplicationCodeTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"fused", "hidden", "repeated", "one by one", "in response", "at the start"})
+      strings = {
+        "fused",
+        "hidden",
+        "repeated",
+        "one by one",
+        "in response",
+        "prefetched",
+        "at the start"
+      })
   void aSlowPublisherKeepsNeitherItsThreadNorAnEventLoop(String source) {
     Member first = Member.create(1, config -> config.drainTimeout(Duration.ZERO));
     open.add(first);
@@ -150,6 +158,7 @@ class ApplicationCodeTest {
           case "one by one" ->
               one.inbound().concatMap(m -> endless.concatMap(e -> peer.send(Mono.just(e))));
           case "in response" -> peer.send(one.inbound().concatMap(request -> endless)).flux();
+          case "prefetched" -> peer.send(one.inbound().flatMap(request -> endless.hide())).flux();
           default ->
               one.start().then(RaftBinding.bind(m -> Mono.empty(), one).send(endless)).flux();
         };
@@ -274,6 +283,35 @@ class ApplicationCodeTest {
             LinkException.class,
             LinkException.class);
     assertThat(signalling).map(Thread::getName).containsOnly("raftwire-worker");
+  }
+
+  @Test
+  void thousandsOfPendingSendsTakeFewThreads() {
+    RaftTransport one = member(1).transport();
+    one.addPeer(MemberId.of(2), PeerUrls.of("http://127.0.0.1:1"));
+    Peer peer = one.peer(MemberId.of(2));
+    Object lock = new Object();
+    AtomicInteger entered = new AtomicInteger();
+    AtomicInteger failed = new AtomicInteger();
+    for (int i = 0; i < 1_000; i++) {
+      peer.send(Mono.just(bulk(peer.id(), 1)))
+          .subscribe(
+              null,
+              cause -> {
+                entered.incrementAndGet();
+                synchronized (lock) {
+                  failed.incrementAndGet();
+                }
+              });
+    }
+
+    synchronized (lock) {
+      one.removePeer(peer.id());
+      Await.until("the signals begin", () -> entered.get() >= 8);
+      assertThat(entered).hasValue(8);
+    }
+
+    Await.until("all have failed", () -> failed.get() == 1_000);
   }
 
   // ---- stalls -----------------------------------------------------------------------------------
