@@ -254,6 +254,17 @@ class InboxTest {
     StepVerifier.create(inbox.inbound()).verifyComplete();
   }
 
+  @Test
+  void aCompletionThatRacesWithTheEmissionArrives() {
+    for (int round = 0; round < 2_000; round++) {
+      Inbox timed = new Inbox(Turns.TIMED, 100, stall -> {});
+      CompletableFuture<Void> completed = timed.inbound().then().toFuture();
+      add(timed.new Stream(100), 0, round % 8);
+      RaceTestUtils.race(timed::drain, timed::complete);
+      completed.join();
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aSubscriberThatThrowsIsCancelled(boolean error) {
