@@ -151,6 +151,7 @@ public final class PeerSink<T> {
     private final AtomicInteger wip = new AtomicInteger();
 
     private volatile @Nullable Subscription upstream;
+    private volatile boolean subscribed; // Whether the call of subscribe has returned.
     private volatile boolean cancelled;
     private volatile boolean done;
     private @Nullable Throwable error; // Written before done.
@@ -175,6 +176,8 @@ public final class PeerSink<T> {
       } catch (Throwable fatal) {
         fail(fatal);
       }
+      subscribed = true;
+      drain(Runnable::run);
     }
 
     @Override
@@ -261,7 +264,8 @@ public final class PeerSink<T> {
         } else if (last || pending == PREFETCH || upstream == null) {
           return true;
         } else if (!Turns.isInTurn()) {
-          if (PREFETCH - pending < REPLENISH) {
+          // Demand would keep the source of a publishOn computing on the subscribing thread.
+          if (!subscribed || PREFETCH - pending < REPLENISH) {
             return true;
           }
           request(PREFETCH - pending);

@@ -172,6 +172,17 @@ class ApplicationCodeTest {
   }
 
   @Test
+  void aSlowSourceBeforePublishOnLeavesTheSubscribingThread() {
+    Peer peer = join(member(2).takingAll().transport(), member(1).transport());
+    Flux<Message> source = endless(peer.id(), 100).hide().doOnNext(this::slowStep);
+
+    subscriptions.add(
+        returns(() -> peer.send(source.publishOn(Schedulers.boundedElastic(), 8)).subscribe()));
+
+    assertFewStepsRunOnEventLoops();
+  }
+
+  @Test
   void theSameHoldsBetweenHosts() {
     TestHost one = host(1);
     TestHost two = host(2);

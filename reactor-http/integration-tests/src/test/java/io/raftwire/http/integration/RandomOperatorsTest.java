@@ -153,7 +153,7 @@ class RandomOperatorsTest {
 
   private void verify() {
     // What still waits goes to the discard hook of a subscriber.
-    nodes.forEach(node -> node.inbound().blockLast());
+    nodes.forEach(node -> node.inbound().retry().blockLast());
     assertThat(violations).isEmpty();
     assertThat(buffers.stream().filter(buffer -> buffer.refCnt() > 0).count())
         .as("leaked buffers")
