@@ -31,10 +31,12 @@ import io.raftwire.http.testkit.Member;
 import io.raftwire.http.testkit.Recording;
 import io.raftwire.http.testkit.Sample;
 import io.raftwire.http.testkit.TestHost;
+import io.raftwire.http.testkit.TestRecorder;
 import io.raftwire.multiplex.GroupMessage;
 import io.raftwire.multiplex.HostPeer;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
+import io.raftwire.testkit.Ports;
 import io.raftwire.testkit.TcpProxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -409,6 +411,33 @@ class ApplicationCodeTest {
                 .formatted(received.received(MessageClass.BULK)));
   }
 
+  @Test
+  @Tag("long")
+  void aHostThatVanishesDuringAStallIsDisconnectedAndItsStopLogsOneLine() {
+    List<TcpProxy> proxies = List.of(new TcpProxy(), new TcpProxy());
+    open.addAll(proxies);
+    TestHost one = hostBehind(1, proxies.get(0));
+    TestHost two = hostBehind(2, proxies.get(1));
+    HostPeer toTwo = one.join(two);
+    for (MessageType type : List.of(MessageType.MsgApp, MessageType.MsgAppResp)) {
+      GroupMessage message = TestHost.of(1, Sample.message(type, 2, 1, 0));
+      subscriptions.add(
+          two.add(one).send(Mono.just(message).repeat()).onErrorComplete().subscribe());
+    }
+    TestRecorder.PeerRecords records = one.recorder.peer(two.id);
+    Await.until(
+        "both streams are paused",
+        () ->
+            records.received.get(PeerChannel.MSGAPP).get() > 1_000
+                && records.received.get(PeerChannel.MESSAGE).get() > 1_000);
+
+    proxies.forEach(TcpProxy::stall);
+    Await.until("the host is disconnected", () -> !toTwo.isConnected());
+
+    one.close();
+    assertThat(lines).filteredOn(line -> line.contains("a1: stopped, and dropped")).hasSize(1);
+  }
+
   // ---- helpers ----------------------------------------------------------------------------------
 
   private void slowStep(Object item) {
@@ -492,6 +521,22 @@ class ApplicationCodeTest {
   private TestHost host(long id) {
     TestHost host = new TestHost(id, config -> config.drainTimeout(Duration.ZERO));
     host.snapshots = (from, snapshot, body) -> body.map(ByteBuf::release).then();
+    open.add(host);
+    return host;
+  }
+
+  private TestHost hostBehind(long id, TcpProxy proxy) {
+    int port = Ports.free();
+    proxy.target(port);
+    TestHost host =
+        new TestHost(
+            id,
+            config ->
+                config
+                    .listenUrls(PeerUrls.of("http://127.0.0.1:" + port))
+                    .advertisedUrls(PeerUrls.of(proxy.url()))
+                    .linkTimeout(Duration.ofSeconds(2))
+                    .drainTimeout(Duration.ZERO));
     open.add(host);
     return host;
   }
