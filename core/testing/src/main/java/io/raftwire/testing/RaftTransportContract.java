@@ -37,8 +37,10 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.reactivestreams.Subscription;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
+import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
@@ -325,11 +327,15 @@ public abstract class RaftTransportContract {
     CompletableFuture<Message> first = new CompletableFuture<>();
     two.inbound()
         .doOnDiscard(Message.class, discarded::add)
+        .doOnNext(first::complete)
+        .doOnComplete(() -> completing.complete(Thread.currentThread()))
         .subscribe(
-            first::complete,
-            completing::completeExceptionally,
-            () -> completing.complete(Thread.currentThread()),
-            subscription -> subscription.request(1));
+            new BaseSubscriber<Message>() {
+              @Override
+              protected void hookOnSubscribe(Subscription subscription) {
+                request(1);
+              }
+            });
     join(first);
 
     two.stop().block(WAIT);
