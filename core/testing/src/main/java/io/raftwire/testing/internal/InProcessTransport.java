@@ -181,14 +181,16 @@ public abstract class InProcessTransport implements RaftTransport {
   }
 
   @Override
-  public synchronized boolean addPeer(MemberId member, PeerUrls urls) {
-    if (!mayAdd(member, urls)) {
-      return false;
+  public boolean addPeer(MemberId member, PeerUrls urls) {
+    synchronized (this) {
+      if (!mayAdd(member, urls)) {
+        return false;
+      }
+      sinks.put(member, new PeerSink<>(member, turns, Message::getType));
+      peers.put(member, urls);
+      remotes.remove(member);
+      return true;
     }
-    sinks.put(member, new PeerSink<>(member, turns, Message::getType));
-    peers.put(member, urls);
-    remotes.remove(member);
-    return true;
   }
 
   @Override
