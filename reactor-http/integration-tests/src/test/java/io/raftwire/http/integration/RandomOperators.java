@@ -49,7 +49,8 @@ record RandomOperators<T>(List<Step<T>> steps) implements UnaryOperator<Flux<T>>
               "concatMap(delay)",
               flux -> flux.concatMap(item -> Mono.delay(Duration.ofMillis(1)).thenReturn(item)));
       case 9 -> new Step<>("doFinally(lock)", flux -> flux.doFinally(signal -> cleanUp.run()));
-      default -> new Step<>("compute(" + n * n + " us)", f -> f.doOnNext(item -> compute(n * n)));
+      default ->
+          new Step<>("compute(" + n * n + " us)", f -> f.doOnNext(item -> compute((long) n * n)));
     };
   }
 
