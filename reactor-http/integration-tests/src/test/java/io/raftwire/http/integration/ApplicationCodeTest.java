@@ -48,7 +48,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
@@ -391,9 +390,9 @@ class ApplicationCodeTest {
     Member one = member(1);
     Member two = member(2);
     Peer peer = join(two.transport(), one.transport());
-    AtomicLong queued = new AtomicLong();
+    long queued = 0;
     while (one.transport().offer(bulk(peer.id(), 100_000)).queued()) {
-      queued.incrementAndGet();
+      queued++;
     }
     Recording received = recordings.get(two.id());
     Await.until("a pause", () -> received.received(MessageClass.BULK) >= 11);
@@ -402,7 +401,7 @@ class ApplicationCodeTest {
     one.close();
     two.close();
 
-    long unsent = queued.get() - recordings.get(one.id()).sent(PeerChannel.MSGAPP);
+    long unsent = queued - recordings.get(one.id()).sent(PeerChannel.MSGAPP);
     assertThat(lines)
         .filteredOn(line -> line.contains("dropped"))
         .containsExactly(
