@@ -12,10 +12,13 @@ import io.netty.channel.EventLoop;
 import io.netty.util.internal.ThreadExecutorMap;
 import io.raftwire.LinkFailure;
 import io.raftwire.MemberId;
+import io.raftwire.MessageClass;
 import io.raftwire.Payloads;
 import io.raftwire.PeerChannel;
+import io.raftwire.PeerRecorder;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.PeerUrls;
+import io.raftwire.TransportRecorder;
 import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.http.config.RaftHttpConfig;
 import io.raftwire.http.internal.codec.Compressor;
@@ -233,26 +236,42 @@ class CompressionTest {
     }
     AtomicInteger received = new AtomicInteger();
     Queue<Integer> overtakers = new ConcurrentLinkedQueue<>();
+    CountDownLatch close = new CountDownLatch(1);
+    // Unlike the subscriber, which may move to a worker, the recorder runs on the event loop.
+    PeerRecorder reads =
+        new PeerRecorder() {
+          @Override
+          public void received(PeerChannel channel, MessageClass type, long count, long bytes) {
+            int before = received.addAndGet((int) count);
+            // A stream that closes before its reading has started may drop its messages.
+            if (closes) {
+              close.countDown();
+            }
+            StreamLoops.runAfterIo(
+                (EventLoop) ThreadExecutorMap.currentExecutor(),
+                () -> overtakers.add(received.get() - before));
+          }
+        };
+    TransportRecorder recorder =
+        new TransportRecorder() {
+          @Override
+          public PeerRecorder peer(MemberId local, MemberId peer) {
+            return reads;
+          }
+
+          @Override
+          public PeerRecorder unknownPeers(MemberId local) {
+            return reads;
+          }
+        };
     RaftHttpTransport transport =
         RaftHttpTransport.create(
             RaftHttpConfig.builder(MemberId.of(1), RaftwirePeer.CLUSTER)
                 .linkTimeout(BOUND)
+                .recorder(recorder)
                 .build());
-    CountDownLatch close = new CountDownLatch(1);
     try (RawServer server = compressedStream(ByteBufUtil.getBytes(compressed), close)) {
-      transport
-          .inbound()
-          .subscribe(
-              message -> {
-                int before = received.incrementAndGet();
-                // A stream that closes before its reading has started may drop its messages.
-                if (closes) {
-                  close.countDown();
-                }
-                StreamLoops.runAfterIo(
-                    (EventLoop) ThreadExecutorMap.currentExecutor(),
-                    () -> overtakers.add(received.get() - before));
-              });
+      transport.inbound().subscribe();
       transport.start().block(BOUND);
       transport.addPeer(MemberId.of(2), PeerUrls.of(server.url()));
 
