@@ -7,10 +7,13 @@ import org.jspecify.annotations.NullMarked;
  * io.raftwire.raft.driver}.
  */
 @NullMarked
+@SuppressWarnings("module") // The module that it exports to is compiled later.
 module io.raftwire.raft {
   requires transitive io.raftwire.transport;
   requires static transitive org.jspecify;
 
   exports io.raftwire.raft;
   exports io.raftwire.raft.driver;
+  exports io.raftwire.raft.internal.rules to
+      io.raftwire.node;
 }

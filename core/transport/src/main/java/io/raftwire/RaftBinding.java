@@ -155,6 +155,17 @@ public final class RaftBinding implements Disposable {
     disposed.tryEmitEmpty();
   }
 
+  /**
+   * Like {@link #dispose}, but leaves the outgoing subscriptions, whose completion runs the
+   * application's code.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public void disposeInbound() {
+    subscriptions.dispose();
+  }
+
   @Override
   public boolean isDisposed() {
     return subscriptions.isDisposed();

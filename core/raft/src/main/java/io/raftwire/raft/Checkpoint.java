@@ -46,8 +46,8 @@ public final class Checkpoint {
   }
 
   /**
-   * Returns the unsigned index up to which the log may be compacted. It is before {@link #index} if
-   * a member still needs earlier entries, such as one whose snapshot is in transit. A storage
+   * Returns the unsigned index up to which the log may be compacted. It is before {@link #index},
+   * by the entries for a member that is briefly away, or that receives a snapshot. A storage
    * subscribes after it has recorded the new snapshot, and discards nothing if this is empty.
    *
    * @param maxSparedBytes the max size of those earlier entries. Without a limit, a member that

@@ -56,6 +56,25 @@ public interface LogStorage {
   List<Entry> entries(long from, long to, long maxBytes);
 
   /**
+   * Returns whether {@link #entries} would wait for the disk if it started at this unsigned index.
+   * A {@code RaftDriver} then calls it on another thread, possibly beside other calls, so that a
+   * slow read delays no heartbeat. The default is false.
+   */
+  default boolean isEvicted(long index) {
+    return false;
+  }
+
+  /**
+   * Like {@link #entries}, but returns none instead of reading from the disk.
+   *
+   * @hidden
+   */
+  @InternalApi
+  default List<Entry> cachedEntries(long from, long to, long maxBytes) {
+    return isEvicted(from) ? List.of() : entries(from, to, maxBytes);
+  }
+
+  /**
    * Returns whether the first of the committed entries in {@code [from, to)} can be read now. A
    * storage that must not block returns false, loads up to {@code maxBytes} on another thread, and
    * then has the application call {@link RawNode#hasReady} again. Its {@link #entries} returns none

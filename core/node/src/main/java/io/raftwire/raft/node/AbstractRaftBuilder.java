@@ -12,6 +12,7 @@ import io.raftwire.PeerUrls;
 import io.raftwire.group.ClientPort;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.client.Codec;
+import io.raftwire.raft.internal.rules.CatchUpEntries;
 import io.raftwire.raft.node.internal.concurrent.SupervisedEnvironment;
 import io.raftwire.raft.node.internal.membership.InitialMembers;
 import io.raftwire.raft.node.internal.runtime.Addressing;
@@ -79,7 +80,7 @@ public abstract class AbstractRaftBuilder<B extends AbstractRaftBuilder<B>> {
   private int retainedRequestIds = 100_000;
   private long snapshotCount = 100_000;
   private Duration minSnapshotInterval = Duration.ofSeconds(10);
-  private long snapshotCatchUpEntries = 5_000;
+  private long snapshotCatchUpEntries = CatchUpEntries.DEFAULT;
   private long maxLogBytes;
   private @Nullable Environment environment;
   @Nullable ClientPort clientPort;

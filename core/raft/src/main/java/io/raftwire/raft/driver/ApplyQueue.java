@@ -18,19 +18,18 @@ import org.jspecify.annotations.Nullable;
 /** Batches the committed entries and snapshots that wait for the apply stage. */
 final class ApplyQueue {
 
-  // A call that works through a long backlog would look like one that hangs.
-  private static final int MAX_BATCH_ENTRIES = 256;
-
   /** Either an entry or a snapshot, with the members as of it. */
   private record Item(@Nullable Entry entry, @Nullable Snapshot snapshot, ClusterMembers members) {}
 
   private final RawNode node;
   private final Committed.Source source;
   private final Deque<Item> items = new ArrayDeque<>();
+  private final BatchSize batchSize;
   private long applied;
   private long appliedTerm;
 
-  ApplyQueue(RawNode node, Committed.Source source) {
+  ApplyQueue(RawNode node, int electionTicks, Committed.Source source) {
+    this.batchSize = new BatchSize(electionTicks);
     this.node = node;
     this.source = source;
   }
@@ -41,6 +40,10 @@ final class ApplyQueue {
 
   void add(Snapshot snapshot, ClusterMembers members) {
     items.add(new Item(null, snapshot, members));
+  }
+
+  void tick() {
+    batchSize.tick();
   }
 
   boolean isEmpty() {
@@ -71,7 +74,7 @@ final class ApplyQueue {
     }
     List<Entry> entries = new ArrayList<>();
     List<Entry> commands = new ArrayList<>();
-    while (entries.size() < MAX_BATCH_ENTRIES && !items.isEmpty()) {
+    while (commands.size() < batchSize.maxCommands() && !items.isEmpty()) {
       Entry entry = items.getFirst().entry();
       if (entry == null) {
         break;
@@ -91,12 +94,14 @@ final class ApplyQueue {
   }
 
   private Job<Committed> job(Committed work, EntryId last, List<Entry> entries) {
+    Runnable measure = batchSize.start(work.commands().size());
     return new Job<>(
         work,
         () -> {
           applied = last.index();
           appliedTerm = last.term();
           node.applied(entries);
+          measure.run();
         });
   }
 }

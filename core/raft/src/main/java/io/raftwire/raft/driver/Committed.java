@@ -55,26 +55,17 @@ public final class Committed {
 
   /**
    * Returns up to 256 entries with the data of {@link RaftDriver#propose}, in the order of the log.
-   * The list omits Raft's own entries, so it may be empty, and its indexes may have gaps.
+   * There are fewer if the previous ones were slow to apply. The list omits Raft's own entries, so
+   * it may be empty, and its indexes may have gaps.
    */
   public List<Entry> commands() {
     return commands;
   }
 
-  /**
-   * Returns the snapshot, if this work is one. The state is in its {@link #snapshotFile}, or else
-   * in its data.
-   */
-  public Optional<Snapshot> snapshot() {
-    return Optional.ofNullable(snapshot);
-  }
-
-  /**
-   * Returns the file with the state, if this work is a snapshot in a file. The file belongs to the
-   * storage. Read or copy it before the stage completes, and do not change or move it.
-   */
-  public Optional<Path> snapshotFile() {
-    return snapshot().flatMap(source::snapshotFile);
+  /** Returns the state that replaces the application's, if this work is a snapshot. */
+  public Optional<SnapshotData> snapshot() {
+    return Optional.ofNullable(snapshot)
+        .map(found -> new SnapshotData(found.getData(), source.snapshotFile(found).orElse(null)));
   }
 
   /** Returns the members as of {@link #index}. */

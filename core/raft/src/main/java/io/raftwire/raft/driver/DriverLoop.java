@@ -11,25 +11,23 @@ import static io.raftwire.raftpb.MessageType.MsgVote;
 import io.raftwire.MemberId;
 import io.raftwire.raft.ConfChanges;
 import io.raftwire.raft.RaftConfig;
-import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.RaftStatus;
 import io.raftwire.raft.RawNode;
 import io.raftwire.raft.Ready;
-import io.raftwire.raft.SoftState;
 import io.raftwire.raft.StepResult;
 import io.raftwire.raft.driver.DriverStatus.Condition;
+import io.raftwire.raft.internal.rules.LogCheck;
 import io.raftwire.raftpb.ConfChangeV2;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;
+import io.raftwire.raftpb.HardState;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.Snapshot;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -43,14 +41,15 @@ final class DriverLoop {
 
   /** Where the loop's results go. */
   interface Output extends Committed.Source {
-    /** Emits a message, and returns whether a subscriber took it. */
-    boolean send(Message message);
+    /** Returns {@code Peer.receiveProgress} of a member, or 0 without a transport. */
+    long receiveProgress(long from);
+
+    /** Deletes the file of a received snapshot, if it has one. */
+    void discard(Snapshot snapshot);
 
     /** Announces the members, once a restart would arrive at them too. */
     void publish(ClusterMembers members);
   }
-
-  private record Transfer(Requester<Void> requester, long deadline) {}
 
   private static final Logger log = LoggerFactory.getLogger(RaftDriver.class);
 
@@ -61,47 +60,39 @@ final class DriverLoop {
   final ProposalQueue proposals;
   final PendingReads reads = new PendingReads();
   final Followers followers;
+  final Leadership leadership;
 
-  private final MemberId id;
   private final RaftConfig config;
-  private final Stage<Ready> save;
-  private final Stage<Committed> apply;
+  private final Stages stages;
   private final Executor tasks;
   private final Output output;
   private final SaveQueue writes = new SaveQueue();
   private final ApplyQueue commits;
   private final LogSize logSize = new LogSize();
-  private final List<Transfer> transfers = new ArrayList<>();
-  private final Set<MemberId> senders = new HashSet<>();
+  private final Restores restores;
+  private final Readiness readiness;
 
   private ClusterMembers members = ClusterMembers.EMPTY;
-  private long leader;
-  private long snapshotIndex;
-  private long ticks;
-  private long pausedTicks;
-  private long leaderContactTick;
-  // The index that this member must have applied to be ready, and whether the next append sets it.
-  private long readyIndex;
-  private boolean awaitsAppend = true;
+  private HardState state;
 
-  DriverLoop(
-      RaftConfig config, Stage<Ready> save, Stage<Committed> apply, Executor tasks, Output output) {
-    this.id = MemberId.of(config.id());
+  DriverLoop(RawNode node, RaftConfig config, Stages stages, Executor tasks, Output output) {
+    this.node = node;
     this.config = config;
-    this.save = save;
-    this.apply = apply;
+    this.stages = stages;
     this.tasks = tasks;
     this.output = output;
-    node = new RawNode(config);
+    state = config.storage().hardState();
     proposals = new ProposalQueue(node, config.maxAppendBytes());
     followers = new Followers(node, config, logSize);
-    commits = new ApplyQueue(node, output);
-    readyIndex = node.status().commit();
+    leadership = new Leadership(node, config, followers);
+    commits = new ApplyQueue(node, config.electionTicks(), output);
+    restores = new Restores(commits::applied, output::discard);
+    readiness = new Readiness(config, node.status().commit());
   }
 
   /** Starts the replay with the storage's snapshot. */
   void replay(Snapshot stored) {
-    snapshotIndex = stored.getMetadata().getIndex();
+    restores.start(stored);
     members = members.restore(stored.getMetadata());
     commits.add(stored, members);
     output.publish(members);
@@ -111,39 +102,32 @@ final class DriverLoop {
    * Processes a message from another member, other than a proposal.
    *
    * @return false if the message is invalid
+   * @throws IllegalStateException if the message proves that this member's log is wrong
    */
   boolean step(Message message) {
-    senders.add(MemberId.of(message.getFrom()));
-    // Heartbeats share the inbound flux, so nothing can wait there. The leader sends these again.
+    readiness.received(message);
     MessageType type = message.getType();
-    if ((type == MsgApp && isOverloaded()) || (type == MsgSnap && isRestoring())) {
-      return true;
-    }
     if (type == MsgSnap && !isRestorable(message.getSnapshot())) {
       return false;
     }
-    if (type == MsgApp) {
-      checkSameHistory(message);
-      readyIndex = awaitsAppend ? message.getCommit() : readyIndex;
-      awaitsAppend = false;
+    // Heartbeats share the inbound flux, so an append cannot wait there. The leader sends it again.
+    if (restores.holdBack(message, state) || (type == MsgApp && isOverloaded())) {
+      return true;
+    }
+    if (type == MessageType.MsgVoteResp) {
+      leadership.elections.voteReceived(message);
     }
     StepResult result = node.step(message);
+    String fault = LogCheck.findFault(node, state.getTerm(), state.getCommit(), message, result);
+    if (fault != null) {
+      throw new IllegalStateException(
+          fault
+              + ". This member's storage was emptied, is an old copy, or was bootstrapped with other founders. Remove the member, and add one with a new id and an empty storage");
+    }
     if ((type == MsgAppResp || type == MsgHeartbeatResp) && result == StepResult.OK) {
       followers.responded(message);
     }
     return result != StepResult.INVALID_MESSAGE;
-  }
-
-  // Such a member would reject the leader's appends for ever, in a tight loop.
-  private void checkSameHistory(Message append) {
-    long index = append.getIndex();
-    if (Long.compareUnsigned(index, commits.applied()) <= 0
-        && node.termAt(index).orElse(append.getLogTerm()) != append.getLogTerm()
-        && Long.compareUnsigned(append.getTerm(), node.status().term()) >= 0) {
-      throw new IllegalStateException(
-          "the applied entry %s differs from the leader's, so this member was bootstrapped with other founders. Remove it, and add a new one without bootstrap"
-              .formatted(index));
-    }
   }
 
   // The algorithm does not read the URLs, and a fault in them would terminate the driver later.
@@ -157,71 +141,53 @@ final class DriverLoop {
 
   // With idle stages, the backlog is not committed yet, and only a further append can change that.
   private boolean isOverloaded() {
-    return save.hangs() || (isFull() && (save.isBusy() || !commits.isEmpty() || apply.isBusy()));
+    return stages.save().hangs()
+        || (isFull() && (stages.save().isBusy() || !commits.isEmpty() || stages.apply().isBusy()));
   }
 
   private boolean isFull() {
     return logSize.bytesAfter(commits.applied()) >= MAX_BACKLOG_BYTES;
   }
 
-  // The storage would delete the file of this snapshot when it saves the next one.
-  private boolean isRestoring() {
-    return commits.applied() < snapshotIndex;
-  }
-
   void tick() {
-    ticks++;
-    followers.tick();
+    followers.tick(members);
+    commits.tick();
+    reads.retry();
     logSize.trim(config.storage().firstIndex() - 1, commits.applied());
-    // Its heartbeats would keep a leader in office that serves no request.
-    if (save.hangs() || apply.hangs()) {
-      node.stepDown();
-    }
     // The algorithm repeats this proposal only after an apply, which an idle cluster never has.
-    if (members.isLeavingJoint() && isLeader() && !node.isConfChangePending()) {
+    if (members.isLeavingJoint() && leadership.isLeader() && !node.isConfChangePending()) {
       node.proposeConfChange(ConfChangeV2.getDefaultInstance());
     }
-    updateMayLead();
-    // On slow disks, each election would time out before its votes are saved. So the timer pauses
-    // during this member's write, and as long again for those of the others.
-    if (leader == 0 && save.isBusy()) {
-      pausedTicks = save.hangs() ? 0 : pausedTicks + 1;
-    } else if (leader == 0 && pausedTicks > 0) {
-      pausedTicks--;
-    } else {
-      pausedTicks = 0;
-      node.tick();
-    }
+    leadership.tick(canServe(), state.getCommit());
   }
 
-  private boolean isLeader() {
-    return leader == config.id();
-  }
-
-  private void updateMayLead() {
-    node.setMayLead(config.mayLead() && !save.hangs() && !apply.hangs() && !isRestoring());
+  private boolean canServe() {
+    return stages.findHang() == null && !restores.isRestoring();
   }
 
   /** Passes on the work of one burst of tasks. */
   void flush() {
-    updateMayLead();
+    restores.release(node);
     dispatchAll();
+    leadership.update(canServe());
     // The algorithm would discard the response of a leader that it does not know as a member yet.
-    reads.send(node, members.contains(leader));
+    if (members.contains(leadership.leader())) {
+      reads.send(node);
+    }
     do {
       dispatchAll();
-    } while (!isFull() && proposals.admit(members, leader != 0));
+    } while (!isFull() && proposals.admit(members, leadership.hasLeader()));
     reads.complete(commits.applied());
-    transfers.removeIf(this::complete);
-    if (save.isReady() && !writes.isEmpty()) {
+    leadership.completeTransfer();
+    if (stages.save().isReady() && !writes.isEmpty()) {
       if (writes.mustSync()) {
-        save.start(writes.take());
+        stages.save().start(writes.take());
       } else {
         tasks.execute(writes.takeActions());
       }
     }
-    if (apply.isReady() && !commits.isEmpty()) {
-      apply.start(commits.take());
+    if (stages.apply().isReady() && !commits.isEmpty()) {
+      stages.apply().start(commits.take());
     }
   }
 
@@ -229,10 +195,12 @@ final class DriverLoop {
     while (node.hasReady()) {
       dispatch(node.ready());
     }
+    stages.reads().flushed();
   }
 
   private void dispatch(Ready ready) {
     ClusterMembers before = members;
+    state = ready.hardState() == null ? state : ready.hardState();
     List<Message> afterSave = new ArrayList<>(0);
     for (Message message : ready.messages()) {
       // A candidate that forgot its term in a crash could win that term twice.
@@ -245,9 +213,11 @@ final class DriverLoop {
     Ready.Append append = ready.append();
     if (append != null) {
       afterSave.addAll(append.responses());
+      Runnable onVoteSaved = leadership.elections.writing(append.hardState());
       writes.add(
           ready,
           () -> {
+            onVoteSaved.run();
             afterSave.forEach(this::send);
             node.appended(append);
           });
@@ -272,28 +242,40 @@ final class DriverLoop {
     }
     ready.readStates().forEach(reads::confirm);
     if (ready.softState() != null) {
-      changeRole(ready.softState());
+      leadership.changeRole(ready.softState(), state.getTerm());
+      reads.retry();
     }
   }
 
   private void send(Message message) {
-    if (message.getTo() == config.id()) {
+    long to = message.getTo();
+    if (to == config.id()) {
       node.stepLocal(message);
+    } else if (message.getType() == MsgHeartbeatResp) {
+      stages.messages().send(Followers.withReceiveProgress(message, output.receiveProgress(to)));
     } else if (message.getType() != MsgSnap) {
-      output.send(message);
-    } else if (!followers.trySnapshot(message) || !output.send(message)) {
-      node.reportSnapshot(message.getTo(), false);
+      stages.messages().send(message);
+    } else if (!followers.trySnapshot(message)) {
+      node.reportSnapshot(to, false);
+    } else if (!stages.messages().send(message)) {
+      reportSnapshot(to, false);
     }
   }
 
+  void reportSnapshot(long to, boolean received) {
+    followers.snapshotEnded(to);
+    node.reportSnapshot(to, received);
+  }
+
   private void install(Snapshot snapshot) {
-    snapshotIndex = snapshot.getMetadata().getIndex();
-    logSize.truncate(snapshotIndex);
+    long index = snapshot.getMetadata().getIndex();
+    restores.start(snapshot);
+    logSize.truncate(index);
     ClusterMembers restored = members.restore(snapshot.getMetadata());
     members = restored;
     writes.sync(
         () -> {
-          log.info("{}: received the leader's snapshot at index {}", id, snapshotIndex);
+          log.info("{}: received the leader's snapshot at index {}", id(), index);
           commits.add(snapshot, restored);
         });
   }
@@ -305,42 +287,12 @@ final class DriverLoop {
       node.applyConfChange(change);
     } catch (IllegalArgumentException e) {
       // A failure would stop every member at this entry, and again after each restart.
-      log.warn("{}: skipped the invalid entry {}: {}", id, entry.getIndex(), e.getMessage());
+      log.warn("{}: skipped the invalid entry {}: {}", id(), entry.getIndex(), e.getMessage());
     }
   }
 
-  private void changeRole(SoftState state) {
-    leader = state.leader();
-    reads.dropUnconfirmed();
-    followers.leaderChanged();
-    long term = node.status().term();
-    if (state.role() == RaftRole.FOLLOWER && leader != 0) {
-      log.info("{}: follows the leader {} in term {}", id, MemberId.of(leader), term);
-    } else {
-      log.info("{}: became {} in term {}", id, state.role(), term);
-    }
-  }
-
-  /** Starts to transfer the leadership to the best voter, if this member leads and there is one. */
-  void transferLeadership(Requester<Void> requester) {
-    Optional<Long> successor = isLeader() ? followers.successor() : Optional.empty();
-    if (successor.isPresent()) {
-      node.transferLeadership(successor.get());
-      transfers.add(new Transfer(requester, ticks + 2L * config.electionTicks()));
-    } else {
-      requester.success(null);
-    }
-  }
-
-  private boolean complete(Transfer transfer) {
-    if (leader == 0 || isLeader()) {
-      if (ticks < transfer.deadline()) {
-        return false;
-      }
-      log.warn("{}: no other member has taken the leadership within two election timeouts", id);
-    }
-    transfer.requester().success(null);
-    return true;
+  private MemberId id() {
+    return MemberId.of(config.id());
   }
 
   /** Returns the algorithm's status, with the application's applied index. */
@@ -360,40 +312,29 @@ final class DriverLoop {
 
   /** Returns the status for a recorder, and starts the next period of its senders. */
   DriverStatus report(boolean stopped, Duration tick) {
-    if (isLeader() || senders.contains(MemberId.of(leader))) {
-      leaderContactTick = ticks;
-    }
+    Set<MemberId> senders = readiness.tick(leadership.leader());
     RaftStatus status = status();
-    DriverStatus report =
-        new DriverStatus(
-            status,
-            stopped ? Condition.STOPPED : condition(status.term()),
-            tick.multipliedBy(2L * config.electionTicks()),
-            logSize.bytesAfter(commits.applied()),
-            stopped ? Map.of() : followers.lags(status),
-            senders);
-    senders.clear();
-    return report;
+    return new DriverStatus(
+        status,
+        stopped ? Condition.STOPPED : condition(),
+        tick.multipliedBy(2L * config.electionTicks()),
+        logSize.bytesAfter(commits.applied()),
+        stopped ? Map.of() : followers.lags(status),
+        senders);
   }
 
-  private Condition condition(long term) {
-    if (save.hangs() || apply.hangs()) {
-      return save.hangs() ? Condition.SAVE_STAGE_HANGS : Condition.APPLY_STAGE_HANGS;
-    }
-    // A learner never campaigns, so it would remember a dead leader for ever.
-    if (leader == 0 || ticks - leaderContactTick > 2L * config.electionTicks()) {
-      awaitsAppend = true;
-      return Condition.NO_LEADER;
-    }
-    return isRestoring() || commits.appliedTerm() != term || commits.applied() < readyIndex
-        ? Condition.CATCHING_UP
-        : Condition.READY;
+  private Condition condition() {
+    Condition hang = stages.findHang();
+    boolean current = !restores.isRestoring() && commits.appliedTerm() == state.getTerm();
+    return hang != null
+        ? hang
+        : readiness.condition(leadership.leader(), current, commits.applied());
   }
 
   /** Fails the requests that wait. */
   void fail(Throwable cause) {
     proposals.fail(cause);
     reads.fail(cause);
-    transfers.forEach(transfer -> transfer.requester().error(cause));
+    leadership.fail(cause);
   }
 }

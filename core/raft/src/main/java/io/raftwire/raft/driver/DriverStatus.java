@@ -15,11 +15,14 @@ public final class DriverStatus {
   public enum Condition {
     /** The driver has terminated. */
     STOPPED,
-    /** The save stage has not proceeded for five election timeouts. */
+    /** The save stage hangs, as {@link RaftDriver} defines it. */
     SAVE_STAGE_HANGS,
-    /** The apply stage has not proceeded for five election timeouts. */
+    /** The apply stage hangs, or the read of the entries that it is to get. */
     APPLY_STAGE_HANGS,
-    /** No leader is known, or it has sent nothing for two election timeouts. */
+    /**
+     * No leader is known, it has sent nothing for two election timeouts, or no subscriber takes the
+     * messages to it.
+     */
     NO_LEADER,
     /**
      * The application has yet to restore a snapshot, to apply an entry of the current term, or to

@@ -7,16 +7,19 @@ import io.raftwire.raft.PeerProgress;
 import io.raftwire.raft.RaftConfig;
 import io.raftwire.raft.RaftStatus;
 import io.raftwire.raft.RawNode;
+import io.raftwire.raft.internal.rules.CatchUpEntries;
+import io.raftwire.raft.internal.rules.ReplicationMonitor;
 import io.raftwire.raftpb.Message;
+import io.raftwire.raftpb.MessageType;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What a leader decides from its followers' progress: snapshots, compaction and its successor. */
-final class Followers {
+final class Followers implements ReplicationMonitor.Voters {
 
   private static final Logger log = LoggerFactory.getLogger(RaftDriver.class);
 
@@ -34,6 +37,10 @@ final class Followers {
   private final Map<Long, Attempt> attempts = new HashMap<>();
   // The last index that each follower may have, by its latest rejection of an append.
   private final Map<Long, Long> rejectHints = new HashMap<>();
+  // How much of an append each follower has received, and when its running snapshot transfer began.
+  private final Map<Long, Long> receiveProgress = new HashMap<>();
+  private final Map<Long, Long> transferStarts = new HashMap<>();
+  private List<MemberId> voters = List.of();
   private long now;
 
   Followers(RawNode node, RaftConfig config, LogSize logSize) {
@@ -42,16 +49,45 @@ final class Followers {
     this.logSize = logSize;
   }
 
-  void tick() {
+  void tick(ClusterMembers members) {
     now++;
+    voters = members.voters();
     lastResponses.values().removeIf(tick -> now - tick > 2L * config.electionTicks());
   }
 
   void responded(Message response) {
     lastResponses.put(response.getFrom(), now);
+    if (response.getType() == MessageType.MsgHeartbeatResp) {
+      receiveProgress.put(response.getFrom(), response.getIndex());
+    }
     if (response.getReject() && response.getTerm() == node.status().term()) {
       rejectHints.put(response.getFrom(), response.getRejectHint());
     }
+  }
+
+  /**
+   * Adds to a follower's heartbeat response how much of an append it has received. The index of
+   * such a response is otherwise unused, and Go's raft ignores it.
+   */
+  static Message withReceiveProgress(Message response, long progress) {
+    return progress == 0 ? response : response.toBuilder().setIndex(progress).build();
+  }
+
+  @Override
+  public List<MemberId> voters() {
+    return voters;
+  }
+
+  @Override
+  public long match(MemberId member) {
+    return node.match(member.value());
+  }
+
+  // The transport fails a snapshot that makes no progress, so its duration stands for its bytes.
+  @Override
+  public long bytesSent(MemberId member) {
+    return receiveProgress.getOrDefault(member.value(), 0L)
+        + (now - transferStarts.getOrDefault(member.value(), now));
   }
 
   void unreachable(long id) {
@@ -78,11 +114,13 @@ final class Followers {
           index);
     }
     attempts.put(to, new Attempt(index, failures + 1, now));
+    transferStarts.put(to, now);
     return true;
   }
 
   /** Starts the delay before a follower's next snapshot, in case it does not install this one. */
   void snapshotEnded(long id) {
+    transferStarts.remove(id);
     attempts.computeIfPresent(
         id,
         (key, last) -> {
@@ -95,6 +133,8 @@ final class Followers {
   void leaderChanged() {
     attempts.clear();
     rejectHints.clear();
+    receiveProgress.clear();
+    transferStarts.clear();
   }
 
   /** See {@link DriverStatus#lags}. */
@@ -114,17 +154,22 @@ final class Followers {
     return lags;
   }
 
-  /** Lowers an index so that a compaction spares the entries that the followers are to get next. */
-  long compactable(long index, long maxSparedBytes) {
-    long compactable = index;
+  /**
+   * Lowers an index so that a compaction spares the entries that the followers are to get next, and
+   * the latest ones for a member that is briefly away.
+   */
+  long compactable(long index, long catchUpEntries, long maxSparedBytes) {
+    boolean tooLarge = bytesBetween(index - catchUpEntries, index) > maxSparedBytes;
+    long covered = index + 1 - config.storage().firstIndex();
+    long compactable = Math.max(0, index - CatchUpEntries.count(catchUpEntries, covered, tooLarge));
     for (var follower : node.status().progress().entrySet()) {
       long has = position(follower.getKey(), follower.getValue());
       // One that needs compacted entries gets a snapshot in any case.
-      if (has >= index || has < config.storage().firstIndex() - 1) {
+      if (has >= compactable || has < config.storage().firstIndex() - 1) {
         continue;
       }
-      if (logSize.bytesAfter(has) - logSize.bytesAfter(index) <= maxSparedBytes) {
-        compactable = Math.min(compactable, has);
+      if (bytesBetween(has, index) <= maxSparedBytes) {
+        compactable = has;
       } else {
         log.warn(
             "{}: member {} lags by more than {} bytes of entries, and will need a snapshot. If that"
@@ -135,6 +180,11 @@ final class Followers {
       }
     }
     return compactable;
+  }
+
+  private long bytesBetween(long after, long last) {
+    return logSize.bytesAfter(Math.max(after, config.storage().firstIndex() - 1))
+        - logSize.bytesAfter(last);
   }
 
   /** Returns the index after which a follower continues, or the max value if it is down. */
@@ -150,10 +200,12 @@ final class Followers {
     return compacted ? progress.next() - 1 : progress.match();
   }
 
-  /** Returns the responding voter with the longest log, if there is one. */
-  Optional<Long> successor() {
+  /** Returns the voters that respond, the one with the longest log first. */
+  List<MemberId> successors() {
     return node.status().members().getVotersList().stream()
         .filter(lastResponses::containsKey)
-        .max(Comparator.comparing(node::match).thenComparing(lastResponses::get));
+        .sorted(Comparator.comparing(node::match).thenComparing(lastResponses::get).reversed())
+        .map(MemberId::of)
+        .toList();
   }
 }

@@ -2,13 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.driver;
 
-import com.google.protobuf.ByteString;
 import io.raftwire.raft.RawNode;
 import io.raftwire.raft.ReadState;
-import io.raftwire.raft.driver.RequestDroppedException.Reason;
-import java.util.LinkedHashMap;
+import io.raftwire.raft.internal.rules.ReadAttempts;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -16,81 +15,65 @@ import org.jspecify.annotations.Nullable;
 /** The reads that wait for their index, and then for it to be applied. */
 final class PendingReads {
 
-  /** The reads of one burst, which share a round of heartbeats. */
+  /** The reads that arrived before the same attempt, which share a round of heartbeats. */
   private static final class Batch {
-    final ByteString context = newContext();
+    final long attempt;
     final Set<Requester<Long>> requesters = new LinkedHashSet<>();
     @Nullable Long index;
+
+    Batch(long attempt) {
+      this.attempt = attempt;
+    }
   }
 
-  private final Map<ByteString, Batch> batches = new LinkedHashMap<>();
-  private @Nullable Batch unsent;
-
-  // With a counter, a late response from before a restart could confirm a new read.
-  private static ByteString newContext() {
-    byte[] context = new byte[16];
-    ThreadLocalRandom.current().nextBytes(context);
-    return ByteString.copyFrom(context);
-  }
+  private final ReadAttempts attempts = new ReadAttempts(ThreadLocalRandom.current().nextLong());
+  private final Deque<Batch> batches = new ArrayDeque<>();
 
   /** Adds a read, and returns the action that removes it after a cancellation. */
   Runnable add(Requester<Long> requester) {
-    if (unsent == null) {
-      unsent = new Batch();
-      batches.put(unsent.context, unsent);
+    if (batches.isEmpty() || batches.getLast().attempt != attempts.next()) {
+      batches.add(new Batch(attempts.next()));
     }
-    Set<Requester<Long>> requesters = unsent.requesters;
+    Set<Requester<Long>> requesters = batches.getLast().requesters;
     requesters.add(requester);
     return () -> requesters.remove(requester);
   }
 
-  /** Requests the index for the reads that were added since the last call. */
-  void send(RawNode node, boolean hasLeader) {
-    if (unsent != null) {
-      ByteString context = unsent.context;
-      unsent = null;
-      if (hasLeader) {
-        node.readIndex(context);
-      } else {
-        dropUnconfirmed();
-      }
+  /** Requests the index for the reads that have none, unless a recent request is in flight. */
+  void send(RawNode node) {
+    if (!attempts.isInFlight() && !batches.isEmpty() && batches.getLast().index == null) {
+      node.readIndex(attempts.start());
     }
+  }
+
+  /** Allows another request, since the one in flight may be lost. */
+  void retry() {
+    attempts.retry();
   }
 
   void confirm(ReadState state) {
-    Batch batch = batches.get(state.context());
-    if (batch != null) {
-      batch.index = state.index();
-    }
-  }
-
-  /** Fails the reads that wait for a former leader. */
-  void dropUnconfirmed() {
-    for (Batch batch : batches.values()) {
-      if (batch.index == null && !batch.equals(unsent)) {
-        fail(batch, new RequestDroppedException(Reason.NO_LEADER));
+    long attempt = attempts.confirm(state);
+    for (Batch batch : batches) {
+      if (batch.index == null && batch.attempt <= attempt) {
+        batch.index = state.index();
       }
     }
   }
 
-  /** Completes the reads whose index is applied. Call it after {@link #send}. */
+  /** Completes the reads whose index is applied. */
   void complete(long applied) {
-    for (Batch batch : batches.values()) {
+    for (Batch batch : batches) {
       Long index = batch.index;
       if (index != null && Long.compareUnsigned(index, applied) <= 0) {
         batch.requesters.forEach(requester -> requester.success(index));
         batch.requesters.clear();
       }
     }
-    batches.values().removeIf(batch -> batch.requesters.isEmpty());
+    batches.removeIf(batch -> batch.requesters.isEmpty());
   }
 
   void fail(Throwable cause) {
-    batches.values().forEach(batch -> fail(batch, cause));
-  }
-
-  private static void fail(Batch batch, Throwable cause) {
-    batch.requesters.forEach(requester -> requester.error(cause));
-    batch.requesters.clear();
+    batches.forEach(batch -> batch.requesters.forEach(requester -> requester.error(cause)));
+    batches.clear();
   }
 }

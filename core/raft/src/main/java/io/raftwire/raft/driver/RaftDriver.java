@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.CheckReturnValue;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
+import io.raftwire.Peer;
 import io.raftwire.PeerUrls;
 import io.raftwire.Raft;
 import io.raftwire.RaftBinding;
@@ -23,6 +24,9 @@ import io.raftwire.raft.RaftStatus;
 import io.raftwire.raft.RawNode;
 import io.raftwire.raft.Ready;
 import io.raftwire.raft.driver.DriverRecorder.StageName;
+import io.raftwire.raft.internal.rules.BackgroundReader;
+import io.raftwire.raft.internal.rules.CatchUpEntries;
+import io.raftwire.raft.internal.rules.NonBlockingLog;
 import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.ConfChangeType;
 import io.raftwire.raftpb.ConfChangeV2;
@@ -31,12 +35,16 @@ import io.raftwire.raftpb.EntryType;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.Snapshot;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
@@ -46,8 +54,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import reactor.core.Disposable;
-import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -72,20 +78,23 @@ import reactor.core.scheduler.Scheduler;
  * <p><b>Threads.</b> All methods may be called from any thread, and none blocks. Each {@code Mono}
  * is cold, so each subscription is one request. The algorithm, the save stage and the apply stage
  * each have a daemon thread, and the stages may block theirs. The results of requests arrive on a
- * fourth thread, where a subscriber that blocks delays the other results.
+ * fourth thread, where a subscriber that blocks delays the other results. The stages terminate on a
+ * fifth, so their subscribers may wait for {@link #stop}.
  *
- * <p><b>Slow stages.</b> A slow stage delays no heartbeat. If one call takes five election
- * timeouts, the driver logs the stage, and this member does not lead until the call completes.
- * While 16 MiB of entries are appended but not applied, proposals wait, and a follower accepts no
- * further entries.
+ * <p><b>Slow stages.</b> A slow stage delays no heartbeat. A call <i>hangs</i> once it has taken
+ * four election timeouts more than twice the previous call, or twelve in all. The driver then logs
+ * the stage, and this member does not lead until the call completes. A leader also steps down if no
+ * entry gets closer to a quorum for six election timeouts. While 16 MiB of entries are appended but
+ * not applied, proposals wait, and a follower accepts no further entries.
  *
- * <p><b>Termination.</b> {@link #stop}, a stage's error or cancellation, or the removal of this
- * member terminates the driver for good. Each pending or later request then fails with a {@link
- * DriverStoppedException}. The stages terminate once their calls in progress have completed, or
- * have taken five election timeouts. After a removal, they fail with a {@link
+ * <p><b>Termination.</b> {@link #stop}, a stage's error or cancellation, the removal of this
+ * member, or a leader's proof that its log is lost or foreign terminates the driver for good. Each
+ * pending or later request then fails with a {@link DriverStoppedException}. The stages terminate
+ * once their calls in progress have completed, or hang. After a removal, they fail with a {@link
  * MemberRemovedException}.
  *
- * <p>The driver has no client sessions, retries or timeouts. {@code RaftNode} has those.
+ * <p>The driver has no client sessions or timeouts, and repeats no proposal. {@code RaftNode} has
+ * those.
  */
 public final class RaftDriver implements Raft {
 
@@ -97,19 +106,22 @@ public final class RaftDriver implements Raft {
   private static final int APPEND_OVERHEAD_BYTES = 256;
 
   private final MemberId id;
+  private final LogStorage storage;
   private final RaftConfig config;
+  private final long catchUpEntries;
   private final Scheduler scheduler;
   private final Duration tickInterval;
   private final Map<MemberId, PeerUrls> peerUrls;
   private final DriverRecorder recorder;
   private final TaskQueue tasks;
   private final Executor results;
-  private final Stage<Ready> save;
-  private final Stage<Committed> apply;
+  private final Executor terminalSignals;
+  private final Scheduler saver;
+  private final Scheduler reader;
+  private final Stages stages;
   private final DriverLoop loop;
-  private final Sinks.Many<Message> messages = Sinks.many().multicast().directBestEffort();
   private final Sinks.Many<ClusterMembers> memberUpdates = Sinks.many().replay().latest();
-  private final Disposable.Composite bindings = Disposables.composite();
+  private final List<RaftBinding> bindings = new CopyOnWriteArrayList<>();
   private final AtomicBoolean started = new AtomicBoolean();
   private final LogLimiter unknownPeers = new LogLimiter();
 
@@ -121,9 +133,14 @@ public final class RaftDriver implements Raft {
 
   private RaftDriver(Builder builder) {
     id = builder.id;
+    storage = builder.storage;
     Optional<Snapshot> stored =
-        builder.storage.snapshot().filter(snapshot -> snapshot.getMetadata().getIndex() != 0);
-    config = builder.config(stored.map(snapshot -> snapshot.getMetadata().getIndex()).orElse(0L));
+        storage.snapshot().filter(snapshot -> snapshot.getMetadata().getIndex() != 0);
+    NonBlockingLog cached = new NonBlockingLog(storage, this::read);
+    config =
+        builder.config(
+            cached, stored.map(snapshot -> snapshot.getMetadata().getIndex()).orElse(0L));
+    catchUpEntries = builder.catchUpEntries;
     peerUrls = builder.peerUrls;
     recorder =
         RecorderGuard.of(
@@ -131,27 +148,52 @@ public final class RaftDriver implements Raft {
     tickInterval = builder.tickInterval;
     scheduler = builder.scheduler("raft", TransportThreads::contextFree);
     tasks = new TaskQueue(scheduler, this::flush, this::terminate);
-    results =
-        new TaskQueue(
-            builder.scheduler("results", TransportThreads::nonBlocking),
-            () -> {},
-            cause -> log.error("{}: a result could not be signalled", id, cause));
-    Scheduler saver = builder.scheduler("save", TransportThreads::writer);
-    save = new Stage<>(StageName.SAVE, recorder, config, saver, tasks, this::terminate);
-    Scheduler applier = builder.scheduler("apply", TransportThreads::contextFree);
-    apply = new Stage<>(StageName.APPLY, recorder, config, applier, tasks, this::terminate);
-    loop = new DriverLoop(config, save, apply, tasks, new LoopOutput());
+    results = signals(builder.scheduler("results", TransportThreads::nonBlocking));
+    terminalSignals = signals(builder.scheduler("termination", TransportThreads::contextFree));
+    saver = builder.scheduler("save", TransportThreads::writer);
+    reader = builder.scheduler("read", name -> TransportThreads.WORKERS);
+    RawNode node = new RawNode(config);
+    stages =
+        new Stages(
+            new MessageStage(config, tasks, terminalSignals, () -> terminate(null)),
+            stage(StageName.SAVE, saver),
+            stage(StageName.APPLY, builder.scheduler("apply", TransportThreads::contextFree)),
+            new LogReads(node, config, cached, storage, this::read));
+    loop = new DriverLoop(node, config, stages, tasks, new LoopOutput());
     stored.ifPresent(loop::replay);
-    if (!builder.founders.isEmpty() && builder.storage.lastIndex() == 0) {
-      loop.node.bootstrap(builder.founders);
+    if (!builder.founders.isEmpty() && storage.lastIndex() == 0) {
+      node.bootstrap(builder.founders);
     }
+  }
+
+  private Executor signals(Scheduler thread) {
+    return new TaskQueue(
+        thread, () -> {}, cause -> log.error("{}: a subscriber could not be signalled", id, cause));
+  }
+
+  private <W> Stage<W> stage(StageName name, Scheduler thread) {
+    return new Stage<>(name, recorder, config, thread, tasks, terminalSignals, this::terminate);
+  }
+
+  private BackgroundReader.Read read(Callable<List<Entry>> work, Consumer<List<Entry>> onRead) {
+    reader.schedule(
+        () -> {
+          try {
+            List<Entry> entries = work.call();
+            report(() -> onRead.accept(entries));
+          } catch (Throwable e) {
+            report(() -> terminate(e));
+          }
+        });
+    return new BackgroundReader.Read() {};
   }
 
   /**
    * Returns a builder.
    *
-   * @param storage is read on the algorithm's thread, while the save stage writes it. If it has
-   *     snapshots in files, it must be a {@link FileBackedStorage}.
+   * @param storage is read on the algorithm's thread, while the save stage writes it. Entries that
+   *     it has {@linkplain LogStorage#isEvicted evicted} are read on a worker. If it has snapshots
+   *     in files, it must be a {@link FileBackedStorage}.
    */
   public static Builder builder(MemberId id, LogStorage storage) {
     return new Builder(requireNonNull(id, "id"), requireNonNull(storage, "storage"));
@@ -180,7 +222,14 @@ public final class RaftDriver implements Raft {
     RaftBinding binding = RaftBinding.bind(this, transport, INBOUND_CONCURRENCY);
     bindings.add(binding);
     this.transport = transport;
-    tasks.execute(() -> members.withUrls(peerUrls).updatePeers(transport));
+    tasks.execute(
+        () -> {
+          if (stopped == null) {
+            members.withUrls(peerUrls).updatePeers(transport);
+          } else {
+            terminalSignals.execute(binding::dispose);
+          }
+        });
     return binding;
   }
 
@@ -192,11 +241,12 @@ public final class RaftDriver implements Raft {
    * a lossy network. A subscriber other than a {@link RaftBinding} must send each MsgSnap with its
    * {@link #snapshotFile}, and call {@link #reportSnapshot}.
    *
-   * @return a hot flux that completes when the driver terminates
+   * @return a hot flux that completes when the driver terminates. The cancellation of its last
+   *     subscriber terminates the driver. If no subscriber takes the messages, the stage hangs.
    */
   @CheckReturnValue
   public Flux<Message> messages() {
-    return messages.asFlux();
+    return stages.messages().flux();
   }
 
   /**
@@ -209,7 +259,7 @@ public final class RaftDriver implements Raft {
    */
   @CheckReturnValue
   public Mono<Void> saveWith(Function<Ready, Mono<Void>> save) {
-    return this.save.run(requireNonNull(save, "save")).doFirst(this::start).then();
+    return stages.save().run(requireNonNull(save, "save")).doFirst(this::start).then();
   }
 
   /**
@@ -223,7 +273,7 @@ public final class RaftDriver implements Raft {
    */
   @CheckReturnValue
   public <T> Flux<T> applyWith(Function<Committed, Mono<T>> apply) {
-    return this.apply.run(requireNonNull(apply, "apply")).doFirst(this::start);
+    return stages.apply().run(requireNonNull(apply, "apply")).doFirst(this::start);
   }
 
   // ---- requests ---------------------------------------------------------------------------------
@@ -297,11 +347,10 @@ public final class RaftDriver implements Raft {
   }
 
   /**
-   * Waits until a read of the local state is linearizable (thesis, section 6.4). The network may
-   * lose the request, so add a timeout.
+   * Waits until a read of the local state is linearizable (thesis, section 6.4). The driver repeats
+   * the request until a leader confirms it. That never happens without a quorum, so add a timeout.
    *
-   * @return the unsigned read index, once the apply stage has applied it. Fails with a {@link
-   *     RequestDroppedException} if there is no leader, or if the leader changes first.
+   * @return the unsigned read index, once the apply stage has applied it
    */
   @CheckReturnValue
   public Mono<Long> readIndex() {
@@ -347,14 +396,16 @@ public final class RaftDriver implements Raft {
 
   /**
    * Transfers the leadership to the responding voter with the longest log (thesis, section 3.10).
-   * Subscribe to it before {@link #stop}, so that the others need not wait for an election timeout.
+   * If that has not taken over after half an election timeout, the next voter is asked. Subscribe
+   * to it before {@link #stop}, so that the others need not wait for an election timeout.
    *
    * @return completes when another member leads, or else after two election timeouts. It completes
    *     at once if this member does not lead, has no such voter, or has terminated.
    */
   @CheckReturnValue
   public Mono<Void> transferLeadership() {
-    return request(results, loop::transferLeadership).onErrorComplete(DriverStoppedException.class);
+    return request(results, loop.leadership::transfer)
+        .onErrorComplete(DriverStoppedException.class);
   }
 
   /**
@@ -387,7 +438,7 @@ public final class RaftDriver implements Raft {
           Runnable task = () -> serve(new Requester<>(sink, signals), action);
           // The callers that one call of the apply stage completes often make their next requests
           // at once. Those share a batch if the end of the call, or else a tick, starts the burst.
-          if (apply.isInCall()) {
+          if (stages.apply().isInCall()) {
             tasks.executeLater(task);
           } else {
             tasks.execute(task);
@@ -432,9 +483,7 @@ public final class RaftDriver implements Raft {
             requester.success(null);
           } else {
             requester.error(
-                new IllegalArgumentException(
-                    "the %s is malformed, or this member has lost a part of its log"
-                        .formatted(message.getType())));
+                new IllegalArgumentException("the " + message.getType() + " is malformed"));
           }
         });
   }
@@ -453,12 +502,12 @@ public final class RaftDriver implements Raft {
     if (!snapshot.getMetadata().hasFileChecksum()) {
       return Optional.empty();
     }
-    if (config.storage() instanceof FileBackedStorage storage) {
-      return Optional.of(storage.snapshotStore().file(snapshot.getMetadata()));
+    if (storage instanceof FileBackedStorage files) {
+      return Optional.of(files.snapshotStore().file(snapshot.getMetadata()));
     }
     throw new IllegalStateException(
         "storage: %s (expected: a FileBackedStorage, since a snapshot is in a file)"
-            .formatted(config.storage().getClass().getName()));
+            .formatted(storage.getClass().getName()));
   }
 
   @Override
@@ -485,11 +534,7 @@ public final class RaftDriver implements Raft {
 
   @Override
   public void reportSnapshot(MemberId member, SnapshotStatus status) {
-    report(
-        () -> {
-          loop.followers.snapshotEnded(member.value());
-          loop.node.reportSnapshot(member.value(), status == SnapshotStatus.FINISH);
-        });
+    report(() -> loop.reportSnapshot(member.value(), status == SnapshotStatus.FINISH));
   }
 
   /** Terminates the driver, and fails the stages with the cause. */
@@ -527,8 +572,7 @@ public final class RaftDriver implements Raft {
       return;
     }
     scheduleTick();
-    save.tick();
-    apply.tick();
+    stages.tick();
     if (stopped == null) {
       recorder.status(loop.report(false, tickInterval));
       loop.tick();
@@ -544,14 +588,14 @@ public final class RaftDriver implements Raft {
       }
     }
     if (stopped != null && !isWaitingForStage()) {
-      save.close(stopped.getCause());
-      apply.close(stopped.getCause());
+      stages.save().close(stopped.getCause());
+      stages.apply().close(stopped.getCause());
     }
   }
 
   // Without a scheduler, there is neither a tick nor a task that would complete the call.
   private boolean isWaitingForStage() {
-    return ((save.isBusy() && !save.hangs()) || (apply.isBusy() && !apply.hangs()))
+    return (stages.save().isWorking() || stages.apply().isWorking())
         && !(stopped != null && stopped.getCause() instanceof RejectedExecutionException);
   }
 
@@ -567,8 +611,9 @@ public final class RaftDriver implements Raft {
     }
     DriverStoppedException error = new DriverStoppedException(cause);
     stopped = error;
-    bindings.dispose();
-    messages.tryEmitComplete();
+    bindings.forEach(RaftBinding::disposeInbound);
+    stages.messages().close();
+    terminalSignals.execute(() -> bindings.forEach(RaftBinding::dispose));
     loop.fail(error);
     results.execute(() -> memberUpdates.tryEmitError(error));
     recorder.status(loop.report(true, tickInterval));
@@ -576,8 +621,25 @@ public final class RaftDriver implements Raft {
 
   private final class LoopOutput implements DriverLoop.Output {
     @Override
-    public boolean send(Message message) {
-      return messages.tryEmitNext(message).isSuccess();
+    public long receiveProgress(long from) {
+      RaftTransport bound = transport;
+      return bound == null
+          ? 0
+          : bound.findPeer(MemberId.of(from)).map(Peer::receiveProgress).orElse(0L);
+    }
+
+    // On the save stage's thread, this precedes the writes that could lead to a file of that name.
+    @Override
+    public void discard(Snapshot snapshot) {
+      snapshotFile(snapshot).ifPresent(file -> saver.schedule(() -> delete(file)));
+    }
+
+    private void delete(Path file) {
+      try {
+        Files.deleteIfExists(file);
+      } catch (IOException e) {
+        log.warn("{}: cannot delete the obsolete snapshot {}: {}", id, file, e.toString());
+      }
     }
 
     @Override
@@ -604,7 +666,9 @@ public final class RaftDriver implements Raft {
       return RaftDriver.this
           .<Long>request(
               results,
-              requester -> requester.success(loop.followers.compactable(index, maxSparedBytes)))
+              requester ->
+                  requester.success(
+                      loop.followers.compactable(index, catchUpEntries, maxSparedBytes)))
           .onErrorComplete(DriverStoppedException.class);
     }
   }
@@ -619,6 +683,7 @@ public final class RaftDriver implements Raft {
     private @Nullable Scheduler scheduler;
     private List<ConfChange> founders = List.of();
     private Map<MemberId, PeerUrls> peerUrls = Map.of();
+    private long catchUpEntries = CatchUpEntries.DEFAULT;
     private DriverRecorder recorder = DriverRecorder.NONE;
 
     private Builder(MemberId id, LogStorage storage) {
@@ -699,6 +764,22 @@ public final class RaftDriver implements Raft {
     }
 
     /**
+     * Sets how many entries before a snapshot stay in the log, so that a member that was briefly
+     * away needs no snapshot. Fewer stay if they exceed the storage's limit in bytes. Default:
+     * 5,000, as in etcd.
+     *
+     * @throws IllegalArgumentException if it is negative
+     */
+    public Builder snapshotCatchUpEntries(long entries) {
+      if (entries < 0) {
+        throw new IllegalArgumentException(
+            "snapshotCatchUpEntries: " + entries + " (expected: >= 0)");
+      }
+      catchUpEntries = entries;
+      return this;
+    }
+
+    /**
      * Sets the recorder of the driver's metrics, such as a {@code RaftDriverMetrics}. The transport
      * has a recorder of its own. Default: none.
      */
@@ -731,9 +812,9 @@ public final class RaftDriver implements Raft {
       return scheduler != null ? scheduler : thread.apply("raftwire-" + job + "-" + id);
     }
 
-    private RaftConfig config(long snapshotIndex) {
+    private RaftConfig config(LogStorage cached, long snapshotIndex) {
       RaftConfig.Builder settings =
-          RaftConfig.builder(id.value(), storage, n -> ThreadLocalRandom.current().nextInt(n))
+          RaftConfig.builder(id.value(), cached, n -> ThreadLocalRandom.current().nextInt(n))
               .asyncStorageWrites(true)
               .stepDownOnRemoval(true)
               .maxAppendBytes(256 << 10)

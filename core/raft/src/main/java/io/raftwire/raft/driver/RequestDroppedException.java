@@ -5,14 +5,14 @@ package io.raftwire.raft.driver;
 import io.raftwire.RaftwireException;
 
 /**
- * Signals that Raft has dropped a proposal or a read (etcd: {@code ErrProposalDropped}). The
- * request never takes effect, so it is safe to repeat it.
+ * Signals that Raft has dropped a proposal (etcd: {@code ErrProposalDropped}). The request never
+ * takes effect, so it is safe to repeat it.
  */
 public final class RequestDroppedException extends RaftwireException {
 
   /** The reason why a request was dropped. */
   public enum Reason {
-    /** This member knows no leader, or has lost the one that was to confirm a read. */
+    /** This member knows no leader. */
     NO_LEADER,
     /** This leader is no longer a member. */
     REMOVED,

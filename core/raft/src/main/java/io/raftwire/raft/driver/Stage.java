@@ -4,7 +4,6 @@ package io.raftwire.raft.driver;
 
 import static java.util.Objects.requireNonNull;
 
-import io.raftwire.MemberId;
 import io.raftwire.raft.RaftConfig;
 import io.raftwire.raft.driver.DriverRecorder.StageName;
 import java.util.concurrent.Executor;
@@ -12,8 +11,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
@@ -34,15 +31,12 @@ final class Stage<W> {
 
   private record Subscription<W>(FluxSink<?> sink, Function<W, Mono<?>> function) {}
 
-  private static final Logger log = LoggerFactory.getLogger(RaftDriver.class);
-
-  private static final int MAX_STALL_ELECTION_TIMEOUTS = 5;
-
   private final StageName name;
   private final DriverRecorder recorder;
-  private final RaftConfig config;
+  private final StallTimer timer;
   private final Scheduler scheduler;
   private final Executor tasks;
+  private final Executor signals;
   private final Consumer<@Nullable Throwable> terminate;
   private final AtomicBoolean subscribed = new AtomicBoolean();
   private final Disposable.Swap call = Disposables.swap();
@@ -50,11 +44,11 @@ final class Stage<W> {
 
   private @Nullable Subscription<W> subscription;
   private boolean busy;
-  private long stalledTicks;
 
   /**
    * Creates a stage without a subscriber.
    *
+   * @param signals terminates the subscriber, whose code must not run on the algorithm's thread
    * @param terminate gets the function's error, or null after a cancellation, as a task
    */
   Stage(
@@ -63,12 +57,14 @@ final class Stage<W> {
       RaftConfig config,
       Scheduler scheduler,
       Executor tasks,
+      Executor signals,
       Consumer<@Nullable Throwable> terminate) {
     this.name = name;
     this.recorder = recorder;
-    this.config = config;
+    this.timer = new StallTimer(config, "the " + name.label() + " stage");
     this.scheduler = scheduler;
     this.tasks = tasks;
+    this.signals = signals;
     this.terminate = terminate;
   }
 
@@ -87,7 +83,11 @@ final class Stage<W> {
                       .contextWrite(sink.contextView());
           tasks.execute(() -> subscription = new Subscription<>(sink, emitting));
           sink.onRequest(count -> tasks.execute(() -> {}));
-          sink.onCancel(() -> tasks.execute(this::cancel));
+          sink.onCancel(
+              () -> {
+                call.dispose();
+                tasks.execute(this::cancelled);
+              });
         });
   }
 
@@ -99,6 +99,11 @@ final class Stage<W> {
   /** Returns whether a call is in progress. */
   boolean isBusy() {
     return busy;
+  }
+
+  /** Returns whether a call is in progress, and does not hang. */
+  boolean isWorking() {
+    return busy && !hangs();
   }
 
   /** Returns whether {@link #start} may be called. */
@@ -134,53 +139,40 @@ final class Stage<W> {
     tasks.execute(
         () -> {
           busy = false;
-          proceed();
+          timer.completed();
           then.run();
         });
   }
 
   void tick() {
-    if (isReady()) {
-      proceed();
-    } else if (++stalledTicks == maxStalledTicks()) {
-      log.warn(
-          "{}: {} has {} for {} election timeouts, so this member does not lead until it proceeds",
-          MemberId.of(config.id()),
-          this,
-          busy ? "not completed its call" : "had no subscriber with demand",
-          MAX_STALL_ELECTION_TIMEOUTS);
-    }
-  }
-
-  private void proceed() {
-    if (hangs()) {
-      log.info("{}: {} proceeds again", MemberId.of(config.id()), this);
-    }
-    stalledTicks = 0;
+    String obstacle = busy ? "not completed its call" : "had no subscriber with demand";
+    timer.tick(isReady() ? null : obstacle);
   }
 
   boolean hangs() {
-    return stalledTicks >= maxStalledTicks();
-  }
-
-  private long maxStalledTicks() {
-    return (long) MAX_STALL_ELECTION_TIMEOUTS * config.electionTicks();
+    return timer.hangs();
   }
 
   /** Terminates the flux, and cancels a call that is still in progress. */
   void close(@Nullable Throwable cause) {
-    if (subscription != null && cause != null) {
-      subscription.sink().error(cause);
-    } else if (subscription != null) {
-      subscription.sink().complete();
+    if (subscription != null) {
+      FluxSink<?> sink = subscription.sink();
+      signals.execute(
+          () -> {
+            call.dispose();
+            if (cause == null) {
+              sink.complete();
+            } else {
+              sink.error(cause);
+            }
+          });
+      cancelled();
     }
-    cancel();
   }
 
-  private void cancel() {
+  private void cancelled() {
     subscription = null;
     busy = false;
-    call.dispose();
     terminate.accept(null);
   }
 

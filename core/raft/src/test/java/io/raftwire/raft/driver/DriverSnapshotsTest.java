@@ -9,12 +9,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
+import io.raftwire.raft.Checkpoint;
 import io.raftwire.raft.driver.VirtualCluster.Member;
+import io.raftwire.raft.internal.rules.CatchUpEntries;
 import io.raftwire.raftpb.Message;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Mono;
 import reactor.test.StepVerifier;
 
@@ -82,6 +86,90 @@ class DriverSnapshotsTest {
         .startsWith("1: member 3 lags by more than 1024");
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aMemberThatWasBrieflyAwayGetsTheEntriesFromAnyLeader(int nextLeader) {
+    cluster.catchUpEntries = CatchUpEntries.DEFAULT;
+    Member leader = cluster.elect(3);
+    leader.burst(10_000);
+    cluster.pass(500);
+    cluster.get(3).stop();
+    leader.write(3);
+    cluster.pass(5_000);
+    leader.snapshot().block();
+    cluster.get(2).snapshot().block();
+    leader.raft.transferLeadership(MemberId.of(nextLeader)).block();
+    Member returned = cluster.get(3).start();
+    cluster.pass(1_000);
+    assertThat(returned.count).isEqualTo(10_003);
+    assertThat(returned.restores).isZero();
+    assertThat(leader.storage.firstIndex()).isEqualTo(5_008);
+  }
+
+  @Test
+  void fewerEntriesAreKeptIfTheyExceedTheStoragesLimit() {
+    cluster.catchUpEntries = CatchUpEntries.DEFAULT;
+    Member leader = cluster.elect(1);
+    leader.write(98);
+    Checkpoint at = leader.applied.get(leader.applied.size() - 1).checkpoint();
+    assertThat(at.compactable(1 << 20).block()).isZero();
+    assertThat(at.compactable(1 << 10).block()).isEqualTo(75);
+  }
+
+  /** Restarts member 3, which then takes 40 s for each snapshot, and also needs the leader's. */
+  private Member memberThatRestoresAndNeedsASnapshot() {
+    Member leader = cluster.elect(3);
+    Member member = cluster.get(3);
+    member.snapshot().block();
+    member.stop();
+    leader.write(300);
+    cluster.pass(200);
+    leader.snapshot().block();
+    cluster.get(2).snapshot().block();
+    member.beforeApply = member.delay(40_000);
+    member.start();
+    member.beforeApply = Mono.empty();
+    return member;
+  }
+
+  @Test
+  void aSnapshotThatArrivesDuringARestoreIsSentOnce() {
+    Member member = memberThatRestoresAndNeedsASnapshot();
+    cluster.pass(39_000);
+    assertThat(member.storage.lastIndex()).isEqualTo(4);
+    cluster.pass(1_500);
+    assertThat(member.count).isEqualTo(300);
+    assertThat(cluster.get(1).sent(MsgSnap)).isOne();
+  }
+
+  @Test
+  void theNextLeaderDoesNotSendThatSnapshotAgain() {
+    Member member = memberThatRestoresAndNeedsASnapshot();
+    cluster.pass(10_000);
+    cluster.get(1).stop();
+    cluster.pass(60_000);
+    cluster.get(2).write(1);
+    cluster.pass(200);
+    assertThat(member.count).isEqualTo(301);
+    assertThat(cluster.get(2).sent(MsgSnap)).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void aTransferPassesOverAMemberThatRestores(int restoring) {
+    Member leader = cluster.elect(3);
+    Member member = cluster.get(restoring);
+    member.snapshot().block();
+    member.stop();
+    member.beforeApply = member.delay(30_000);
+    member.start();
+    cluster.pass(3_000);
+    var transfer = leader.raft.transferLeadership().toFuture();
+    cluster.pass(600);
+    assertThat(transfer).isCompleted();
+    assertThat(cluster.get(5 - restoring).leads()).isTrue();
+  }
+
   @Test
   void aReadWaitsUntilTheSnapshotIsRestored() {
     Member member = memberThatNeedsASnapshot();
@@ -140,7 +228,7 @@ class DriverSnapshotsTest {
   }
 
   @Test
-  void aNewMemberDropsAReadUntilItKnowsThatItsLeaderIsAMember() {
+  void aReadOfANewMemberWaitsUntilItKnowsThatItsLeaderIsAMember() {
     Member leader = cluster.elect(3);
     leader.snapshot().block();
     leader.raft.proposeConfChange(ClusterChanges.addLearner(MemberId.of(4), url(4))).block();
@@ -148,9 +236,10 @@ class DriverSnapshotsTest {
     added.transfer = added.delay(2_000);
     cluster.pass(1_000);
     assertThat(added.status().softState().leader()).isOne();
-    assertThat(added.raft.readIndex().toFuture()).isCompletedExceptionally();
+    var read = added.raft.readIndex().toFuture();
+    assertThat(read).isNotDone();
     cluster.pass(2_000);
-    assertThat(added.raft.readIndex().toFuture()).isCompleted();
+    assertThat(read).isCompleted();
   }
 
   @Test

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftwire.MemberId;
+import io.raftwire.MemberRemovedException;
+import io.raftwire.MemoryTransport;
 import io.raftwire.raft.MemoryStorage;
 import java.time.Duration;
 import java.util.List;
@@ -14,11 +16,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
-import reactor.util.retry.Retry;
 
 /** The driver on its own threads. */
 @Timeout(120)
@@ -31,12 +35,7 @@ class DriverThreadsTest {
       RaftDriver.builder(MemberId.of(1), storage).bootstrap(List.of(MemberId.of(1)));
 
   private static void awaitLeader(RaftDriver raft) {
-    raft.campaign()
-        .then(raft.readIndex())
-        .retryWhen(
-            Retry.fixedDelay(Long.MAX_VALUE, Duration.ofMillis(20))
-                .filter(RequestDroppedException.class::isInstance))
-        .block();
+    raft.campaign().then(raft.readIndex()).block();
   }
 
   @Test
@@ -112,6 +111,27 @@ class DriverThreadsTest {
     raft.stop().block();
     released.countDown();
     running.join();
+  }
+
+  /** {@code System.exit} in a handler waits for a shutdown hook, which waits for the stop. */
+  @ParameterizedTest
+  @ValueSource(strings = {"save", "apply", "messages", "binding"})
+  void theSubscriberOfAStageMayWaitForTheStopWhenItTerminates(String stage) throws Exception {
+    RaftDriver raft = builder.build();
+    Publisher<?> running =
+        switch (stage) {
+          case "save" -> raft.saveWith(storage::save);
+          case "apply" -> raft.applyWith(work -> Mono.empty());
+          case "messages" -> raft.messages();
+          default -> raft.bind(new MemoryTransport()).send(raft.messages());
+        };
+    var handled =
+        Flux.from(running)
+            .onErrorComplete()
+            .then(Mono.fromRunnable(() -> raft.transferLeadership().then(raft.stop()).block()))
+            .toFuture();
+    raft.reportError(new MemberRemovedException(MemberId.of(1)));
+    handled.get();
   }
 
   @Test

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -71,12 +72,15 @@ class RaftDriverTest {
   }
 
   @Test
-  void requestsWithoutALeaderAreDropped() {
+  void withoutALeaderAProposalIsDroppedAndAReadWaits() {
     cluster.found(3);
     RaftDriver raft = cluster.get(1).raft;
     assertDropped(raft.propose(DATA));
     assertDropped(raft.proposeConfChange(ClusterChanges.remove(MemberId.of(2))));
-    assertDropped(raft.readIndex());
+    var read = raft.readIndex().toFuture();
+    assertThat(read).isNotDone();
+    cluster.pass(2_000);
+    assertThat(read).isCompleted();
   }
 
   @Test
@@ -129,15 +133,97 @@ class RaftDriverTest {
   }
 
   @Test
-  void aSlowApplyGetsBatchesOfBoundedSize() {
+  void anApplyWithAHighCostForEachCallStillGetsLargeBatches() {
     Member leader = cluster.elect(1);
     leader.beforeApply = leader.delay(4_000);
     leader.applied.clear();
     leader.write(300);
-    cluster.pass(10_000);
+    cluster.pass(20_000);
     assertThat(leader.applied)
         .extracting(work -> work.commands().size())
-        .containsExactly(1, 256, 43);
+        .containsExactly(1, 2, 16, 226, 55);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 25, 99, 150, 1_000, 2_500})
+  void aBacklogOfSlowCommandsCausesNoElection(int millis) {
+    Member leader = cluster.elect(3);
+    leader.burst(1_000);
+    cluster.pass(2_000);
+    cluster.all().forEach(member -> member.commandMillis = millis);
+    for (int burst = 0; burst < 3; burst++) {
+      leader.burst(300);
+      cluster.pass(300L * millis + 5_000);
+    }
+    assertAllCount(1_900);
+    assertThat(leader.status().term()).isEqualTo(2);
+    assertThat(log.warnings).isEmpty();
+  }
+
+  @Test
+  void aFastMemberWaitsForTheVotesOfSlowOnes() {
+    cluster.elect(3);
+    for (Member member : cluster.all()) {
+      member.stop();
+      member.beforeSave = member.id.value() == 1 ? Mono.empty() : member.delay(3_500);
+      member.start();
+    }
+    cluster.pass(30_000);
+    assertThat(cluster.all()).anyMatch(Member::leads);
+  }
+
+  @Test
+  void aMemberThatHasLostItsLogTerminatesWithTheRemedy() {
+    cluster.elect(3).write(5);
+    Member member = cluster.get(2);
+    member.stop();
+    member.storage = new MemoryStorage();
+    member.start();
+    cluster.pass(100);
+    assertThatThrownBy(() -> member.running.getNow(null))
+        .hasMessageContaining("the log has lost acknowledged entries (last index 3, expected")
+        .hasMessageContaining("Remove the member, and add one with a new id");
+  }
+
+  @Test
+  void aLeaderThatCommitsNothingSaysWhyItStepsDown() {
+    Member leader = cluster.elect(3);
+    cluster.lost = message -> message.getFrom() == 1 && message.getEntriesCount() > 0;
+    leader.write(1);
+    cluster.pass(9_000);
+    assertThat(cluster.get(2).leads()).isTrue();
+    assertThat(log.warnings).singleElement().asString().startsWith("1: no entry reaches a quorum");
+  }
+
+  @Test
+  void theCancellationOfTheLastSubscriberOfTheMessagesTerminatesTheDriver() {
+    RaftDriver raft =
+        RaftDriver.builder(MemberId.of(1), new MemoryStorage()).scheduler(cluster.time).build();
+    var stage = raft.applyWith(work -> Mono.empty()).then().toFuture();
+    Disposable sending = raft.messages().subscribe();
+    raft.messages().subscribe().dispose();
+    assertThat(stage).isNotDone();
+    sending.dispose();
+    assertThat(stage).isCompleted();
+  }
+
+  @Test
+  void messagesWithoutASubscriberAreReportedUntilOneArrives() {
+    MemoryStorage storage = new MemoryStorage();
+    RaftDriver raft =
+        RaftDriver.builder(MemberId.of(1), storage)
+            .bootstrap(List.of(MemberId.of(1), MemberId.of(2)))
+            .scheduler(cluster.time)
+            .build();
+    Mono.when(raft.saveWith(storage::save), raft.applyWith(work -> Mono.empty())).subscribe();
+    cluster.pass(60_000);
+    assertThat(log.warnings)
+        .singleElement()
+        .asString()
+        .startsWith("1: messages() has had no subscriber");
+    var message = raft.messages().next().toFuture();
+    cluster.pass(3_000);
+    assertThat(message).isCompleted();
   }
 
   @Test
@@ -339,7 +425,7 @@ class RaftDriverTest {
     follower.beforeApply = follower.delay(1_000);
     leader.write(50);
     var seen = follower.raft.readIndex().map(index -> follower.count).toFuture();
-    cluster.pass(3_000);
+    cluster.pass(5_000);
     assertThat(seen).isCompletedWithValue(50L);
   }
 
@@ -348,9 +434,12 @@ class RaftDriverTest {
     Member leader = cluster.elect(3);
     leader.partitioned = true;
     var read = leader.raft.readIndex().toFuture();
+    cluster.pass(5_000);
+    cluster.get(2).write(1);
     assertThat(read).isNotDone();
-    cluster.pass(3_000);
-    assertDropped(Mono.fromFuture(read));
+    leader.partitioned = false;
+    cluster.pass(1_000);
+    assertThat(read).isCompletedWithValue(cluster.get(2).status().commit());
   }
 
   @Test

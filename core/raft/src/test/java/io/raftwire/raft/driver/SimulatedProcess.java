@@ -74,7 +74,10 @@ final class SimulatedProcess {
       commands = 0;
     }
     RaftDriver.Builder builder =
-        RaftDriver.builder(id, storage).scheduler(threads).config(this::configure);
+        RaftDriver.builder(id, storage)
+            .scheduler(threads)
+            .snapshotCatchUpEntries(0)
+            .config(this::configure);
     driver =
         (cluster.founders.containsKey(id) ? builder.bootstrap(cluster.founders) : builder).build();
     driver.messages().subscribe(this::send, cluster::fail);
@@ -202,7 +205,10 @@ final class SimulatedProcess {
       return false;
     }
     work.snapshot()
-        .ifPresent(snapshot -> commands = Integer.parseInt(snapshot.getData().toStringUtf8()));
+        .ifPresent(
+            snapshot ->
+                commands =
+                    Integer.parseInt(Mono.fromCallable(snapshot::read).block().toStringUtf8()));
     cluster.count(Probe.RESTORED_LEADERS_SNAPSHOT, work.snapshot().isPresent() && applied > 0);
     for (Entry command : work.commands()) {
       if (!hasDurableState || command.getIndex() > applied) {

@@ -24,7 +24,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 import reactor.test.scheduler.VirtualTimeScheduler;
@@ -36,6 +38,8 @@ final class VirtualCluster {
 
   final VirtualTimeScheduler time = VirtualTimeScheduler.create();
   Consumer<RaftConfig.Builder> settings = config -> {};
+  long catchUpEntries;
+  Predicate<Message> lost = message -> false;
 
   final Map<MemberId, PeerUrls> founders = new TreeMap<>();
   private final Map<Long, Member> members = new TreeMap<>();
@@ -119,7 +123,7 @@ final class VirtualCluster {
 
   final class Member {
     final MemberId id;
-    final MemoryStorage storage = new MemoryStorage();
+    MemoryStorage storage = new MemoryStorage();
     final List<Message> sent = new ArrayList<>();
     final List<Ready> saved = new ArrayList<>();
     final List<Committed> applied = new ArrayList<>();
@@ -132,6 +136,7 @@ final class VirtualCluster {
     Mono<?> beforeSave = Mono.empty();
     Mono<?> beforeApply = Mono.empty();
     Mono<?> transfer = Mono.empty();
+    long commandMillis;
     boolean partitioned;
     int snapshotEvery = Integer.MAX_VALUE;
 
@@ -145,6 +150,7 @@ final class VirtualCluster {
       RaftDriver.Builder builder =
           RaftDriver.builder(id, storage)
               .scheduler(threads)
+              .snapshotCatchUpEntries(catchUpEntries)
               .config(config -> config.electionJitter(bound -> 2 * (int) id.value() - 1))
               .config(settings);
       raft = (founders.containsKey(id) ? builder.bootstrap(founders) : builder).build();
@@ -153,9 +159,15 @@ final class VirtualCluster {
           Mono.when(
                   raft.messages().doOnNext(this::send),
                   raft.saveWith(write -> beforeSave.then(save(write))),
-                  raft.applyWith(work -> beforeApply.then(Mono.defer(() -> apply(work)))))
+                  raft.applyWith(
+                      work ->
+                          beforeApply.then(commandDelay(work)).then(Mono.defer(() -> apply(work)))))
               .toFuture();
       return this;
+    }
+
+    private Mono<?> commandDelay(Committed work) {
+      return commandMillis == 0 ? Mono.empty() : delay(commandMillis * work.commands().size());
     }
 
     private Mono<Void> save(Ready write) {
@@ -165,7 +177,8 @@ final class VirtualCluster {
     private Mono<Void> apply(Committed work) {
       applied.add(work);
       if (work.snapshot().isPresent()) {
-        count = Long.parseLong(work.snapshot().get().getData().toStringUtf8());
+        count =
+            Long.parseLong(Mono.fromCallable(work.snapshot().get()::read).block().toStringUtf8());
         restores++;
       }
       count += work.commands().size();
@@ -181,8 +194,8 @@ final class VirtualCluster {
     private void send(Message message) {
       sent.add(message);
       Member to = get(message.getTo());
-      boolean lost = partitioned || to.partitioned || to.raft == null;
-      Mono<Void> delivery = lost ? Mono.empty() : Mono.defer(() -> to.raft.process(message));
+      boolean dropped = partitioned || to.partitioned || to.raft == null || lost.test(message);
+      Mono<Void> delivery = dropped ? Mono.empty() : Mono.defer(() -> to.raft.process(message));
       if (message.getType() == MessageType.MsgSnap) {
         to.transfer
             .then(delivery)
@@ -205,6 +218,12 @@ final class VirtualCluster {
         raft.propose(DATA).toFuture();
         pass(10);
       }
+    }
+
+    /** Proposes commands at once. */
+    void burst(int commands) {
+      time.schedule(
+          () -> Flux.range(0, commands).flatMap(i -> raft.propose(DATA), commands).subscribe());
     }
 
     long sent(MessageType type) {

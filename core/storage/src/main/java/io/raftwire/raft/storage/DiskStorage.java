@@ -49,8 +49,8 @@ import reactor.core.publisher.MonoSink;
  * MemoryStorage}, as {@code contrib/raftexample} combines them).
  *
  * <p>The latest 10,000 entries are cached, up to 32 MiB. Earlier ones are read from the disk, on
- * the caller's thread. Call {@link #createSnapshot(Checkpoint, Writer)} regularly to bound the
- * log's files.
+ * the caller's thread, which a driver chooses by {@link #isEvicted}. Call {@link
+ * #createSnapshot(Checkpoint, Writer)} regularly to bound the log's files.
  *
  * <p>All methods may be called from any thread, and none waits for a write. Each {@code Mono} is
  * cold. A write runs on a worker thread of Raftwire, and a cancellation never interrupts it. A
@@ -372,6 +372,11 @@ public final class DiskStorage implements FileBackedStorage {
   @Override
   public List<Entry> entries(long from, long to, long maxBytes) {
     return disk.entries(from, to, maxBytes);
+  }
+
+  @Override
+  public boolean isEvicted(long index) {
+    return disk.isEvicted(index);
   }
 
   /**

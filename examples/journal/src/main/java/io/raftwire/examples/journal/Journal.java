@@ -96,12 +96,14 @@ final class Journal {
 
   /** Applies what the file lacks, and returns the next snapshot if one is due. */
   private @Nullable Mono<Void> apply(Committed work) throws IOException {
-    work.snapshotFile().ifPresent(file -> snapshotLength = file.toFile().length());
+    if (work.snapshot().isPresent()) {
+      snapshotLength = work.snapshot().get().size();
+    }
     if (work.index() <= lines.applied) {
       return null;
     }
-    if (work.snapshotFile().isPresent()) {
-      lines.restore(work.snapshotFile().get(), work.index());
+    if (work.snapshot().isPresent()) {
+      lines.restore(work.snapshot().get(), work.index());
       return null;
     }
     List<Entry> commands =

@@ -7,12 +7,12 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.raftwire.DirectorySnapshotStore.Writer;
+import io.raftwire.raft.driver.SnapshotData;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The durable state: a header with the applied index and the length, and then the lines. */
@@ -45,8 +45,8 @@ final class LineFile {
   }
 
   /** A journal only grows, so a later snapshot starts with the lines that this file has. */
-  void restore(Path snapshot, long index) throws IOException {
-    try (InputStream lines = Files.newInputStream(snapshot)) {
+  void restore(SnapshotData snapshot, long index) throws IOException {
+    try (InputStream lines = snapshot.open()) {
       lines.skipNBytes(length);
       append(lines, index);
     }

@@ -85,7 +85,9 @@ public final class Main {
 
   private static RaftDriver driver(Arguments member, DiskStorage storage, MeterRegistry registry) {
     RaftDriver.Builder driver =
-        RaftDriver.builder(member.id(), storage).recorder(new RaftDriverMetrics(registry));
+        RaftDriver.builder(member.id(), storage)
+            .snapshotCatchUpEntries(RaftLoop.SNAPSHOT_INTERVAL)
+            .recorder(new RaftDriverMetrics(registry));
     // Go's first entries have no URLs, so those of the founders come from the arguments.
     return (member.joins() ? driver : driver.bootstrap(member.cluster())).build();
   }

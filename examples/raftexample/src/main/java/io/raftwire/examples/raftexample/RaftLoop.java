@@ -11,8 +11,9 @@ import io.raftwire.raft.driver.Committed;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.storage.DiskStorage;
 import io.raftwire.raftpb.Entry;
-import io.raftwire.raftpb.Snapshot;
+import java.io.IOException;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
@@ -25,7 +26,7 @@ final class RaftLoop {
 
   private static final Logger log = LoggerFactory.getLogger(RaftLoop.class);
 
-  private static final int SNAPSHOT_INTERVAL = 100;
+  static final int SNAPSHOT_INTERVAL = 100;
 
   private final RaftDriver raft;
   private final DiskStorage storage;
@@ -51,7 +52,9 @@ final class RaftLoop {
             Mono.when(
                 binding.send(raft.messages()),
                 raft.saveWith(storage::save),
-                raft.applyWith(this::apply).onBackpressureLatest().concatMap(this::saveSnapshot, 0),
+                raft.applyWith(work -> Mono.fromCallable(() -> apply(work)))
+                    .onBackpressureLatest()
+                    .concatMap(this::saveSnapshot, 0),
                 stopAfterRemoval()));
   }
 
@@ -60,8 +63,11 @@ final class RaftLoop {
     return applied.asFlux().any(data::equals).then();
   }
 
-  private Mono<DueSnapshot> apply(Committed work) {
-    work.snapshot().ifPresent(this::restore);
+  private @Nullable DueSnapshot apply(Committed work) throws IOException {
+    if (work.snapshot().isPresent()) {
+      log.info("{}: restoring the snapshot at {}", transport.id(), work.index());
+      store.restore(work.snapshot().get().read());
+    }
     for (Entry entry : work.commands()) {
       store.apply(Put.decode(entry.getData()));
       applied.tryEmitNext(entry.getData());
@@ -69,20 +75,15 @@ final class RaftLoop {
     // A new Go member rejects each snapshot from before its addition, so a change needs a new one.
     if (work.index() - snapshotIndex < SNAPSHOT_INTERVAL
         && work.members().equals(snapshotMembers)) {
-      return Mono.empty();
+      return null;
     }
     snapshotIndex = work.index();
     snapshotMembers = work.members();
-    return Mono.just(new DueSnapshot(work.checkpoint(), store.snapshot()));
+    return new DueSnapshot(work.checkpoint(), store.snapshot());
   }
 
   private Mono<Void> saveSnapshot(DueSnapshot due) {
     return due.data().flatMap(data -> storage.createSnapshot(due.at(), data).onErrorComplete());
-  }
-
-  private void restore(Snapshot snapshot) {
-    log.info("{}: restoring the snapshot at {}", transport.id(), snapshot.getMetadata().getIndex());
-    store.restore(snapshot.getData());
   }
 
   // Go's members never refuse a removed one. Until they know of the commit, they may need its vote.

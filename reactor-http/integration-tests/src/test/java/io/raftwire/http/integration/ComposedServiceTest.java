@@ -108,7 +108,8 @@ class ComposedServiceTest {
       http.accept(config.snapshotStore(storage.snapshotStore()).maxMessageBytes(1 << 20));
       transport = RaftHttpTransport.create(config.build());
       transport.removedMembers(removed);
-      RaftDriver.Builder driver = RaftDriver.builder(id, storage).peerUrls(moved);
+      RaftDriver.Builder driver =
+          RaftDriver.builder(id, storage).peerUrls(moved).snapshotCatchUpEntries(0);
       raft = (founders.containsKey(id) ? driver.bootstrap(founders) : driver).build();
       Mono<Void> stages =
           Mono.when(
@@ -123,10 +124,8 @@ class ComposedServiceTest {
     }
 
     private Committed apply(Committed work) throws IOException {
-      if (work.snapshotFile().isPresent()) {
-        state = Files.readString(work.snapshotFile().get());
-      } else {
-        work.snapshot().ifPresent(snapshot -> state = snapshot.getData().toStringUtf8());
+      if (work.snapshot().isPresent()) {
+        state = work.snapshot().get().read().toStringUtf8();
       }
       work.commands().forEach(command -> state = command.getData().toStringUtf8());
       last = work;

@@ -124,8 +124,8 @@ final class ComposedCluster implements Cluster {
     }
 
     private @Nullable DueSnapshot apply(Committed work) throws IOException {
-      if (work.snapshotFile().isPresent()) {
-        count.set(Long.parseLong(Files.readString(work.snapshotFile().get())));
+      if (work.snapshot().isPresent()) {
+        count.set(Long.parseLong(work.snapshot().get().read().toStringUtf8()));
       }
       for (Entry entry : work.commands()) {
         long result = count.incrementAndGet();

@@ -3,6 +3,7 @@
 package io.raftwire.raft.node.internal.leadership;
 
 import io.raftwire.MemberId;
+import io.raftwire.raft.internal.rules.TransferAttempts;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.internal.proto.MemberReport;
@@ -243,18 +244,18 @@ record Decision(
 
   /**
    * The state of the hysteresis, which is the present cause and since when it has held, and that of
-   * the backoff, which is the cause, the number and the time of the last transfers.
+   * the backoff, which is the cause of the last transfers and those transfers.
    */
-  record History(Cause cause, long since, Cause attempted, int attempts, long attemptedAt) {
-    static final History NONE = new History(Cause.NONE, 0, Cause.NONE, 0, 0);
+  record History(Cause cause, long since, Cause attempted, TransferAttempts attempts) {
+    static final History NONE = new History(Cause.NONE, 0, Cause.NONE, TransferAttempts.NONE);
 
     History observe(Cause now, long time) {
-      return now == cause ? this : new History(now, time, attempted, attempts, attemptedAt);
+      return now == cause ? this : new History(now, time, attempted, attempts);
     }
 
-    /** Returns the number of transfers for the present cause, all of which have failed. */
-    int failures() {
-      return attempted == cause ? attempts : 0;
+    /** Returns the transfers for the present cause, all of which have failed. */
+    TransferAttempts failures() {
+      return attempted == cause ? attempts : TransferAttempts.NONE;
     }
   }
 
@@ -264,9 +265,8 @@ record Decision(
     List<Replica> successors = cause == Cause.NONE ? List.of() : successors(facts, cause);
     MemberId successor = null;
     if (!successors.isEmpty() && isDue(facts, history)) {
-      // The best successor may be unable for a reason that it has not reported.
-      successor = successors.get(history.failures() % successors.size()).id;
-      history = new History(cause, history.since, cause, history.failures() + 1, facts.now);
+      successor = history.failures().choose(successors).id;
+      history = new History(cause, history.since, cause, history.failures().started(facts.now));
     }
     boolean leaderRefuses = leaderRefuses(facts);
     return new Decision(
@@ -366,15 +366,13 @@ record Decision(
       hysteresis = slow ? SLOW_DISK_TENURE * facts.slowWriteNanos : cause.hysteresis * ownElection;
       held = facts.progress == Condition.READY ? facts.calmNanos : 0;
     }
-    int failures = history.failures();
     // A leader that cannot serve has nothing to lose by further attempts. One that is being removed
     // would block all commands while its successor applies a backlog, and so cannot campaign.
     int maxShift =
         cause == Cause.REMOVAL ? MAX_REMOVAL_SHIFT : cause.isUrgent() ? 0 : MAX_BACKOFF_SHIFT;
-    int shift = Math.min(failures - 1, maxShift);
     // A transfer that fails blocks the commands for an election timeout.
-    long backoff = (cause.isOptional() ? 4 * ownElection : ownElection / 2) << shift;
-    return held >= hysteresis && (failures == 0 || facts.now - history.attemptedAt >= backoff);
+    long backoff = cause.isOptional() ? 4 * ownElection : ownElection / 2;
+    return held >= hysteresis && history.failures().isDue(facts.now, backoff, maxShift);
   }
 
   // The member that could take over may be out of reach, while heartbeats prevent its election.

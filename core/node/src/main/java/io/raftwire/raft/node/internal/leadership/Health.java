@@ -3,9 +3,10 @@
 package io.raftwire.raft.node.internal.leadership;
 
 import io.raftwire.MemberId;
+import io.raftwire.raft.internal.rules.Pace;
+import io.raftwire.raft.internal.rules.ReplicationMonitor;
 import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.runtime.Addressing;
-import io.raftwire.raft.node.internal.runtime.LogWriter.Pace;
 import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.util.List;
@@ -39,13 +40,6 @@ public final class Health {
   /** The election timeouts for which a leader waits for its state machine. */
   private static final int MAX_APPLY_STALL = 3;
 
-  /** The election timeouts for which a leader at first waits for replication to a quorum. */
-  private static final int MAX_REPLICATION_STALL = 6;
-
-  // In election timeouts. The pause covers a leadership transfer, and an election if that fails.
-  private static final int REPLICATION_PAUSE = 6;
-  private static final int MAX_BACKOFF_SHIFT = 10;
-
   /** The resource that has stalled. If several have, the first one is the likely cause. */
   public enum Stall {
     NONE("nothing"),
@@ -64,7 +58,7 @@ public final class Health {
   }
 
   /** What the monitor observes. */
-  public interface Resources {
+  public interface Resources extends ReplicationMonitor.Voters {
 
     Pace disk();
 
@@ -79,44 +73,28 @@ public final class Health {
 
     /** Returns a count that changes with each unit of work, or -1 if there is no work. */
     long applyProgress();
-
-    List<MemberId> voters();
-
-    /** Returns the last index that the leader knows to be durable on a member. */
-    long match(MemberId member);
-
-    /** Returns a count that grows while a snapshot or an append is on its way to a member, or 0. */
-    long bytesSent(MemberId member);
   }
 
   private final NodeContext node;
   private final RaftState state;
   private final Resources resources;
+  private final ReplicationMonitor replication;
   private Stall stall = Stall.NONE;
 
   // The consecutive ticks with work and without progress.
   private int outpacedTicks;
   private int applyTicks;
-  private int replicationTicks;
 
   // The progress as of the last tick.
   private long applied;
   private long dispatched;
   private long read;
-  private long commit;
-
-  // The leader's last index when the commit index stopped, and how far the voters have got to it.
-  private long target;
-  private long matched;
-  private long maxBytesSent;
-  private int pauseTicks;
-  // Each stall doubles the limit, so that a slow step whose progress is not visible can complete.
-  private int replicationStalls;
 
   public Health(NodeContext node, RaftState state, Resources resources) {
     this.node = node;
     this.state = state;
     this.resources = resources;
+    this.replication = new ReplicationMonitor(node.id(), node.electionTicks(), resources);
   }
 
   /** Returns the finding of the last tick. */
@@ -153,8 +131,9 @@ public final class Health {
     Stall before = stall;
     Stall disk = checkDisk();
     Stall apply = checkApply();
-    Stall replication = checkReplication();
-    stall = disk != Stall.NONE ? disk : apply != Stall.NONE ? apply : replication;
+    replication.tick(state.isLeader(), state.commitIndex);
+    Stall quorum = replication.isStalled() ? Stall.REPLICATION : Stall.NONE;
+    stall = disk != Stall.NONE ? disk : apply != Stall.NONE ? apply : quorum;
     if (before == Stall.NONE && stall != Stall.NONE) {
       log.atLevel(logLevel())
           .log(
@@ -205,54 +184,5 @@ public final class Health {
       return Stall.NONE;
     }
     return starved ? Stall.LOG_READ : Stall.APPLY;
-  }
-
-  // Only a leader can observe the replication, so the finding lasts for a fixed time.
-  private Stall checkReplication() {
-    if (state.commitIndex != commit) {
-      commit = state.commitIndex;
-      replicationStalls = 0;
-      pauseTicks = 0;
-      forgetTarget();
-    } else if (pauseTicks > 0) {
-      pauseTicks--;
-    } else if (!state.isLeader()) {
-      forgetTarget();
-    } else if (!isStuck()) {
-      replicationTicks = 0;
-    } else if (exceeds(++replicationTicks, MAX_REPLICATION_STALL << replicationStalls)) {
-      replicationStalls = Math.min(replicationStalls + 1, MAX_BACKOFF_SHIFT);
-      // The member that could take over may have a longer election timeout than this one.
-      pauseTicks = REPLICATION_PAUSE * node.electionTicks() * (replicationStalls > 2 ? 4 : 1);
-      forgetTarget();
-    }
-    return pauseTicks > 0 ? Stall.REPLICATION : Stall.NONE;
-  }
-
-  private void forgetTarget() {
-    target = 0;
-    matched = 0;
-    maxBytesSent = 0;
-    replicationTicks = 0;
-  }
-
-  /** Returns whether an entry awaits its commit, and no voter has come closer to it. */
-  private boolean isStuck() {
-    if (target <= commit) {
-      target = resources.match(node.id());
-    }
-    long entries = 0;
-    long bytes = 0;
-    List<MemberId> voters = resources.voters();
-    for (int i = 0; i < voters.size(); i++) {
-      long match = resources.match(voters.get(i));
-      entries += Math.min(target, match);
-      bytes += match < target ? resources.bytesSent(voters.get(i)) : 0;
-    }
-    // The maximum is kept, so that a transfer that keeps failing and starting over is no progress.
-    boolean advanced = entries > matched || bytes > maxBytesSent;
-    maxBytesSent = advanced ? bytes : maxBytesSent;
-    matched = entries;
-    return target > commit && !advanced;
   }
 }

@@ -5,6 +5,7 @@ package io.raftwire.raft.node.internal.leadership;
 import io.raftwire.MemberId;
 import io.raftwire.raft.RaftEvent;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.internal.rules.TransferAttempts;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.internal.concurrent.Request;
@@ -181,14 +182,12 @@ public final class Leadership implements Succession {
         state.raft.abdicate(to.value());
       }
     } else if (to != null) {
-      if (history.attempts() == 1) {
+      if (history.attempts().count() == 1) {
         log.atLevel(node.routine())
             .log("{}: transferring the leadership to {} ({})", node, to, history.cause());
       }
       node.recorder().event(NodeRecorder.Event.LEADERSHIP_TRANSFER);
-      // A transfer to itself aborts the previous one, so that the same member is asked again.
-      state.raft.transferLeadership(node.id().value());
-      state.raft.transferLeadership(to.value());
+      TransferAttempts.transfer(state.raft, node.id(), to);
     } else if (state.isLeader() && !decision.hasSuccessor()) {
       resigned();
     }

@@ -4,6 +4,7 @@ package io.raftwire.raft.node.internal.log;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.StepResult;
+import io.raftwire.raft.internal.rules.LogCheck;
 import io.raftwire.raft.node.Positions;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.peers.RaftState;
@@ -11,74 +12,35 @@ import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
 import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
-import java.util.function.LongSupplier;
 
 /**
- * Stops a member whose log contradicts its leader's, for example because the two come from
- * different clusters. Raft itself trusts the committed part of a log, and would append the leader's
- * entries after it. Each check is a proof that holds however long a message was delayed. Accessed
- * on the Raft thread.
- *
- * <p>Two logs that have the same terms at the same indexes cannot be distinguished here. Only the
- * cluster id keeps those apart.
+ * Stops a member whose log contradicts its leader's, as {@link LogCheck}, a read index or a skipped
+ * command proves. Accessed on the Raft thread.
  */
 public final class Divergence {
 
   private final NodeContext node;
   private final RaftState state;
   private final Applier<?, ?> applier;
-  private final LongSupplier lastIndex;
   // If etcd's leader is the only voter, its read index may be too low after a restart.
   private final boolean trustsReadIndex;
   private long commitAtReport;
   private boolean leaderLags;
 
   public Divergence(
-      NodeContext node,
-      RaftState state,
-      Applier<?, ?> applier,
-      LongSupplier lastIndex,
-      boolean trustsReadIndex) {
+      NodeContext node, RaftState state, Applier<?, ?> applier, boolean trustsReadIndex) {
     this.applier = applier;
     this.node = node;
     this.state = state;
-    this.lastIndex = lastIndex;
     this.trustsReadIndex = trustsReadIndex;
   }
 
   /** Throws if a message contradicts the log. Raft has processed it, but not responded yet. */
   public void check(Message message, StepResult result) {
-    if (message.getTerm() < state.term) {
-      return;
-    }
-    if (message.getType() == MessageType.MsgApp && result == StepResult.OK) {
-      checkTerms(message);
-    } else if (message.getType() == MessageType.MsgHeartbeat
-        && result == StepResult.INVALID_MESSAGE) {
-      node.probe("ACKNOWLEDGED_ENTRIES_LOST", true);
-      // A heartbeat's commit index never exceeds what this member has acknowledged.
-      throw node.refusal(
-          "the log has lost acknowledged entries (last index %d, expected by the leader: at least %s)"
-              .formatted(lastIndex.getAsLong(), Long.toUnsignedString(message.getCommit())));
-    }
-  }
-
-  // An entry that both members have committed is the same on both (State Machine Safety). The last
-  // such entry stands for all earlier ones (Log Matching).
-  private void checkTerms(Message append) {
-    long previous = append.getIndex();
-    long committed = Math.min(state.commitIndex, append.getCommit());
-    if (previous < 0 || previous > committed) {
-      return;
-    }
-    int count = (int) Math.min(committed - previous, append.getEntriesCount());
-    long term = count == 0 ? append.getLogTerm() : append.getEntries(count - 1).getTerm();
-    long own = state.raft.termAt(previous + count).orElse(term);
-    if (own != term) {
-      throw node.refusal(
-          ("the log contradicts that of leader %s (the committed entry at index %d has term %d,"
-                  + " expected by the leader: term %d)")
-              .formatted(MemberId.of(append.getFrom()), previous + count, own, term));
+    String fault = LogCheck.findFault(state.raft, state.term, state.commitIndex, message, result);
+    if (fault != null) {
+      node.probe("ACKNOWLEDGED_ENTRIES_LOST", message.getType() == MessageType.MsgHeartbeat);
+      throw node.refusal(fault);
     }
   }
 

@@ -166,11 +166,6 @@ public final class LogAppender {
     return !pending.isEmpty();
   }
 
-  /** Returns whether a hard state holds a vote that has not been written yet. */
-  public boolean isNewVote(@Nullable HardState next) {
-    return next != null && next.getVote() != 0 && changesTermOrVote(next);
-  }
-
   private boolean changesTermOrVote(HardState next) {
     return next.getTerm() != hardState.getTerm() || next.getVote() != hardState.getVote();
   }

@@ -3,7 +3,7 @@
 package io.raftwire.raft.node.internal.loop;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.node.internal.leadership.ElectionPacer;
+import io.raftwire.raft.internal.rules.ElectionPacer;
 import io.raftwire.raft.node.internal.leadership.LeaderContact;
 import io.raftwire.raft.node.internal.leadership.Leadership;
 import io.raftwire.raft.node.internal.peers.RaftState;

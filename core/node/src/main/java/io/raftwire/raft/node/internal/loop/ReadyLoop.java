@@ -4,7 +4,7 @@ package io.raftwire.raft.node.internal.loop;
 
 import io.raftwire.internal.Wakeups;
 import io.raftwire.raft.Ready;
-import io.raftwire.raft.node.internal.leadership.ElectionPacer;
+import io.raftwire.raft.internal.rules.ElectionPacer;
 import io.raftwire.raft.node.internal.log.DeferredMessages;
 import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.read.Reads;
@@ -115,10 +115,7 @@ final class ReadyLoop {
 
   /** Queues the hard state, the entries and the snapshot for the write-ahead log. */
   private void persist(Ready.Append append) {
-    Runnable onVoteWritten =
-        log.appender().isNewVote(append.hardState())
-            ? elections.writingVote(append.term())
-            : () -> {};
+    Runnable onVoteWritten = elections.writing(append.hardState());
     log.appender()
         .append(
             append,

@@ -7,11 +7,13 @@ import io.raftwire.internal.LogLimiter;
 import io.raftwire.raft.RaftConfig;
 import io.raftwire.raft.RaftEvent;
 import io.raftwire.raft.RawNode;
+import io.raftwire.raft.internal.rules.BackgroundReader;
+import io.raftwire.raft.internal.rules.ElectionPacer;
+import io.raftwire.raft.internal.rules.NonBlockingLog;
 import io.raftwire.raft.node.NodeStatus;
 import io.raftwire.raft.node.NodeStatus.Condition;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.foreign.ClusterMode;
-import io.raftwire.raft.node.internal.leadership.ElectionPacer;
 import io.raftwire.raft.node.internal.leadership.Health;
 import io.raftwire.raft.node.internal.leadership.LeaderContact;
 import io.raftwire.raft.node.internal.leadership.Leadership;
@@ -20,7 +22,6 @@ import io.raftwire.raft.node.internal.log.DeferredMessages;
 import io.raftwire.raft.node.internal.log.Divergence;
 import io.raftwire.raft.node.internal.log.LogAppender;
 import io.raftwire.raft.node.internal.log.LogReads;
-import io.raftwire.raft.node.internal.log.NonBlockingLog;
 import io.raftwire.raft.node.internal.membership.Reconfiguration;
 import io.raftwire.raft.node.internal.peers.Peers;
 import io.raftwire.raft.node.internal.peers.RaftState;
@@ -100,14 +101,15 @@ final class Replica {
     GroupLog stored = parts.recovered().log();
     SnapshotMetadata snapshot = stored.snapshot().orElseThrow().getMetadata();
     peers = new Peers(node, parts.transport(), parts.endpoint(), parts.known());
-    var raftLog = new NonBlockingLog(node, shared.reader(), stored, raftThread, parts.onFailure());
+    BackgroundReader reader = shared.reader().forGroup(node.group(), raftThread, parts.onFailure());
+    var raftLog = new NonBlockingLog(stored, reader);
     RawNode raft = new RawNode(raftConfig(parts, raftLog, snapshot.getIndex()));
     state = new RaftState(raft, stored.hardState(), snapshot);
-    storage = new ReplicaLog(node, parts, state, peers, raftLog, raftThread);
+    storage = new ReplicaLog(node, parts, state, peers, raftLog, reader, raftThread);
     logReads = new LogReads(node, stored, parts.onFailure());
     LogAppender appender = storage.appender();
     var deferred = new DeferredMessages(node, state, raftThread, isThrifty(mode));
-    var divergence = new Divergence(node, state, applier, stored::lastIndex, mode.isNative());
+    var divergence = new Divergence(node, state, applier, mode.isNative());
     var contact =
         new LeaderContact(
             node, state, peers, monitor, divergence, applier::appliedIndex, mode.isNative());
@@ -164,7 +166,13 @@ final class Replica {
             parts.onFailure());
 
     // Leadership and quiescence.
-    var elections = new ElectionPacer(node, state);
+    var elections =
+        new ElectionPacer(
+            stored.hardState(),
+            node::now,
+            node.electionNanos(),
+            bound -> node.random().nextLong(bound),
+            () -> state.leader != 0);
     var campaign = new EarlyCampaign(node, state, peers);
     var health =
         new Health(

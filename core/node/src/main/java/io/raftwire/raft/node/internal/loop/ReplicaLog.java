@@ -3,9 +3,10 @@
 package io.raftwire.raft.node.internal.loop;
 
 import io.raftwire.raft.Ready;
-import io.raftwire.raft.node.internal.log.CatchUp;
+import io.raftwire.raft.internal.rules.BackgroundReader;
+import io.raftwire.raft.internal.rules.CatchUp;
+import io.raftwire.raft.internal.rules.NonBlockingLog;
 import io.raftwire.raft.node.internal.log.LogAppender;
-import io.raftwire.raft.node.internal.log.NonBlockingLog;
 import io.raftwire.raft.node.internal.log.SpaceGuard;
 import io.raftwire.raft.node.internal.peers.Peers;
 import io.raftwire.raft.node.internal.peers.RaftState;
@@ -36,6 +37,7 @@ final class ReplicaLog {
       RaftState state,
       Peers peers,
       NonBlockingLog reader,
+      BackgroundReader backlogs,
       Executor raftThread) {
     this.node = node;
     this.state = state;
@@ -45,7 +47,8 @@ final class ReplicaLog {
     this.storage = parts.recovered().log();
     this.appender = new LogAppender(shared.log(), memory.unwritten(), storage, raftThread);
     this.catchUp =
-        new CatchUp(node, shared.reader(), state, peers, storage, raftThread, parts.onFailure());
+        new CatchUp(
+            state.raft, storage, backlogs, peers::hasCapacity, node.settings().batchBytes());
     this.space = new SpaceGuard(node, shared.log().volume(), memory, state);
     state.raft.paceBacklogs(catchUp);
   }

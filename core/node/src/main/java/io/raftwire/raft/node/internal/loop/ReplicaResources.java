@@ -3,10 +3,11 @@
 package io.raftwire.raft.node.internal.loop;
 
 import io.raftwire.MemberId;
+import io.raftwire.raft.internal.rules.NonBlockingLog;
+import io.raftwire.raft.internal.rules.Pace;
 import io.raftwire.raft.node.internal.apply.Applier;
 import io.raftwire.raft.node.internal.leadership.Health;
 import io.raftwire.raft.node.internal.log.LogAppender;
-import io.raftwire.raft.node.internal.log.NonBlockingLog;
 import io.raftwire.raft.node.internal.peers.Peers;
 import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.proto.MemberReport;
@@ -45,7 +46,7 @@ final class ReplicaResources implements Health.Resources {
   }
 
   @Override
-  public LogWriter.Pace disk() {
+  public Pace disk() {
     return writer.pace();
   }
 

@@ -2,15 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.read;
 
-import com.google.protobuf.ByteString;
 import io.raftwire.raft.ReadState;
 import io.raftwire.raft.client.ReadConsistency;
+import io.raftwire.raft.internal.rules.ReadAttempts;
 import io.raftwire.raft.node.internal.concurrent.Request;
 import io.raftwire.raft.node.internal.log.Divergence;
 import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raft.node.spi.NodeRecorder;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +19,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Requests that wait for a read index (Raft thesis, section 6.4) or for an index to be applied. A
- * response confirms all reads that arrived before its attempt, however many attempts have followed.
+ * Requests that wait for a read index (Raft thesis, section 6.4) or for an index to be applied.
  * Accessed on the Raft thread.
  */
 public final class Reads {
@@ -45,13 +43,10 @@ public final class Reads {
   private final Lease lease;
   private final Divergence divergence;
   private final LongSupplier appliedIndex;
-  // Distinguishes the responses to this node from those to its previous start.
-  private final long base;
+  private final ReadAttempts attempts;
   private final ArrayDeque<Waiter> unconfirmed = new ArrayDeque<>(0);
-  private final ArrayDeque<Attempt> attempts = new ArrayDeque<>(0);
+  private final ArrayDeque<Attempt> sent = new ArrayDeque<>(0);
   private final TreeMap<Long, List<Waiter>> unapplied = new TreeMap<>();
-  private long lastAttempt;
-  private boolean inFlight;
   // Whether to request a read index although no read needs it.
   private boolean wanted;
 
@@ -66,7 +61,7 @@ public final class Reads {
     this.lease = lease;
     this.divergence = divergence;
     this.appliedIndex = appliedIndex;
-    this.base = node.random().nextLong();
+    this.attempts = new ReadAttempts(node.random().nextLong());
   }
 
   /** Calls an action with the read index, once that is applied. */
@@ -84,7 +79,7 @@ public final class Reads {
       // Raft may have committed more in this burst, but nothing of that is applied anywhere yet.
       awaitApplied(batch, state.commitIndex, action);
     } else {
-      unconfirmed.add(new Waiter(batch, action, lastAttempt + 1));
+      unconfirmed.add(new Waiter(batch, action, attempts.next()));
     }
   }
 
@@ -107,35 +102,29 @@ public final class Reads {
 
   /** Requests a read index for the waiting reads, unless a recent request is in flight. */
   public void send() {
-    if (inFlight
+    if (attempts.isInFlight()
         || state.leader == 0
         || (unconfirmed.isEmpty() && !wanted && !divergence.needsReadIndex())) {
       return;
     }
-    inFlight = true;
     wanted = false;
-    attempts.add(
+    sent.add(
         new Attempt(
-            ++lastAttempt, node.now(), state.isLeader() ? state.term : 0, state.commitIndex));
-    if (attempts.size() > node.limit("read attempts", MAX_ATTEMPTS)) {
-      attempts.remove();
+            attempts.next(), node.now(), state.isLeader() ? state.term : 0, state.commitIndex));
+    if (sent.size() > node.limit("read attempts", MAX_ATTEMPTS)) {
+      sent.remove();
     }
-    state.raft.readIndex(
-        ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(0, base + lastAttempt)));
+    state.raft.readIndex(attempts.start());
   }
 
   public void confirmed(ReadState response) {
-    if (response.context().size() != Long.BYTES) {
-      return;
-    }
-    long number = response.context().asReadOnlyByteBuffer().getLong() - base;
-    if (number < 1 || number > lastAttempt) {
+    long number = attempts.confirm(response);
+    if (number == 0) {
       node.probe("READ_OF_EARLIER_START", true);
       return;
     }
-    inFlight &= number != lastAttempt;
-    while (!attempts.isEmpty() && attempts.element().number() <= number) {
-      Attempt attempt = attempts.remove();
+    while (!sent.isEmpty() && sent.element().number() <= number) {
+      Attempt attempt = sent.remove();
       node.probe("READ_DROPPED", attempt.leaderTerm() != 0 && attempt.leaderTerm() != state.term);
       if (attempt.number() == number) {
         divergence.checkReadIndex(response.index(), attempt.commitIndex());
@@ -159,7 +148,7 @@ public final class Reads {
 
   /** Allows another attempt, since the one in flight may be lost. */
   public void retry() {
-    inFlight = false;
+    attempts.retry();
   }
 
   public void tick() {

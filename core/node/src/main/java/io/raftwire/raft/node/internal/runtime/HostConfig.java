@@ -123,14 +123,6 @@ public record HostConfig(
     return wanted.compareTo(half) < 0 ? wanted : half;
   }
 
-  /**
-   * Returns how long to wait for a disk on which a write has taken the given nanoseconds. The next
-   * write may be queued after another. The limit keeps one long stall from hiding the next.
-   */
-  public long diskAllowanceNanos(long observedNanos) {
-    return Math.min(2 * observedNanos, 8 * electionTimeout.toNanos());
-  }
-
   /** Returns the worker to which a group is pinned, by Fibonacci hashing. */
   public int worker(long group) {
     return (int) ((((group * 0x9e3779b97f4a7c15L) >>> 32) * threads) >>> 32);

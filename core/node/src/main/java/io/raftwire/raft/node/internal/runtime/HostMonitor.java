@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrl;
 import io.raftwire.internal.LogLimiter;
+import io.raftwire.raft.internal.rules.Pace;
 import io.raftwire.raft.node.internal.proto.GroupRange;
 import io.raftwire.raft.node.internal.proto.MemberReport;
 import io.raftwire.raft.node.internal.proto.Notice;
@@ -527,7 +528,7 @@ public final class HostMonitor {
   }
 
   private MemberReport.Builder describe(MemberReport.Builder report) {
-    LogWriter.Pace disk = writer.pace();
+    Pace disk = writer.pace();
     // The first worker is skipped: it runs this method, so it is not stalled.
     boolean stalled =
         disk.isStalled()
@@ -552,7 +553,7 @@ public final class HostMonitor {
         .setStarting(!groups.isStarted())
         .setStopping(groups.isStopping())
         .setStalled(stalled)
-        .setHung(disk == LogWriter.Pace.HUNG)
+        .setHung(disk == Pace.HUNG)
         .setShortOfSpace(writer.volume().isShort())
         .clearStalledGroups()
         .addAllStalledGroups(groups.stalled().stream().limit(MAX_LISTED_GROUPS).toList())

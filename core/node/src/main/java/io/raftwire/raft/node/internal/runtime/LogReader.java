@@ -2,11 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.node.internal.runtime;
 
+import io.raftwire.raft.internal.rules.BackgroundReader;
 import io.raftwire.raftpb.Entry;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -41,6 +43,12 @@ public final class LogReader {
     this.maxHeldBytes = maxHeldBytes;
   }
 
+  /** Returns the reader of one group. */
+  public BackgroundReader forGroup(long group, Executor raftThread, Consumer<Throwable> onFailure) {
+    return (work, onRead) ->
+        submit(group, work, entries -> raftThread.execute(() -> onRead.accept(entries)), onFailure);
+  }
+
   /**
    * Queues a read, which the caller must release. The callbacks run on the group's IO thread.
    *
@@ -68,7 +76,7 @@ public final class LogReader {
   }
 
   /** A read, from its place in the queue to the use of its entries. */
-  public final class Read {
+  public final class Read implements BackgroundReader.Read {
 
     private final long group;
     private final Callable<List<Entry>> work;
@@ -89,7 +97,7 @@ public final class LogReader {
       this.onFailure = onFailure;
     }
 
-    /** Returns a count that grows while the reads before this one finish, and is 0 in its turn. */
+    @Override
     public long progress() {
       return started ? 0 : finishedReads.get();
     }
@@ -121,7 +129,7 @@ public final class LogReader {
       }
     }
 
-    /** Leaves the queue, or returns the memory of the entries. Idempotent. */
+    @Override
     public void release() {
       synchronized (LogReader.this) {
         released = true;

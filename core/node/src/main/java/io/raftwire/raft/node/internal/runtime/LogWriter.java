@@ -5,6 +5,7 @@ package io.raftwire.raft.node.internal.runtime;
 import io.raftwire.RaftwireException;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.Wakeups;
+import io.raftwire.raft.internal.rules.Pace;
 import io.raftwire.raft.node.internal.concurrent.SerialExecutor;
 import io.raftwire.raft.node.internal.concurrent.Termination;
 import io.raftwire.raft.node.spi.DirectoryLock;
@@ -36,28 +37,6 @@ public final class LogWriter {
 
   // As in etcd. An fsync is also slow if it exceeds a shorter election timeout.
   private static final long SLOW_SYNC_NANOS = 1_000_000_000;
-
-  /** The election timeouts beyond the allowance for which a leader waits for an fsync. */
-  private static final int MAX_STALL = 2;
-
-  /** The election timeouts beyond the allowance after which a leader is no longer ready. */
-  private static final int MAX_SHARED_STALL = 4;
-
-  /** For how long no pending write has completed. */
-  public enum Pace {
-    /** No write is pending, or the wait is within the {@linkplain #allowanceNanos allowance}. */
-    ON_TIME,
-    /** The wait exceeds the allowance. */
-    OVERDUE,
-    /** The wait exceeds the allowance by more than two election timeouts. */
-    STALLED,
-    /** The wait exceeds the allowance by more than four election timeouts. */
-    HUNG;
-
-    public boolean isStalled() {
-      return this == STALLED || this == HUNG;
-    }
-  }
 
   /** A write to the log, on its thread. */
   public interface Write {
@@ -252,17 +231,13 @@ public final class LogWriter {
 
   /** Returns how the disk keeps up. The host and all of its groups ask this, on any thread. */
   public Pace pace() {
-    long overdue = pending.get() == 0 ? 0 : now() - lastProgress - allowanceNanos();
-    long election = config.electionTimeout().toNanos();
-    if (overdue > MAX_STALL * election) {
-      return overdue > MAX_SHARED_STALL * election ? Pace.HUNG : Pace.STALLED;
-    }
-    return overdue > 0 ? Pace.OVERDUE : Pace.ON_TIME;
+    long waited = pending.get() == 0 ? 0 : now() - lastProgress;
+    return Pace.of(waited, lastSyncedBatchNanos, config.electionTimeout().toNanos());
   }
 
   /** Returns how long a write may take at the disk's recent speed: a slow disk is not stalled. */
   public long allowanceNanos() {
-    return config.diskAllowanceNanos(lastSyncedBatchNanos);
+    return Pace.allowance(lastSyncedBatchNanos, config.electionTimeout().toNanos());
   }
 
   private long now() {

@@ -8,6 +8,7 @@ import io.raftwire.RaftwireException;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.SerialTasks;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.internal.rules.CatchUpEntries;
 import io.raftwire.raft.node.SnapshotInfo;
 import io.raftwire.raft.node.StateMachine;
 import io.raftwire.raft.node.internal.apply.Applier;
@@ -491,12 +492,12 @@ public final class SnapshotManager {
     releaseTakePermit();
     long index = snapshot.getMetadata().getIndex();
     long keepFrom = index + 1;
-    long catchUp = node.settings().snapshotCatchUpEntries();
-    if (shrinks || !volume.isLogWithinLimit()) {
-      // Some entries remain, or a member that lags by one write would need a snapshot.
-      catchUp = Math.min(catchUp, Math.max(0, keepFrom - storage.firstIndex()) / 4);
-      shrinks = false;
-    }
+    long catchUp =
+        CatchUpEntries.count(
+            node.settings().snapshotCatchUpEntries(),
+            keepFrom - storage.firstIndex(),
+            shrinks || !volume.isLogWithinLimit());
+    shrinks = false;
     // Another group's transfer may be why the log is above its limit.
     keepFrom = Math.min(keepFrom - (volume.canRetainLog() ? catchUp : 0), sender.retain());
     if (volume.isLogWithinLimit()) {

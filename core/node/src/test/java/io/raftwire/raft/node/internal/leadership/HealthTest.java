@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.RaftRole;
+import io.raftwire.raft.internal.rules.Pace;
 import io.raftwire.raft.node.internal.TestReplica;
 import io.raftwire.raft.node.internal.leadership.Health.Stall;
 import io.raftwire.raft.node.internal.peers.RaftState;
-import io.raftwire.raft.node.internal.runtime.LogWriter.Pace;
 import io.raftwire.raft.node.spi.NodeRecorder;
 import java.util.List;
 import org.junit.jupiter.api.Test;

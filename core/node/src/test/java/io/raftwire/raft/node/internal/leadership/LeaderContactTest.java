@@ -138,7 +138,7 @@ class LeaderContactTest {
   }
 
   private String play(boolean extended, String script) {
-    Divergence divergence = new Divergence(replica.node, state, idleApplier(), () -> 1, true);
+    Divergence divergence = new Divergence(replica.node, state, idleApplier(), true);
     contact =
         new LeaderContact(
             replica.node, state, others.peers, others.monitor, divergence, () -> applied, extended);

@@ -8,6 +8,7 @@ import io.raftwire.MemberId;
 import io.raftwire.raft.EntryId;
 import io.raftwire.raft.RaftEvent;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.internal.rules.Pace;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
 import io.raftwire.raft.node.NodeStatus.Condition;
@@ -20,7 +21,6 @@ import io.raftwire.raft.node.internal.peers.Peers;
 import io.raftwire.raft.node.internal.peers.RaftState;
 import io.raftwire.raft.node.internal.proto.HeartbeatExtension;
 import io.raftwire.raft.node.internal.runtime.Addressing;
-import io.raftwire.raft.node.internal.runtime.LogWriter.Pace;
 import io.raftwire.raft.node.internal.runtime.ManualHost;
 import io.raftwire.raft.node.internal.runtime.NodeContext;
 import io.raftwire.raftpb.Message;
@@ -396,7 +396,7 @@ class LeadershipTest {
     peers = new Peers(node, host.transport, null, KnownUrls.NONE);
     peers.update(new Members(members, Set.of()), 1);
     health = new Health(node, state, new OnlyDisk());
-    Divergence divergence = new Divergence(node, state, host.idleApplier(), () -> 1, true);
+    Divergence divergence = new Divergence(node, state, host.idleApplier(), true);
     contact =
         new LeaderContact(
             node, state, peers, host.monitor, divergence, () -> state.commitIndex, false);

@@ -39,7 +39,7 @@ class DivergenceTest {
     host = new ManualHost(new ManualHost.Settings());
     state = host.replica.state;
     applier = host.idleApplier();
-    divergence = new Divergence(host.replica.node, state, applier, () -> 4, true);
+    divergence = new Divergence(host.replica.node, state, applier, true);
     state.raft.step(append(1, 3, "1 2 2 3"));
     host.replica.process();
   }
@@ -129,7 +129,7 @@ class DivergenceTest {
   })
   void aTrustedReadIndexMustCoverWhatWasCommittedBeforeItsRequest(
       boolean trusted, long readIndex, @Nullable String problem) {
-    Divergence checked = new Divergence(host.replica.node, state, applier, () -> 4, trusted);
+    Divergence checked = new Divergence(host.replica.node, state, applier, trusted);
 
     assertRefusal(problem, () -> checked.checkReadIndex(readIndex, 3));
   }

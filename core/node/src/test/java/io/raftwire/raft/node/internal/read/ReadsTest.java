@@ -41,7 +41,7 @@ class ReadsTest {
           replica.node,
           state,
           new Lease(replica.node, 800_000_000, state, 0),
-          new Divergence(replica.node, state, null, () -> 0, true),
+          new Divergence(replica.node, state, null, true),
           () -> applied);
 
   @ParameterizedTest(name = "{0}")

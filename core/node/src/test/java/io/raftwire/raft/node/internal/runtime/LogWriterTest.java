@@ -5,8 +5,8 @@ package io.raftwire.raft.node.internal.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.internal.rules.Pace;
 import io.raftwire.raft.node.internal.LoggedLines;
-import io.raftwire.raft.node.internal.runtime.LogWriter.Pace;
 import io.raftwire.raft.storage.OpenFiles;
 import io.raftwire.raft.storage.internal.directory.DirectoryReader;
 import io.raftwire.raft.storage.internal.wal.GroupLog;

@@ -224,6 +224,7 @@ public final class GroupLog implements LogStorage {
   }
 
   /** Returns whether {@link #entries} from an index on would read from the disk at present. */
+  @Override
   public boolean isEvicted(long from) {
     return compareUnsigned(from, index.firstCached()) < 0;
   }
@@ -237,7 +238,7 @@ public final class GroupLog implements LogStorage {
     index.evict(upTo);
   }
 
-  /** Like {@link #entries}, but returns none instead of reading from the disk. */
+  @Override
   public List<Entry> cachedEntries(long from, long to, long maxBytes) {
     return index.locate(from, to, maxBytes).cached();
   }

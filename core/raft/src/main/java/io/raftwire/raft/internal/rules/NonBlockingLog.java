@@ -1,52 +1,37 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.raft.node.internal.log;
+package io.raftwire.raft.internal.rules;
 
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.LogStorage;
-import io.raftwire.raft.node.internal.runtime.LogReader;
-import io.raftwire.raft.node.internal.runtime.NodeContext;
-import io.raftwire.raft.storage.internal.wal.GroupLog;
+import io.raftwire.raft.internal.rules.BackgroundReader.Read;
 import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.HardState;
 import io.raftwire.raftpb.Snapshot;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The log as the algorithm sees it, which never reads the disk. Committed entries that are not
- * cached, as after a restart, are read on an IO thread, one batch at a time and in turn with other
- * groups. {@link CatchUp} does the same for lagging members. Accessed on the Raft thread.
+ * cached, as after a restart, are read on another thread, one batch at a time. {@link CatchUp} does
+ * the same for lagging members.
  */
 public final class NonBlockingLog implements LogStorage {
 
-  private final NodeContext node;
-  private final LogReader reader;
-  private final GroupLog log;
-  private final Executor raftThread;
-  private final Consumer<Throwable> onFailure;
-  private LogReader.@Nullable Read load;
+  private final LogStorage log;
+  private final BackgroundReader reader;
+  private @Nullable Read load;
 
   // The entries are kept only until the end of the burst, so a group whose applier is stuck holds
   // no memory here.
   private List<Entry> loaded = List.of();
-  private LogReader.@Nullable Read finished;
+  private @Nullable Read finished;
 
-  public NonBlockingLog(
-      NodeContext node,
-      LogReader reader,
-      GroupLog log,
-      Executor raftThread,
-      Consumer<Throwable> onFailure) {
-    this.node = node;
-    this.reader = reader;
+  public NonBlockingLog(LogStorage log, BackgroundReader reader) {
     this.log = log;
-    this.raftThread = raftThread;
-    this.onFailure = onFailure;
+    this.reader = reader;
   }
 
   @Override
@@ -55,12 +40,7 @@ public final class NonBlockingLog implements LogStorage {
       return true;
     }
     if (load == null) {
-      load =
-          reader.submit(
-              node.group(),
-              () -> read(from, to, maxBytes),
-              entries -> raftThread.execute(() -> finish(entries)),
-              onFailure);
+      load = reader.submit(() -> read(from, to, maxBytes), this::finish);
     }
     return false;
   }
@@ -108,6 +88,11 @@ public final class NonBlockingLog implements LogStorage {
       finished = null;
       loaded = List.of();
     }
+  }
+
+  /** Returns whether a read has completed since the last call of {@link #flushed}. */
+  public boolean hasLoaded() {
+    return finished != null;
   }
 
   public boolean isIdle() {
