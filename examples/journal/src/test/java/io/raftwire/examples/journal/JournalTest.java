@@ -74,6 +74,12 @@ class JournalTest {
     padding = "x".repeat(500_000);
     awaitWrites(200);
     padding = "";
+    // A start discards the entries that a compaction has kept, so the new member needs a snapshot.
+    for (int id = 1; id <= 3; id++) {
+      members.kill(id);
+      members.start(id);
+    }
+    awaitWrites(50);
     members.start(4);
     assertThat(members.call(1, "PUT", "/members/4", "nonsense")).startsWith("400 ");
     until(
