@@ -42,6 +42,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
+import reactor.core.scheduler.Scheduler;
 
 /**
  * A {@link LogStorage} that survives crashes and power losses: the node's write-ahead log and a
@@ -74,15 +75,18 @@ public final class DiskStorage implements FileBackedStorage {
   private final DataDirectory directory;
   private final GroupLog disk;
   private final DirectorySnapshotStore files;
+  private final Scheduler workers;
 
   // The latest snapshot that is durable, with its data if it travels in its message.
   private volatile Snapshot snapshot;
   // The size of the latest of this member's own snapshots.
   private volatile long snapshotBytes;
 
-  private DiskStorage(DataDirectory directory, DirectorySnapshotStore files) throws IOException {
+  private DiskStorage(DataDirectory directory, DirectorySnapshotStore files, Scheduler workers)
+      throws IOException {
     this.directory = directory;
     this.files = files;
+    this.workers = workers;
     disk = directory.log().group(DataDirectory.DEFAULT_GROUP);
     snapshot = load(disk.snapshot().orElseThrow());
     // A RawNode would otherwise replay the entries that were spared for other members.
@@ -102,14 +106,20 @@ public final class DiskStorage implements FileBackedStorage {
     requireNonNull(member, "member");
     requireNonNull(cluster, "cluster");
     Mono<DiskStorage> opening =
-        Mono.fromCallable(() -> recover(directory, member, cluster))
+        Mono.fromCallable(() -> recover(directory, member, cluster, TransportThreads.WORKERS))
             .subscribeOn(TransportThreads.WORKERS);
     // The result after a cancellation must be closed, or the directory would stay locked.
     return Mono.fromFuture(opening::toFuture, /* suppressCancel= */ true)
         .doOnDiscard(DiskStorage.class, storage -> storage.close().subscribe());
   }
 
-  private static DiskStorage recover(Path path, MemberId member, ClusterId cluster)
+  /**
+   * Like {@link #open}, but blocks, and runs the later writes on the given scheduler.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public static DiskStorage recover(Path path, MemberId member, ClusterId cluster, Scheduler workers)
       throws IOException {
     long directoryId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     Owner owner = new Owner(Owner.Kind.APPLICATION, member, cluster, directoryId);
@@ -123,7 +133,7 @@ public final class DiskStorage implements FileBackedStorage {
       if (directory.log().hadTornTail()) {
         log.info("{}: erased an incomplete write at the end of the log in {}", member, path);
       }
-      return new DiskStorage(directory, DirectorySnapshotStore.open(path.resolve(SNAPSHOTS)));
+      return new DiskStorage(directory, DirectorySnapshotStore.open(path.resolve(SNAPSHOTS)), workers);
     } catch (Throwable e) {
       DurableFiles.closeAfter(e, () -> directory.close(false));
       throw e;
@@ -390,8 +400,8 @@ public final class DiskStorage implements FileBackedStorage {
   }
 
   // Reactor's own schedulers interrupt a cancelled task, which would close the log's file.
-  private static Mono<Void> onWorker(Step step) {
-    return Mono.create(sink -> TransportThreads.WORKERS.schedule(() -> run(step, sink)));
+  private Mono<Void> onWorker(Step step) {
+    return Mono.create(sink -> workers.schedule(() -> run(step, sink)));
   }
 
   // Mono.fromCallable would not signal an OutOfMemoryError or a LinkageError.

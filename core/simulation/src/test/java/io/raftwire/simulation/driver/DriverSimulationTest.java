@@ -1,20 +1,15 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.raft.driver;
+package io.raftwire.simulation.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import io.raftwire.raft.driver.DriverSimulation.Probe;
+import io.raftwire.simulation.driver.DriverSimulation.Probe;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks that drivers stay safe under faults and recover from them. A failing seed is printed; set
@@ -25,18 +20,6 @@ class DriverSimulationTest {
 
   // Only one seed in ten reaches the rarest probe, so a shorter series could miss it by chance.
   private static final int MIN_CLUSTERS_FOR_PROBES = 200;
-
-  private final Logger driverLog = (Logger) LoggerFactory.getLogger(RaftDriver.class);
-
-  @BeforeEach
-  void silenceTheDrivers() {
-    driverLog.setLevel(Level.ERROR);
-  }
-
-  @AfterEach
-  void restoreTheLog() {
-    driverLog.setLevel(null);
-  }
 
   @Test
   void staysSafeAndRecovers() {

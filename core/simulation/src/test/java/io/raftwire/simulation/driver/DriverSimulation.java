@@ -1,15 +1,16 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.raft.driver;
+package io.raftwire.simulation.driver;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
-import io.raftwire.Raft.SnapshotStatus;
+import io.raftwire.raft.driver.ClusterChanges;
+import io.raftwire.raft.driver.ClusterMembers;
+import io.raftwire.raft.driver.RaftDriver;
+import io.raftwire.raft.driver.RequestDroppedException;
 import io.raftwire.raftpb.ConfChange;
-import io.raftwire.raftpb.Message;
-import io.raftwire.raftpb.MessageType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -36,10 +37,15 @@ final class DriverSimulation {
     TRANSFER,
     HUNG_STAGE,
     CRASH_OF_ALL,
+    CRASH_IN_SYSTEM_CALL,
     LOST_ENTRIES,
     LOST_COMMIT_INDEX,
     REPLACED_ENTRIES,
     RESTORED_LEADERS_SNAPSHOT,
+    SNAPSHOT_IN_FILE,
+    SNAPSHOT_IN_MESSAGE,
+    SNAPSHOT_DURING_RESTORE,
+    SENT_EVICTED_ENTRIES,
     START_WITH_COVERED_ENTRIES,
     START_WITH_COMMIT_BEFORE_SNAPSHOT,
     SKIPPED_BY_DURABLE_STATE,
@@ -66,9 +72,10 @@ final class DriverSimulation {
   final SplittableRandom random;
   final History history = new History(this);
   final Map<MemberId, PeerUrls> founders = new TreeMap<>();
-  final Map<MemberId, SimulatedProcess> processes = new TreeMap<>();
+  final Map<MemberId, SimulatedMember> processes = new TreeMap<>();
   final boolean piggyback;
-  final int snapshotRarity;
+  final int lossPercent;
+  final int maxDelayMillis;
   long now;
   boolean healed;
 
@@ -77,8 +84,8 @@ final class DriverSimulation {
       new PriorityQueue<>(Comparator.comparingLong(Event::time).thenComparingLong(Event::sequence));
   private final Set<Link> broken = new HashSet<>();
   private final Map<Probe, Integer> probes = new EnumMap<>(Probe.class);
-  private final int lossPercent;
-  private final int maxDelayMillis;
+  private final int snapshotRarity;
+  private long frequentSnapshotsUntil;
   private int largeCommands;
   private long sequence;
   private int proposals;
@@ -91,33 +98,37 @@ final class DriverSimulation {
     snapshotRarity = oneOf(3, 20, 200);
     lossPercent = oneOf(0, 2, 10);
     maxDelayMillis = oneOf(2, 20, 100);
-    largeCommands = oneOf(0, 0, 0, 20);
+    // These take much time and heap on simulated disks, so they are rare and get a small cluster.
+    largeCommands = oneIn(25) ? 10 : 0;
   }
 
   /** Returns how often each probe has occurred. */
   Map<Probe, Integer> run() {
     try {
-      for (int id = oneOf(1, 1, 2, 3, 3, 5); id > 0; id--) {
+      for (int id = largeCommands > 0 ? oneOf(1, 2, 3) : oneOf(1, 1, 2, 3, 3, 5); id > 0; id--) {
         founders.put(MemberId.of(id), urls(MemberId.of(id)));
       }
       founders.keySet().forEach(this::launch);
       repeat(oneOf(100, 400), () -> !healed, () -> write(anyProcess()));
       repeat(300, () -> !healed, () -> anyProcess().read(() -> {}));
       repeat(oneOf(1_500, 4_000), () -> !healed, this::injectFault);
-      repeat(oneOf(1_000, 5_000, 50_000), () -> !healed, this::changeMembers);
-      repeat(1_000, () -> true, this::dial);
+      int changeMillis = largeCommands > 0 ? 50_000 : oneOf(1_000, 5_000, 50_000);
+      repeat(changeMillis, () -> !healed, this::changeMembers);
+      repeat(1_000, () -> true, () -> processes.values().forEach(SimulatedMember::dial));
       runUntil("the faults end", () -> now >= FAULT_MILLIS, () -> {});
       recover();
       return probes;
     } catch (RuntimeException | AssertionError e) {
       throw new AssertionError("raft.seed=" + seed + ", at " + now + " ms", e);
+    } finally {
+      processes.values().forEach(member -> member.disk.release());
     }
   }
 
   private void recover() {
     healed = true;
     broken.clear();
-    processes.values().forEach(SimulatedProcess::start);
+    processes.values().forEach(SimulatedMember::start);
     int earlier = proposals;
     runUntil(
         "it commits",
@@ -131,23 +142,23 @@ final class DriverSimulation {
         () -> remaining().forEach(member -> member.read(() -> served.add(member.id))));
   }
 
-  private Stream<SimulatedProcess> remaining() {
+  private Stream<SimulatedMember> remaining() {
     return all(history.members()).stream().map(processes::get);
   }
 
-  private boolean isCurrent(SimulatedProcess member) {
+  private boolean isCurrent(SimulatedMember member) {
     return member.isUp()
-        && member.applied == history.lastIndex()
+        && member.state.applied == history.lastIndex()
         && member.members.equals(history.members());
   }
 
   // ---- clients and faults ----
 
-  private void write(SimulatedProcess at) {
+  private void write(SimulatedMember at) {
     for (int i = oneOf(1, 1, 1, 4); i > 0; i--) {
       ByteString id = ByteString.copyFromUtf8(Integer.toString(100_000 + ++proposals));
       boolean large = now > FAULT_MILLIS / 2 && largeCommands-- > 0;
-      at.driver.propose(large ? id.concat(PADDING) : id).subscribe(null, this::refused);
+      at.driver().propose(large ? id.concat(PADDING) : id).subscribe(null, this::refused);
     }
   }
 
@@ -156,9 +167,12 @@ final class DriverSimulation {
   }
 
   private void injectFault() {
-    SimulatedProcess victim = oneIn(2) ? processes.get(history.leader) : anyProcess();
+    if (now < frequentSnapshotsUntil && !oneIn(4)) {
+      return;
+    }
+    SimulatedMember victim = oneIn(2) ? processes.get(history.leader) : anyProcess();
     int millis = oneOf(300, 1_500, 1_500, 3_000, 7_000);
-    switch (random.nextInt(10)) {
+    switch (random.nextInt(13)) {
       case 0, 1 -> crash(victim);
       case 2 -> {
         count(Probe.CRASH_OF_ALL, true);
@@ -174,20 +188,33 @@ final class DriverSimulation {
       }
       case 8 ->
           victim
-              .driver
+              .driver()
               .transferLeadership()
               .subscribe(
                   null, this::fail, () -> count(Probe.TRANSFER, !victim.id.equals(history.leader)));
-      default -> victim.driver.campaign().subscribe(null, this::refused);
+      case 9 -> victim.disk.crashSoon(() -> crash(victim));
+      case 10, 11 -> fallBehindTwice(anyProcess());
+      default -> victim.driver().campaign().subscribe(null, this::refused);
     }
   }
 
-  private void crash(SimulatedProcess victim) {
+  // The member gets a second snapshot before it has read the first, unless another fault interferes.
+  private void fallBehindTwice(SimulatedMember victim) {
+    if (victim.id.equals(history.leader) || history.members().voters().size() < 3) {
+      return;
+    }
+    victim.applyStallsUntil = now + 7_000;
+    frequentSnapshotsUntil = now + 6_000;
+    partition(victim, 2_500);
+    after(3_200, () -> partition(victim, 2_500));
+  }
+
+  private void crash(SimulatedMember victim) {
     victim.crash();
     after(random.nextInt(oneOf(20, 3_000)), victim::start);
   }
 
-  private void partition(SimulatedProcess victim, int millis) {
+  private void partition(SimulatedMember victim, int millis) {
     List<MemberId> side = List.of(victim.id, oneIn(3) ? anyProcess().id : victim.id);
     int direction = random.nextInt(4);
     Set<Link> links = new HashSet<>();
@@ -207,7 +234,7 @@ final class DriverSimulation {
 
   private void changeMembers() {
     for (int i = oneOf(1, 1, 2); i > 0; i--) {
-      RaftDriver at = anyProcess().driver;
+      RaftDriver at = anyProcess().driver();
       Mono<Void> proposal =
           oneIn(3)
               ? at.proposeConfChange(ClusterChanges.joint(anyChange(), anyChange()))
@@ -231,18 +258,18 @@ final class DriverSimulation {
     };
   }
 
-  private boolean isInvalidChange(Throwable error) {
+  boolean isInvalidChange(Throwable error) {
     count(Probe.INVALID_CHANGE, error instanceof IllegalArgumentException);
     return error instanceof IllegalArgumentException;
   }
 
   private MemberId launch(MemberId id) {
-    processes.put(id, new SimulatedProcess(id, this));
+    processes.put(id, new SimulatedMember(id, this));
     processes.get(id).start();
     return id;
   }
 
-  private SimulatedProcess anyProcess() {
+  private SimulatedMember anyProcess() {
     List<MemberId> members = all(history.members());
     return processes.get(
         anyOf(members.isEmpty() || oneIn(5) ? List.copyOf(processes.keySet()) : members));
@@ -254,59 +281,16 @@ final class DriverSimulation {
     return all;
   }
 
-  private static PeerUrls urls(MemberId id) {
+  static PeerUrls urls(MemberId id) {
     return PeerUrls.of("http://member" + id + ":2380");
   }
 
-  // ---- the network ----
-
-  void send(SimulatedProcess from, Message message) {
-    RaftDriver sender = from.driver;
-    SimulatedProcess to = processes.get(MemberId.of(message.getTo()));
-    boolean proposal = message.getType() == MessageType.MsgProp;
-    boolean snapshot = message.getType() == MessageType.MsgSnap;
-    // A transport has no peer for a removed member.
-    boolean lost = from.members.isRemoved(to.id) || (!healed && random.nextInt(100) < lossPercent);
-    Runnable arrival =
-        () -> {
-          boolean delivered = !lost && connect(from, to);
-          if (delivered) {
-            to.driver
-                .process(message)
-                .onErrorComplete(error -> proposal && isInvalidChange(error))
-                .subscribe(null, this::refused);
-          } else if (oneIn(3)) {
-            sender.reportUnreachable(to.id);
-          }
-          if (snapshot) {
-            sender.reportSnapshot(
-                to.id, delivered ? SnapshotStatus.FINISH : SnapshotStatus.FAILURE);
-          }
-        };
-    after(random.nextInt(!healed && oneIn(snapshot ? 2 : 100) ? 3_000 : maxDelayMillis), arrival);
-    if (!healed && !proposal && oneIn(50)) {
-      after(random.nextInt(oneOf(maxDelayMillis, 3_000)), arrival);
-    }
+  boolean isSnapshotDue() {
+    return oneIn(now < frequentSnapshotsUntil ? 2 : snapshotRarity);
   }
 
-  // A transport dials its peers even if it has nothing to send.
-  private void dial() {
-    for (SimulatedProcess from : processes.values()) {
-      if (from.isUp()) {
-        all(from.members).forEach(to -> connect(from, processes.get(to)));
-      }
-    }
-  }
-
-  private boolean connect(SimulatedProcess from, SimulatedProcess to) {
-    if (from.equals(to) || !to.isUp() || broken.contains(new Link(from.id, to.id))) {
-      return false;
-    }
-    boolean refused = to.driver.isIdRemoved(from.id);
-    if (refused && from.isUp()) {
-      from.stopAsRemoved();
-    }
-    return !refused;
+  boolean isBroken(MemberId from, MemberId to) {
+    return broken.contains(new Link(from, to));
   }
 
   // ---- time, chance and checks ----

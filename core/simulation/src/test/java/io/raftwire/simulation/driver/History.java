@@ -1,10 +1,11 @@
 // Copyright 2026 The Raftwire Authors
 // SPDX-License-Identifier: Apache-2.0
-package io.raftwire.raft.driver;
+package io.raftwire.simulation.driver;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.LogStorage;
-import io.raftwire.raft.driver.DriverSimulation.Probe;
+import io.raftwire.raft.driver.ClusterMembers;
+import io.raftwire.simulation.driver.DriverSimulation.Probe;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
@@ -46,6 +47,10 @@ final class History {
 
   int size() {
     return commands.size();
+  }
+
+  long lastCommandIndex() {
+    return commands.isEmpty() ? 0 : commands.get(size() - 1).index();
   }
 
   boolean hasCommandAfter(int id) {

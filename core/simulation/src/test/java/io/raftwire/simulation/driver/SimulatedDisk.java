@@ -1,0 +1,178 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.simulation.driver;
+
+import io.raftwire.ClusterId;
+import io.raftwire.MemberId;
+import io.raftwire.raft.ConfChanges;
+import io.raftwire.raft.Ready;
+import io.raftwire.raft.driver.ClusterMembers;
+import io.raftwire.raft.storage.DiskStorage;
+import io.raftwire.raftpb.Entry;
+import io.raftwire.raftpb.EntryType;
+import io.raftwire.raftpb.HardState;
+import io.raftwire.raftpb.Snapshot;
+import io.raftwire.raftpb.SnapshotMetadata;
+import io.raftwire.simulation.driver.DriverSimulation.Probe;
+import io.raftwire.simulation.internal.disk.Disk;
+import io.raftwire.simulation.internal.disk.SimulatedFileSystem;
+import io.raftwire.simulation.internal.kernel.RunSettings;
+import io.raftwire.simulation.internal.kernel.SimulatedProcess;
+import io.raftwire.simulation.internal.kernel.SimulationLoop;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * A member's {@link DiskStorage}, on a file system that loses unsynced writes with the power. Each
+ * of the storage's steps runs at once, so only a crash in a system call interrupts one.
+ */
+final class SimulatedDisk {
+
+  static final ClusterId CLUSTER_ID = ClusterId.of(1);
+
+  /** The storage of the latest start. */
+  DiskStorage storage;
+
+  /** The hard state that no crash may lose. */
+  HardState synced = HardState.getDefaultInstance();
+
+  private final MemberId id;
+  private final DriverSimulation cluster;
+  // Supplies only the disk's randomness, and runs no events.
+  private final SimulationLoop chance;
+  private final RunSettings settings;
+  private final Disk disk;
+  private SimulatedProcess process;
+  private SimulatedFileSystem files;
+  private Ready unfinished;
+  private long lastRecoveredIndex;
+
+  SimulatedDisk(MemberId id, DriverSimulation cluster) {
+    this.id = id;
+    this.cluster = cluster;
+    chance = new SimulationLoop(cluster.random.nextLong(), null);
+    settings = new RunSettings(chance, true);
+    disk = new Disk(chance);
+  }
+
+  void open() {
+    DiskStorage former = storage;
+    release();
+    process = new SimulatedProcess(chance, id.toString(), settings);
+    files = new SimulatedFileSystem(disk, process);
+    try {
+      storage = DiskStorage.recover(files.getPath("/data"), id, CLUSTER_ID, Schedulers.immediate());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    if (former != null) {
+      checkRecovery(former);
+    }
+    unfinished = null;
+    synced = storage.hardState();
+    lastRecoveredIndex = storage.lastIndex();
+  }
+
+  private void checkRecovery(DiskStorage former) {
+    HardState found = storage.hardState();
+    boolean sameVote = found.getTerm() == synced.getTerm() && found.getVote() == synced.getVote();
+    cluster.check(
+        found.getCommit() >= synced.getCommit()
+            && (unfinished == null
+                ? sameVote && storage.lastIndex() == former.lastIndex()
+                : found.getTerm() >= synced.getTerm()),
+        "%s has lost a write that was complete",
+        id);
+    if (unfinished != null) {
+      List<Entry> entries = unfinished.entries();
+      HardState written = unfinished.hardState();
+      cluster.count(
+          Probe.LOST_ENTRIES,
+          !entries.isEmpty() && entries.get(entries.size() - 1).getIndex() > storage.lastIndex());
+      cluster.count(
+          Probe.LOST_COMMIT_INDEX, written != null && written.getCommit() > found.getCommit());
+    }
+    long covered = snapshot().getIndex();
+    cluster.count(Probe.START_WITH_COVERED_ENTRIES, former.firstIndex() <= covered);
+    cluster.count(Probe.START_WITH_COMMIT_BEFORE_SNAPSHOT, synced.getCommit() < covered);
+  }
+
+  Mono<Void> save(Ready write) {
+    List<Entry> entries = write.entries();
+    cluster.count(
+        Probe.REPLACED_ENTRIES,
+        !entries.isEmpty() && entries.get(0).getIndex() <= storage.lastIndex());
+    for (int i = 1; i < entries.size(); i++) {
+      long index = entries.get(i).getIndex();
+      long previous = entries.get(i - 1).getIndex();
+      cluster.check(index == previous + 1, "%s saves entry %s after %s", id, index, previous);
+    }
+    unfinished = write;
+    return storage
+        .save(write)
+        .doOnSuccess(
+            done -> {
+              unfinished = null;
+              if (write.mustSync() || write.snapshot() != null) {
+                synced = storage.hardState();
+              }
+              if (!entries.isEmpty()) {
+                lastRecoveredIndex = Math.min(lastRecoveredIndex, entries.get(0).getIndex() - 1);
+              }
+            });
+  }
+
+  /** Returns whether an entry is from before the latest start, and therefore not cached. */
+  boolean isEvicted(long index) {
+    return index <= lastRecoveredIndex;
+  }
+
+  /** Runs the crash in place of one of the next system calls, unless the faults are over. */
+  void crashSoon(Runnable crash) {
+    files.crashAt(
+        1 + cluster.random.nextInt(20),
+        () -> {
+          if (!cluster.healed) {
+            cluster.count(Probe.CRASH_IN_SYSTEM_CALL, true);
+            crash.run();
+          }
+        });
+  }
+
+  /** Kills the process, mostly with a power loss. */
+  void crash() {
+    process.kill();
+    if (!cluster.oneIn(4)) {
+      disk.losePower();
+    }
+  }
+
+  /** Releases the lock that the latest start holds in this JVM, without a further write. */
+  void release() {
+    if (storage != null) {
+      process.kill();
+      storage.close().onErrorComplete(IOException.class).block();
+    }
+  }
+
+  /** Returns the members at which a restart would arrive without a leader. */
+  ClusterMembers members() {
+    ClusterMembers members = ClusterMembers.EMPTY.restore(snapshot());
+    for (long next = snapshot().getIndex() + 1; next <= synced.getCommit(); ) {
+      for (Entry entry : storage.entries(next, synced.getCommit() + 1, Long.MAX_VALUE)) {
+        if (entry.getType() != EntryType.EntryNormal) {
+          members = members.apply(ConfChanges.decode(entry));
+        }
+        next++;
+      }
+    }
+    return members;
+  }
+
+  private SnapshotMetadata snapshot() {
+    return storage.snapshot().orElse(Snapshot.getDefaultInstance()).getMetadata();
+  }
+}
