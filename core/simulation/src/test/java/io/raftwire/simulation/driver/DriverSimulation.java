@@ -65,6 +65,8 @@ final class DriverSimulation {
   private static final int FAULT_MILLIS = 40_000;
   // The driver delays a repeated snapshot by up to 32 s.
   private static final int RECOVERY_MILLIS = 60_000;
+  // Far more than a run needs.
+  private static final int MAX_EVENTS = 2_000_000;
   private static final int ID_BYTES = 6;
   // A few of these fill a driver's backlog.
   private static final ByteString PADDING = ByteString.copyFrom(new byte[2 << 20]);
@@ -76,6 +78,7 @@ final class DriverSimulation {
   final boolean piggyback;
   final int lossPercent;
   final int maxDelayMillis;
+  final int reorderRarity;
   long now;
   boolean healed;
 
@@ -98,6 +101,7 @@ final class DriverSimulation {
     snapshotRarity = oneOf(3, 20, 200);
     lossPercent = oneOf(0, 2, 10);
     maxDelayMillis = oneOf(2, 20, 100);
+    reorderRarity = oneOf(4, 50);
     // These take much time and heap on simulated disks, so they are rare and get a small cluster.
     largeCommands = oneIn(25) ? 10 : 0;
   }
@@ -318,6 +322,7 @@ final class DriverSimulation {
         Event event = events.remove();
         now = event.time();
         event.action().run();
+        check(sequence < MAX_EVENTS, "the members exchange messages in a loop, or a task spins");
       }
       if (failure != null) {
         throw new AssertionError(failure);

@@ -20,8 +20,11 @@ import io.raftwire.simulation.driver.DriverSimulation.Probe;
 import io.raftwire.testing.internal.InProcessTransport;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.reactivestreams.Publisher;
@@ -40,6 +43,7 @@ final class SimulatedLinks extends InProcessTransport {
   private final SimulatedMember member;
   private final DriverSimulation cluster;
   private final Scheduler threads;
+  private final Map<Long, Long> lastArrivals = new HashMap<>();
   private final Sinks.Many<TransportEvent> events = Sinks.many().multicast().directBestEffort();
 
   SimulatedLinks(SimulatedMember member, DriverSimulation cluster, Scheduler threads) {
@@ -125,7 +129,13 @@ final class SimulatedLinks extends InProcessTransport {
     boolean lost = faulty && cluster.random.nextInt(100) < cluster.lossPercent;
     boolean late = faulty && cluster.oneIn(message.getType() == MessageType.MsgSnap ? 2 : 100);
     Runnable arrival = () -> onArrival.accept(!lost && connect(MemberId.of(message.getTo())));
-    cluster.after(cluster.random.nextInt(late ? 3_000 : cluster.maxDelayMillis), arrival);
+    long delay = cluster.random.nextInt(late ? 3_000 : cluster.maxDelayMillis);
+    // Most messages stay in order, as on a stream. Otherwise nearly each small append would be
+    // rejected, and each rejection would make the leader repeat all later ones.
+    if (!late && !(faulty && cluster.oneIn(cluster.reorderRarity))) {
+      delay = lastArrivals.merge(message.getTo(), cluster.now + delay, Math::max) - cluster.now;
+    }
+    cluster.after(delay, arrival);
     if (faulty && message.getType() != MessageType.MsgProp && cluster.oneIn(50)) {
       cluster.after(cluster.random.nextInt(cluster.oneOf(cluster.maxDelayMillis, 3_000)), arrival);
     }
@@ -224,7 +234,8 @@ final class SimulatedLinks extends InProcessTransport {
     @Override
     public void fail(Throwable cause) {
       boolean proposal = message().getType() == MessageType.MsgProp;
-      if (member.isUp() && !(proposal && cluster.isInvalidChange(cause))) {
+      // A driver that terminates cancels its deliveries, and its stages report the cause.
+      if (member.isUp() && !(cause instanceof CancellationException) && !(proposal && cluster.isInvalidChange(cause))) {
         cluster.refused(cause);
       }
       delivery.fail(cause);
