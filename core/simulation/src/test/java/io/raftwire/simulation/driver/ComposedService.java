@@ -29,7 +29,10 @@ final class ComposedService {
     storage = member.disk.storage;
     state = member.state;
     RaftDriver.Builder builder =
-        RaftDriver.builder(member.id, storage).scheduler(threads).config(this::configure);
+        RaftDriver.builder(member.id, storage)
+            .scheduler(threads)
+            .snapshotCatchUpEntries(cluster.catchUpEntries)
+            .config(this::configure);
     boolean founder = cluster.founders.containsKey(member.id);
     driver = (founder ? builder.bootstrap(cluster.founders) : builder).build();
     driver.bind(member.transport).send(driver.messages()).subscribe(null, member::terminated);
@@ -59,9 +62,7 @@ final class ComposedService {
         .then(
             Mono.fromCallable(
                 () ->
-                    change(work) && cluster.isSnapshotDue()
-                        ? snapshot(work.checkpoint())
-                        : null));
+                    change(work) && cluster.isSnapshotDue() ? snapshot(work.checkpoint()) : null));
   }
 
   private boolean change(Committed work) throws IOException {
@@ -69,7 +70,7 @@ final class ComposedService {
       return false;
     }
     if (work.snapshot().isPresent()) {
-      state.restore(work.snapshotFile().isPresent() ? ByteString.copyFrom(Files.readAllBytes(work.snapshotFile().get())) : work.snapshot().get().getData());
+      state.restore(work.snapshot().get().read());
     }
     state.apply(work.commands(), work.index(), work.members());
     return true;

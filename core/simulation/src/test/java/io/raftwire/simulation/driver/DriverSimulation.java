@@ -76,6 +76,7 @@ final class DriverSimulation {
   final Map<MemberId, PeerUrls> founders = new TreeMap<>();
   final Map<MemberId, SimulatedMember> processes = new TreeMap<>();
   final boolean piggyback;
+  final int catchUpEntries;
   final int lossPercent;
   final int maxDelayMillis;
   final int reorderRarity;
@@ -99,6 +100,7 @@ final class DriverSimulation {
     random = new SplittableRandom(seed);
     piggyback = oneIn(2);
     snapshotRarity = oneOf(3, 20, 200);
+    catchUpEntries = oneOf(0, 0, 0, 3, 3, 5_000);
     lossPercent = oneOf(0, 2, 10);
     maxDelayMillis = oneOf(2, 20, 100);
     reorderRarity = oneOf(4, 50);
@@ -197,20 +199,31 @@ final class DriverSimulation {
               .subscribe(
                   null, this::fail, () -> count(Probe.TRANSFER, !victim.id.equals(history.leader)));
       case 9 -> victim.disk.crashSoon(() -> crash(victim));
-      case 10, 11 -> fallBehindTwice(anyProcess());
+      case 10, 11 -> fallBehindTwice();
       default -> victim.driver().campaign().subscribe(null, this::refused);
     }
   }
 
-  // The member gets a second snapshot before it has read the first, unless another fault interferes.
-  private void fallBehindTwice(SimulatedMember victim) {
-    if (victim.id.equals(history.leader) || history.members().voters().size() < 3) {
+  // A follower gets a second snapshot before it has read the first, unless another fault
+  // interferes.
+  private void fallBehindTwice() {
+    List<MemberId> followers = all(history.members());
+    followers.remove(history.leader);
+    if (followers.size() < 2) {
       return;
     }
+    SimulatedMember victim = processes.get(anyOf(followers));
     victim.applyStallsUntil = now + 7_000;
     frequentSnapshotsUntil = now + 6_000;
-    partition(victim, 2_500);
-    after(3_200, () -> partition(victim, 2_500));
+    Runnable isolate = () -> partition(List.of(victim.id), true, true, 2_500);
+    isolate.run();
+    after(
+        3_200,
+        () -> {
+          if (!healed) {
+            isolate.run();
+          }
+        });
   }
 
   private void crash(SimulatedMember victim) {
@@ -221,13 +234,17 @@ final class DriverSimulation {
   private void partition(SimulatedMember victim, int millis) {
     List<MemberId> side = List.of(victim.id, oneIn(3) ? anyProcess().id : victim.id);
     int direction = random.nextInt(4);
+    partition(side, direction != 0, direction != 1, millis);
+  }
+
+  private void partition(List<MemberId> side, boolean outbound, boolean inbound, int millis) {
     Set<Link> links = new HashSet<>();
     for (MemberId inside : side) {
       for (MemberId outside : processes.keySet()) {
-        if (!side.contains(outside) && direction != 0) {
+        if (!side.contains(outside) && outbound) {
           links.add(new Link(inside, outside));
         }
-        if (!side.contains(outside) && direction != 1) {
+        if (!side.contains(outside) && inbound) {
           links.add(new Link(outside, inside));
         }
       }

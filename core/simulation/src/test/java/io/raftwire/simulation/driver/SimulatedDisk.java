@@ -48,7 +48,6 @@ final class SimulatedDisk {
   private SimulatedProcess process;
   private SimulatedFileSystem files;
   private Ready unfinished;
-  private long lastRecoveredIndex;
 
   SimulatedDisk(MemberId id, DriverSimulation cluster) {
     this.id = id;
@@ -73,7 +72,6 @@ final class SimulatedDisk {
     }
     unfinished = null;
     synced = storage.hardState();
-    lastRecoveredIndex = storage.lastIndex();
   }
 
   private void checkRecovery(DiskStorage former) {
@@ -119,15 +117,7 @@ final class SimulatedDisk {
               if (write.mustSync() || write.snapshot() != null) {
                 synced = storage.hardState();
               }
-              if (!entries.isEmpty()) {
-                lastRecoveredIndex = Math.min(lastRecoveredIndex, entries.get(0).getIndex() - 1);
-              }
             });
-  }
-
-  /** Returns whether an entry is from before the latest start, and therefore not cached. */
-  boolean isEvicted(long index) {
-    return index <= lastRecoveredIndex;
   }
 
   /** Runs the crash in place of one of the next system calls, unless the faults are over. */

@@ -235,7 +235,9 @@ final class SimulatedLinks extends InProcessTransport {
     public void fail(Throwable cause) {
       boolean proposal = message().getType() == MessageType.MsgProp;
       // A driver that terminates cancels its deliveries, and its stages report the cause.
-      if (member.isUp() && !(cause instanceof CancellationException) && !(proposal && cluster.isInvalidChange(cause))) {
+      if (member.isUp()
+          && !(cause instanceof CancellationException)
+          && !(proposal && cluster.isInvalidChange(cause))) {
         cluster.refused(cause);
       }
       delivery.fail(cause);

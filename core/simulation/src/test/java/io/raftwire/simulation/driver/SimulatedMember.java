@@ -31,6 +31,7 @@ final class SimulatedMember {
   final MemberId id;
   final SimulatedDisk disk;
   final ReplicatedCount state;
+
   /** The last response to each context of a read, from all starts. */
   final Map<ByteString, Message> readResponses = new HashMap<>();
 
@@ -101,7 +102,11 @@ final class SimulatedMember {
             .subscribe(
                 index -> {
                   cluster.check(
-                      state.commands >= before, "%s read %s of %s commands", id, state.commands, before);
+                      state.commands >= before,
+                      "%s read %s of %s commands",
+                      id,
+                      state.commands,
+                      before);
                   cluster.check(
                       index >= minIndex, "%s read at index %s, before %s", id, index, minIndex);
                   cluster.count(Probe.READ, true);
@@ -132,7 +137,7 @@ final class SimulatedMember {
         Probe.SENT_EVICTED_ENTRIES,
         message.getType() == MessageType.MsgApp
             && message.getEntriesCount() > 0
-            && disk.isEvicted(message.getEntries(0).getIndex()));
+            && disk.storage.isEvicted(message.getEntries(0).getIndex()));
     history.sent(message);
   }
 

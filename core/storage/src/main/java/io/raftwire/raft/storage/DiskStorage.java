@@ -119,8 +119,8 @@ public final class DiskStorage implements FileBackedStorage {
    * @hidden
    */
   @InternalApi
-  public static DiskStorage recover(Path path, MemberId member, ClusterId cluster, Scheduler workers)
-      throws IOException {
+  public static DiskStorage recover(
+      Path path, MemberId member, ClusterId cluster, Scheduler workers) throws IOException {
     long directoryId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     Owner owner = new Owner(Owner.Kind.APPLICATION, member, cluster, directoryId);
     // Opening writes the lock file and repairs the log, so a refusal has to come first.
@@ -133,7 +133,8 @@ public final class DiskStorage implements FileBackedStorage {
       if (directory.log().hadTornTail()) {
         log.info("{}: erased an incomplete write at the end of the log in {}", member, path);
       }
-      return new DiskStorage(directory, DirectorySnapshotStore.open(path.resolve(SNAPSHOTS)), workers);
+      return new DiskStorage(
+          directory, DirectorySnapshotStore.open(path.resolve(SNAPSHOTS)), workers);
     } catch (Throwable e) {
       DurableFiles.closeAfter(e, () -> directory.close(false));
       throw e;
