@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the application restore one snapshot at a time, because the storage deletes the file of a
- * snapshot when it saves the next one. A snapshot that arrives during a restore waits here.
+ * snapshot when it saves the next one. The latest of the snapshots that arrive during a restore
+ * waits here.
  */
 final class Restores {
 
@@ -46,10 +47,7 @@ final class Restores {
     Message held = waiting;
     // The leader would respond to the rejection of this append with a further snapshot.
     if (message.getType() == MessageType.MsgApp && held != null) {
-      // A later leader has all entries of the snapshot too, so it can get the acknowledgement.
-      if (message.getTerm() > held.getTerm()) {
-        waiting = held.toBuilder().setFrom(message.getFrom()).setTerm(message.getTerm()).build();
-      }
+      hold(held, message);
       return true;
     }
     // The algorithm ignores a snapshot that is committed here, or that is from an earlier term.
@@ -59,11 +57,26 @@ final class Restores {
         || message.getTerm() < state.getTerm()) {
       return false;
     }
-    if (held != null && indexOf(held) != indexOf(message)) {
+    if (held == null) {
+      waiting = message;
+    } else if (indexOf(held) < indexOf(message)) {
       discard.accept(held.getSnapshot());
+      hold(message, held);
+    } else {
+      if (indexOf(message) < indexOf(held)) {
+        discard.accept(message.getSnapshot());
+      }
+      hold(held, message);
     }
-    waiting = message;
     return true;
+  }
+
+  // A later leader has all entries of the snapshot too, so it can get the acknowledgement.
+  private void hold(Message snapshot, Message other) {
+    waiting =
+        other.getTerm() > snapshot.getTerm()
+            ? snapshot.toBuilder().setFrom(other.getFrom()).setTerm(other.getTerm()).build()
+            : snapshot;
   }
 
   private static long indexOf(Message snapshot) {

@@ -133,10 +133,10 @@ class DriverOnDiskTest {
   }
 
   @Test
-  void ofTheSnapshotsThatArriveDuringARestoreOnlyTheLastIsKept() throws IOException {
+  void ofTheSnapshotsThatArriveDuringARestoreOnlyTheLatestIsKept() throws IOException {
     Sinks.Empty<Void> released = Sinks.empty();
     run(RaftDriver.builder(MEMBER, storage), work -> released.asMono().then(restore(work)));
-    for (int n = 1; n <= 8; n++) {
+    for (int n : List.of(1, 2, 3, 2, 5, 8, 6, 8, 7)) {
       String state = "state " + n;
       SnapshotMetadata.Builder metadata =
           SnapshotMetadata.newBuilder().setIndex(1_000L * n).setTerm(2).setConfState(VOTERS);
