@@ -51,6 +51,7 @@ import io.raftwire.raft.node.internal.proto.NodeProto;
 import io.raftwire.raft.node.internal.proto.Notice;
 import io.raftwire.raft.node.internal.proto.SnapshotHeader;
 import io.raftwire.raft.node.internal.runtime.PeerMessages;
+import io.raftwire.raft.storage.DiskStorage;
 import io.raftwire.raft.storage.internal.directory.DataDirectory;
 import io.raftwire.raft.storage.internal.snapshot.SnapshotDirectory;
 import io.raftwire.raft.storage.internal.wal.GroupLog;
@@ -59,6 +60,7 @@ import io.raftwire.raftpb.ConfChangeType;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;
 import io.raftwire.raftpb.MessageType;
+import io.raftwire.raftpb.Snapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -81,6 +83,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import reactor.core.publisher.Mono;
 
 /**
  * Reads what release 0.1.0 has written, and refuses or ignores what a later one may write. If a
@@ -251,6 +254,50 @@ class FrozenFormatsTest extends HostFixture {
     assertThat(contents(directory(1))).isEqualTo(before);
   }
 
+  // Each log has three committed commands, and the snapshot "state" covers the first two.
+  @Test
+  void readsADiskStorageWhoseSnapshotTravelsInItsMessage() throws IOException {
+    DiskStorage storage = get(openStorage(unpack("storage-message", root)));
+    Snapshot snapshot = storage.snapshot().orElseThrow();
+
+    assertThat(snapshot.getMetadata().hasFileChecksum()).isFalse();
+    assertThat(snapshot.getData().toStringUtf8()).isEqualTo("state");
+    assertLogAndClose(storage);
+  }
+
+  @Test
+  void readsADiskStorageWhoseSnapshotIsAFile() throws IOException {
+    DiskStorage storage = get(openStorage(unpack("storage-file", root)));
+    Snapshot snapshot = storage.snapshot().orElseThrow();
+
+    assertThat(snapshot.hasData()).isFalse();
+    assertThat(storage.snapshotStore().file(snapshot.getMetadata())).hasContent("state");
+    assertLogAndClose(storage);
+  }
+
+  // In the previous format, the log's record of a snapshot had the state itself.
+  @Test
+  void aDiskStorageRefusesAnEarlierFormatAndChangesNothing() throws IOException {
+    Map<Path, ByteString> before = contents(unpack("previous-storage", root));
+
+    assertFails(openStorage(root)).hasMessageEndingWith("format version 4 (expected: 5)");
+    assertThat(contents(root)).isEqualTo(before);
+  }
+
+  private static Mono<DiskStorage> openStorage(Path directory) {
+    return DiskStorage.open(directory, id(1), ClusterId.of(7));
+  }
+
+  private static void assertLogAndClose(DiskStorage storage) {
+    assertThat(storage.snapshot().orElseThrow().getMetadata().getIndex()).isEqualTo(2);
+    assertThat(storage.confState().getVotersList()).containsExactly(1L);
+    assertThat(storage.hardState().getCommit()).isEqualTo(3);
+    assertThat(storage.entries(storage.firstIndex(), storage.lastIndex() + 1, 100))
+        .extracting(entry -> entry.getData().toStringUtf8())
+        .containsExactly("command 3");
+    get(storage.close());
+  }
+
   @Test
   @Tag("long")
   void restoresABackup() throws IOException {
@@ -383,6 +430,15 @@ class FrozenFormatsTest extends HostFixture {
         .hasMessageEndingWith(
             "another version of Raftwire: format version %d (expected: %d)",
             supported + 1, supported);
+    assertThat(contents(root)).isEqualTo(before);
+  }
+
+  @Test
+  void aDiskStorageRefusesANewerFormatAndChangesNothing() throws IOException {
+    raiseVersion(unpack("storage-file", root), "raft.identity");
+    Map<Path, ByteString> before = contents(root);
+
+    assertFails(openStorage(root)).hasMessageEndingWith("format version 6 (expected: 5)");
     assertThat(contents(root)).isEqualTo(before);
   }
 

@@ -22,6 +22,11 @@ import java.util.zip.CRC32C;
  */
 public enum Envelope {
   IDENTITY(0x52574944, 4, 16 << 20), // RWID
+  /**
+   * The identity of a {@code DiskStorage}, whose snapshot records have changed. It shares its
+   * sequence of versions with {@link #IDENTITY}, so the next version of either is 6.
+   */
+  APPLICATION_IDENTITY(0x52574944, 5, 16 << 20), // RWID
   MANIFEST(0x5257534e, 1, 1 << 30), // RWSN
   CHECKPOINT(0x52574350, 1, 1 << 30), // RWCP
   SKIPS(0x5257534b, 1, 16 << 20), // RWSK
@@ -95,6 +100,11 @@ public enum Envelope {
 
   /** Reads a file and returns the verified body. */
   public ByteBuffer read(Path file) throws IOException {
+    return body(file, frame(file));
+  }
+
+  /** Reads a file and returns its frame, which only {@link #body} verifies. */
+  public ByteBuffer frame(Path file) throws IOException {
     try (FileChannel channel = FileChannel.open(file, READ)) {
       ByteBuffer prefix = ByteBuffer.allocate(PREFIX_BYTES);
       long size = channel.size();
@@ -105,7 +115,7 @@ public enum Envelope {
       }
       ByteBuffer frame = ByteBuffer.allocate(expected);
       DurableFiles.read(channel, frame, 0);
-      return body(file, frame);
+      return frame;
     } catch (NoSuchFileException e) {
       throw new CorruptedDataException(file, "the file is missing");
     }

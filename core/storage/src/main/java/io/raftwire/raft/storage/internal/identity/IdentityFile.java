@@ -16,7 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code raft.identity}, an {@link Envelope}. Thread-safe.
+ * The file {@code raft.identity}, an {@link Envelope} whose version depends on the kind of owner.
+ * Thread-safe.
  *
  * <pre>
  * kind (4; 0 for a node, 1 for a host, 2 for an application)
@@ -43,11 +44,13 @@ public final class IdentityFile {
     if (DurableFiles.attributes(file) == null) {
       return;
     }
-    ByteBuffer in = Envelope.IDENTITY.read(file);
+    ByteBuffer frame = Envelope.IDENTITY.frame(file);
+    int code = frame.getInt(Envelope.PREFIX_BYTES);
+    ByteBuffer in = envelope(code).body(file, frame);
     if (in.remaining() != BYTES && in.remaining() != BYTES + Long.BYTES) {
       throw new CorruptedDataException(file, "unexpected length " + in.remaining());
     }
-    int code = in.getInt();
+    in.position(Integer.BYTES);
     if (code < 0 || code >= KINDS.size()) {
       throw new IOException(file + ": kind of owner: " + code + " (expected: 0 to 2)");
     }
@@ -57,6 +60,12 @@ public final class IdentityFile {
     extent = new LogExtent(read.directoryId(), in.getInt(), in.getInt(), in.getInt(), in.getInt());
     promiseNanos = in.hasRemaining() ? in.getLong() : 0;
     owner = read;
+  }
+
+  private static Envelope envelope(int code) {
+    return code == KINDS.indexOf(Owner.Kind.APPLICATION)
+        ? Envelope.APPLICATION_IDENTITY
+        : Envelope.IDENTITY;
   }
 
   public Path path() {
@@ -88,8 +97,9 @@ public final class IdentityFile {
   }
 
   public synchronized void write(Owner of, LogExtent log) throws IOException {
-    ByteBuffer out = Envelope.IDENTITY.allocate(promiseNanos == 0 ? BYTES : BYTES + Long.BYTES);
-    out.putInt(KINDS.indexOf(of.kind()));
+    int code = KINDS.indexOf(of.kind());
+    ByteBuffer out = envelope(code).allocate(promiseNanos == 0 ? BYTES : BYTES + Long.BYTES);
+    out.putInt(code);
     out.putLong(of.id().value()).putLong(of.cluster().value()).putLong(of.directoryId());
     out.putInt(log.firstSegment()).putInt(log.lastSegment());
     out.putInt(log.offset()).putInt(log.checksum());
