@@ -97,6 +97,7 @@ final class ApplyQueue {
     Runnable measure = batchSize.start(work.commands().size());
     return new Job<>(
         work,
+        (double) work.commands().size() / BatchSize.MAX_COMMANDS,
         () -> {
           applied = last.index();
           appliedTerm = last.term();

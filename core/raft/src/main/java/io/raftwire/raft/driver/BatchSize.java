@@ -5,11 +5,12 @@ package io.raftwire.raft.driver;
 /**
  * Sizes the apply stage's batches by time, because a call that works through a long backlog would
  * look like one that hangs. For example, a command takes 25 ms. The first call gets one command,
- * the second one 30, and the later ones about 120, which take three election timeouts.
+ * the second one 16, and the later ones about 120, which take three election timeouts.
  */
 final class BatchSize {
 
-  private static final int MAX_COMMANDS = 256;
+  static final int MAX_COMMANDS = 256;
+
   private static final int ELECTION_TIMEOUTS = 3;
 
   private final int electionTicks;
@@ -47,7 +48,9 @@ final class BatchSize {
         commands == 1
             ? Math.max(2, budget / (ticks + 1))
             : 1 + (commands - 1) * budget / (ticks - fixedTicks + 1);
-    maxCommands = Math.min(MAX_COMMANDS, fitting);
+    // A quick call says little about the next commands, and a further quick call costs little.
+    long cautious = ticks == 0 ? Math.max(16, 4L * commands) : MAX_COMMANDS;
+    maxCommands = Math.min(MAX_COMMANDS, Math.min(fitting, cautious));
     measuredAt = now;
   }
 }

@@ -178,7 +178,6 @@ final class DriverLoop {
       dispatchAll();
     } while (!isFull() && proposals.admit(members, leadership.hasLeader()));
     reads.complete(commits.applied());
-    leadership.completeTransfer();
     if (stages.save().isReady() && !writes.isEmpty()) {
       if (writes.mustSync()) {
         stages.save().start(writes.take());

@@ -25,10 +25,12 @@ final class Leadership {
   private static final class Transfer {
     final List<Requester<Void>> requesters = new ArrayList<>();
     final List<MemberId> successors;
+    final long backoff;
     final long deadline;
     TransferAttempts attempts = TransferAttempts.NONE;
 
-    Transfer(List<MemberId> successors, long deadline) {
+    Transfer(List<MemberId> successors, long backoff, long deadline) {
+      this.backoff = backoff;
       this.successors = successors;
       this.deadline = deadline;
     }
@@ -112,19 +114,24 @@ final class Leadership {
   /** Decides whether this member may campaign, and continues a transfer. */
   void update(boolean able) {
     node.setMayLead(config.mayLead() && able && !replication.isStalled());
-    if (transfer != null
-        && isLeader()
-        && transfer.attempts.isDue(ticks, Math.max(1, config.electionTicks() / 2), 0)) {
+    completeTransfer();
+    if (transfer != null && isLeader() && transfer.attempts.isDue(ticks, transfer.backoff, 0)) {
       TransferAttempts.transfer(node, id, transfer.attempts.choose(transfer.successors));
       transfer.attempts = transfer.attempts.started(ticks);
     }
   }
 
-  /** Transfers the leadership, if this member leads and another voter responds. */
-  void transfer(Requester<Void> requester) {
+  /**
+   * Transfers the leadership, if this member leads and another voter responds.
+   *
+   * @param saveTicks how long a successor may need to save its vote. A further successor that was
+   *     asked meanwhile would split the vote.
+   */
+  void transfer(Requester<Void> requester, long saveTicks) {
     List<MemberId> successors = isLeader() ? followers.successors() : List.of();
     if (transfer == null && !successors.isEmpty()) {
-      transfer = new Transfer(successors, ticks + 2L * config.electionTicks());
+      long backoff = Math.max(1, config.electionTicks() / 2) + saveTicks;
+      transfer = new Transfer(successors, backoff, ticks + 2L * config.electionTicks());
     }
     if (transfer == null) {
       requester.success(null);
@@ -133,12 +140,14 @@ final class Leadership {
     }
   }
 
-  /** Completes the transfer if another member leads, or if its time is over. */
-  void completeTransfer() {
+  private void completeTransfer() {
     boolean transferred = hasLeader() && !isLeader();
     if (transfer != null && (transferred || ticks >= transfer.deadline)) {
       if (!transferred) {
         log.warn("{}: no other member has taken the leadership within two election timeouts", id);
+        if (isLeader()) {
+          node.transferLeadership(id.value()); // This aborts the attempt, which holds up proposals.
+        }
       }
       transfer.requesters.forEach(requester -> requester.success(null));
       transfer = null;

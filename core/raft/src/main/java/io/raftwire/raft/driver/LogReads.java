@@ -37,7 +37,7 @@ final class LogReads {
   /** Notes that the algorithm has no further work. */
   void flushed() {
     if (log.hasLoaded()) {
-      timer.completed();
+      timer.tick(null);
     }
     catchUp.flushed();
     log.flushed();

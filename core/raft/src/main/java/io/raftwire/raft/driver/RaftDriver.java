@@ -82,10 +82,10 @@ import reactor.core.scheduler.Scheduler;
  * fifth, so their subscribers may wait for {@link #stop}.
  *
  * <p><b>Slow stages.</b> A slow stage delays no heartbeat. A call <i>hangs</i> once it has taken
- * four election timeouts more than twice the previous call, or twelve in all. The driver then logs
- * the stage, and this member does not lead until the call completes. A leader also steps down if no
- * entry gets closer to a quorum for six election timeouts. While 16 MiB of entries are appended but
- * not applied, proposals wait, and a follower accepts no further entries.
+ * four election timeouts more than twice the previous call, or up to twelve for a large batch. The
+ * driver then logs the stage, and this member does not lead until the call completes. A leader also
+ * steps down if no entry gets closer to a quorum for six election timeouts. While 16 MiB of entries
+ * are appended but not applied, proposals wait, and a follower accepts no further entries.
  *
  * <p><b>Termination.</b> {@link #stop}, a stage's error or cancellation, the removal of this
  * member, or a leader's proof that its log is lost or foreign terminates the driver for good. Each
@@ -117,7 +117,7 @@ public final class RaftDriver implements Raft {
   private final Executor results;
   private final Executor terminalSignals;
   private final Scheduler saver;
-  private final Scheduler reader;
+  private final Scheduler workers;
   private final Stages stages;
   private final DriverLoop loop;
   private final Sinks.Many<ClusterMembers> memberUpdates = Sinks.many().replay().latest();
@@ -151,7 +151,7 @@ public final class RaftDriver implements Raft {
     results = signals(builder.scheduler("results", TransportThreads::nonBlocking));
     terminalSignals = signals(builder.scheduler("termination", TransportThreads::contextFree));
     saver = builder.scheduler("save", TransportThreads::writer);
-    reader = builder.scheduler("read", name -> TransportThreads.WORKERS);
+    workers = builder.scheduler("worker", name -> TransportThreads.WORKERS);
     RawNode node = new RawNode(config);
     stages =
         new Stages(
@@ -176,7 +176,7 @@ public final class RaftDriver implements Raft {
   }
 
   private BackgroundReader.Read read(Callable<List<Entry>> work, Consumer<List<Entry>> onRead) {
-    reader.schedule(
+    workers.schedule(
         () -> {
           try {
             List<Entry> entries = work.call();
@@ -237,9 +237,10 @@ public final class RaftDriver implements Raft {
 
   /**
    * Returns the outgoing messages, each as soon as it is safe to send. They are emitted on the
-   * algorithm's thread, so a subscriber must not block. One without demand misses a message, as on
-   * a lossy network. A subscriber other than a {@link RaftBinding} must send each MsgSnap with its
-   * {@link #snapshotFile}, and call {@link #reportSnapshot}.
+   * algorithm's thread, so a subscriber must not block, not even after an error of its own. One
+   * without demand misses a message, as on a lossy network. A subscriber other than a {@link
+   * RaftBinding} must send each MsgSnap with its {@link #snapshotFile}, and call {@link
+   * #reportSnapshot}.
    *
    * @return a hot flux that completes when the driver terminates. The cancellation of its last
    *     subscriber terminates the driver. If no subscriber takes the messages, the stage hangs.
@@ -404,13 +405,18 @@ public final class RaftDriver implements Raft {
    */
   @CheckReturnValue
   public Mono<Void> transferLeadership() {
-    return request(results, loop.leadership::transfer)
+    return this.<Void>request(
+            signals(workers),
+            requester -> loop.leadership.transfer(requester, stages.save().allowance()))
         .onErrorComplete(DriverStoppedException.class);
   }
 
   /**
    * Terminates the driver, without waiting for a stage. Close the storage and the state only after
    * the stages have terminated. Idempotent.
+   *
+   * @return completes on a worker, like {@link #transferLeadership()}. So a shutdown hook may wait
+   *     for both while another subscriber is in {@code System.exit}.
    */
   @CheckReturnValue
   public Mono<Void> stop() {
@@ -419,7 +425,7 @@ public final class RaftDriver implements Raft {
             tasks.execute(
                 () -> {
                   terminate(null);
-                  new Requester<>(sink, results).success(null);
+                  new Requester<>(sink, signals(workers)).success(null);
                 }));
   }
 

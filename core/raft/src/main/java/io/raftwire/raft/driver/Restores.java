@@ -53,7 +53,7 @@ final class Restores {
     // The algorithm ignores a snapshot that is committed here, or that is from an earlier term.
     if (message.getType() != MessageType.MsgSnap
         || !isRestoring()
-        || indexOf(message) <= state.getCommit()
+        || indexOf(message) <= Math.max(index, state.getCommit())
         || message.getTerm() < state.getTerm()) {
       return false;
     }

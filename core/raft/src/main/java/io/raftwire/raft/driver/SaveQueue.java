@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** Merges the writes that arrive while the save stage is busy, so that they share one fsync. */
 final class SaveQueue {
 
+  private static final double LARGE_WRITE_BYTES = 8 << 20;
+
   private final List<Runnable> afterSave = new ArrayList<>();
   private final List<Entry> entries = new ArrayList<>();
   private @Nullable HardState hardState;
@@ -67,11 +69,15 @@ final class SaveQueue {
             List.of(),
             true,
             null);
+    long bytes = LogSize.ENTRY_OVERHEAD;
+    for (Entry entry : entries) {
+      bytes += entry.getData().size();
+    }
     entries.clear();
     hardState = null;
     snapshot = null;
     mustSync = false;
-    return new Job<>(merged, takeActions());
+    return new Job<>(merged, bytes / LARGE_WRITE_BYTES, takeActions());
   }
 
   /** Removes the actions, and returns them as one. */

@@ -26,8 +26,12 @@ import reactor.core.scheduler.Scheduler;
  */
 final class Stage<W> {
 
-  /** The work for one call, and what the driver does once that has succeeded. */
-  record Job<W>(W work, Runnable onSuccess) {}
+  /**
+   * The work for one call, and what the driver does once that has succeeded.
+   *
+   * @param load see {@link StallTimer#started}
+   */
+  record Job<W>(W work, double load, Runnable onSuccess) {}
 
   private record Subscription<W>(FluxSink<?> sink, Function<W, Mono<?>> function) {}
 
@@ -132,6 +136,7 @@ final class Stage<W> {
           }
         });
     busy = true;
+    timer.started(job.load());
   }
 
   private void finish(Runnable then) {
@@ -147,6 +152,10 @@ final class Stage<W> {
   void tick() {
     String obstacle = busy ? "not completed its call" : "had no subscriber with demand";
     timer.tick(isReady() ? null : obstacle);
+  }
+
+  long allowance() {
+    return timer.allowance();
   }
 
   boolean hangs() {

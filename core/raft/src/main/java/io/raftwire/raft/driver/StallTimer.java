@@ -18,6 +18,7 @@ final class StallTimer {
   private final String subject;
   private long waited;
   private long previous;
+  private double load;
 
   StallTimer(RaftConfig config, String subject) {
     this.config = config;
@@ -46,11 +47,26 @@ final class StallTimer {
     }
   }
 
-  /** Notes that a call has completed. The next one may take longer if this one was slow. */
+  /**
+   * Notes the start of a call. A large one may take longer, even after calls that were quick.
+   *
+   * @param load the call's size, where 1 is a large batch, and 0 is none of the application's work
+   */
+  void started(double load) {
+    this.load = load;
+  }
+
+  /** Notes that the call has completed. The next one may take longer if this one was slow. */
   void completed() {
-    long duration = waited;
+    long took = waited;
     proceed();
-    previous = duration;
+    previous = load == 0 ? previous : Pace.remember(took, previous, config.electionTicks());
+    load = 0;
+  }
+
+  /** Returns the ticks that a call may take at the stage's recent speed. */
+  long allowance() {
+    return Pace.allowance(previous, config.electionTicks());
   }
 
   private void proceed() {
@@ -61,6 +77,7 @@ final class StallTimer {
   }
 
   boolean hangs() {
-    return Pace.of(waited, previous, config.electionTicks()) == Pace.HUNG;
+    long expected = Math.max(previous, (long) (load * 2 * config.electionTicks()));
+    return Pace.of(waited, expected, config.electionTicks()) == Pace.HUNG;
   }
 }

@@ -13,6 +13,7 @@ import io.raftwire.raft.MemoryStorage;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -132,6 +133,27 @@ class DriverThreadsTest {
             .toFuture();
     raft.reportError(new MemberRemovedException(MemberId.of(1)));
     handled.get();
+  }
+
+  @Test
+  void theStopDoesNotWaitForTheSubscriberOfAnotherResult() {
+    RaftDriver raft = builder.build();
+    AtomicBoolean stopped = new AtomicBoolean();
+    raft.members()
+        .subscribe(
+            null,
+            error -> {
+              while (!stopped.get()) {
+                Thread.onSpinWait(); // BlockHound forbids waiting on this thread.
+              }
+            });
+    raft.status().block();
+    raft.reportError(new MemberRemovedException(MemberId.of(1)));
+    try {
+      raft.transferLeadership().then(raft.stop()).block(PATIENCE);
+    } finally {
+      stopped.set(true);
+    }
   }
 
   @Test

@@ -16,6 +16,7 @@ import io.raftwire.raft.MemoryStorage;
 import io.raftwire.raft.driver.RequestDroppedException.Reason;
 import io.raftwire.raft.driver.VirtualCluster.Member;
 import io.raftwire.raftpb.Entry;
+import io.raftwire.raftpb.MessageType;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,6 +159,63 @@ class RaftDriverTest {
     assertAllCount(1_900);
     assertThat(leader.status().term()).isEqualTo(2);
     assertThat(log.warnings).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 200", "10, 100", "1000, 25"})
+  void slowCommandsThatDirectlyFollowCheapOnesCauseNoElection(int cheap, int millis) {
+    Member leader = cluster.elect(3);
+    for (int burst = 0; burst < 3; burst++) {
+      leader.burst(cheap);
+      cluster.pass(200);
+    }
+    cluster.all().forEach(member -> member.commandMillis = millis);
+    leader.burst(300);
+    cluster.pass(300L * millis + 5_000);
+    assertAllCount(3L * cheap + 300);
+    assertThat(leader.status().term()).isEqualTo(2);
+  }
+
+  @Test
+  void aLargeWriteMayTakeLongerThanASmallOne() {
+    Member leader = cluster.elect(3);
+    leader.saveMillisPerEntry = 500;
+    Flux.range(0, 15).flatMap(i -> leader.raft.propose(MEGABYTE)).subscribe();
+    cluster.pass(15_000);
+    assertAllCount(15);
+    assertThat(leader.status().term()).isEqualTo(2);
+  }
+
+  @Test
+  void aCallWithoutCommandsDoesNotMakeASlowStageLookFast() {
+    cluster.elect(3);
+    cluster.all().forEach(member -> member.commandMillis = 4_500);
+    for (int i = 0; i < 6; i++) {
+      cluster.get(2).write(1);
+      cluster.pass(15_000);
+    }
+    assertAllCount(6);
+    assertThat(cluster.get(2).status().term()).isEqualTo(3);
+  }
+
+  @Test
+  void aTransferOnSlowDisksDoesNotSplitTheVote() {
+    Member leader = cluster.elect(5);
+    cluster.all().forEach(member -> member.beforeSave = member.delay(1_600));
+    leader.write(1);
+    cluster.pass(5_000);
+    leader.raft.transferLeadership().subscribe();
+    cluster.pass(3_500);
+    assertThat(cluster.all()).filteredOn(Member::leads).singleElement().isNotSameAs(leader);
+  }
+
+  @Test
+  void aTransferThatHasFailedHoldsUpNoProposal() {
+    Member leader = cluster.elect(3);
+    cluster.lost = message -> message.getType() == MessageType.MsgTimeoutNow;
+    var written = leader.raft.transferLeadership().then(leader.raft.propose(DATA)).toFuture();
+    cluster.pass(2_100);
+    assertThat(written).isCompleted();
   }
 
   @Test

@@ -137,6 +137,7 @@ final class VirtualCluster {
     Mono<?> beforeApply = Mono.empty();
     Mono<?> transfer = Mono.empty();
     long commandMillis;
+    long saveMillisPerEntry;
     boolean partitioned;
     int snapshotEvery = Integer.MAX_VALUE;
 
@@ -171,7 +172,11 @@ final class VirtualCluster {
     }
 
     private Mono<Void> save(Ready write) {
-      return storage.save(write).doOnSuccess(done -> saved.add(write));
+      Mono<?> latency =
+          saveMillisPerEntry == 0
+              ? Mono.empty()
+              : delay(saveMillisPerEntry * write.entries().size());
+      return latency.then(storage.save(write)).doOnSuccess(done -> saved.add(write));
     }
 
     private Mono<Void> apply(Committed work) {

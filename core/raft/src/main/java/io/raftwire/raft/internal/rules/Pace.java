@@ -43,6 +43,14 @@ public enum Pace {
     return Math.min(2 * previous, MAX_ALLOWANCE * electionTimeout);
   }
 
+  /**
+   * Returns the duration that the next step is compared with. One quick step only halves it, or the
+   * next step on a slow disk would count as a stall, and no leader would last until its commit.
+   */
+  public static long remember(long took, long previous, long electionTimeout) {
+    return Math.max(took, allowance(previous, electionTimeout) / 4);
+  }
+
   public boolean isStalled() {
     return this == STALLED || this == HUNG;
   }

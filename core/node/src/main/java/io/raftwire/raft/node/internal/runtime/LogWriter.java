@@ -250,9 +250,10 @@ public final class LogWriter {
     if ((syncs || !completions.isEmpty())
         && attempt(syncs ? this::sync : directory().log()::flush)) {
       if (syncs && !completions.isEmpty()) {
-        // A write that joins a batch late seems fast. If it reset the allowance, the next write
-        // on a slow disk would count as a stall, and no leader would last until its first commit.
-        lastSyncedBatchNanos = Math.max(now() - lastProgress, allowanceNanos() / 4);
+        // A write that joins a batch late seems fast.
+        lastSyncedBatchNanos =
+            Pace.remember(
+                now() - lastProgress, lastSyncedBatchNanos, config.electionTimeout().toNanos());
       }
       lastProgress = now();
       pending.addAndGet(-completions.size());
