@@ -69,23 +69,28 @@ public final class MemoryStorage implements LogStorage {
     return Optional.of(snapshot);
   }
 
+  /** Returns a cold {@code Mono} that saves a write on the subscribing thread. */
+  @CheckReturnValue
+  public Mono<Void> save(LogWrite write) {
+    return Mono.fromRunnable(() -> write(write));
+  }
+
   /**
-   * Returns a cold {@code Mono} that saves the snapshot, the entries and the hard state of a {@link
-   * Ready}, on the subscribing thread. So a loop stays correct when it changes to a {@code
-   * DiskStorage}.
+   * Like {@link #save(LogWrite)}, for a loop around a {@link RawNode}. So that loop stays correct
+   * when it changes to a {@code DiskStorage}.
    */
   @CheckReturnValue
   public Mono<Void> save(Ready ready) {
-    return Mono.fromRunnable(() -> write(ready));
+    return save(LogWrite.of(ready));
   }
 
-  private synchronized void write(Ready ready) {
-    if (ready.snapshot() != null) {
-      applySnapshot(ready.snapshot());
+  private synchronized void write(LogWrite write) {
+    if (write.snapshot() != null) {
+      applySnapshot(write.snapshot());
     }
-    append(ready.entries());
-    if (ready.hardState() != null) {
-      hardState = ready.hardState();
+    append(write.entries());
+    if (write.hardState() != null) {
+      hardState = write.hardState();
     }
   }
 

@@ -9,7 +9,6 @@ import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.ConfChangeV2;
 import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Entry;
-import io.raftwire.raftpb.EntryType;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.util.ArrayList;
@@ -94,25 +93,31 @@ public final class RawNode {
    * @throws IllegalStateException if the storage is not empty
    */
   public void bootstrap(List<ConfChange> members) {
+    bootstrapWith(
+        members.stream().map(member -> ConfChanges.propose(member).getEntries(0)).toList());
+    // Apply the changes now so that the node can campaign. Applying them again is harmless.
+    members.forEach(member -> core.change(ConfChanges.toV2(member)));
+  }
+
+  /**
+   * Like {@link #bootstrap}, with any changes. They take effect when the application applies them.
+   *
+   * @param changes entries without a term and an index
+   * @hidden
+   */
+  @InternalApi
+  public void bootstrapWith(List<Entry> changes) {
     if (core.log().lastIndex() != 0) {
       throw new IllegalStateException(
           "last index: " + Long.toUnsignedString(core.log().lastIndex()) + " (expected: 0)");
     }
     List<Entry> entries = new ArrayList<>();
-    for (ConfChange member : members) {
-      entries.add(
-          Entry.newBuilder()
-              .setType(EntryType.EntryConfChange)
-              .setTerm(1)
-              .setIndex(entries.size() + 1)
-              .setData(member.toByteString())
-              .build());
+    for (Entry change : changes) {
+      entries.add(change.toBuilder().setTerm(1).setIndex(entries.size() + 1).build());
     }
     core.becomeFollower(1, 0);
     core.log().append(entries);
     core.log().commitTo(entries.size());
-    // Apply the changes now so that the node can campaign. Applying them again is harmless.
-    members.forEach(member -> core.change(ConfChanges.toV2(member)));
   }
 
   /** Advances the logical clock by one tick, the unit of all timeouts. */

@@ -12,9 +12,9 @@ import io.raftwire.CheckReturnValue;
 import io.raftwire.raft.Checkpoint;
 import io.raftwire.raft.CompactedException;
 import io.raftwire.raft.LogStorage;
+import io.raftwire.raft.LogWrite;
 import io.raftwire.raft.RaftConfig;
 import io.raftwire.raft.RawNode;
-import io.raftwire.raft.Ready;
 import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;
@@ -66,7 +66,7 @@ public abstract class LogStorageContract<S extends LogStorage> {
 
   /** Saves as the function of {@code RaftDriver.saveWith} does. */
   @CheckReturnValue
-  protected abstract Mono<Void> save(S storage, Ready ready);
+  protected abstract Mono<Void> save(S storage, LogWrite write);
 
   /**
    * Records a snapshot unless the present one is at least as late, and may compact the log as far
@@ -110,7 +110,7 @@ public abstract class LogStorageContract<S extends LogStorage> {
     write(null, entries(10, 10, 2), null);
     verifyAndReopen();
     HardState committed = hardState(2, 10);
-    await(ready(null, List.of(), committed, /* mustSync= */ false));
+    await(new LogWrite(null, List.of(), committed));
     write(null, entries(11, 11, 2), null); // This makes the earlier write durable too.
     verifyAndReopen();
   }
@@ -193,7 +193,7 @@ public abstract class LogStorageContract<S extends LogStorage> {
         Flux.range(2, 30)
             .concatMap(
                 i ->
-                    Mono.fromRunnable(() -> await(ready(null, entries(i, i + 1, i), null, true)))
+                    Mono.fromRunnable(() -> await(new LogWrite(null, entries(i, i + 1, i), null)))
                         .doOnSuccess(done -> saved.set(i))
                         .subscribeOn(Schedulers.boundedElastic()))
             .then()
@@ -212,13 +212,13 @@ public abstract class LogStorageContract<S extends LogStorage> {
   }
 
   private void write(@Nullable Snapshot received, List<Entry> entries, @Nullable HardState state) {
-    await(ready(received, entries, state, true));
+    await(new LogWrite(received, entries, state));
     verify();
   }
 
-  private void await(Ready ready) {
-    save(storage, ready).block();
-    Snapshot received = ready.snapshot();
+  private void await(LogWrite write) {
+    save(storage, write).block();
+    Snapshot received = write.snapshot();
     if (received != null) {
       snapshot = received;
       minCompacted = snapshotIndex();
@@ -226,12 +226,12 @@ public abstract class LogStorageContract<S extends LogStorage> {
       log.clear();
       log.put(snapshotIndex(), entry(snapshotIndex(), received.getMetadata().getTerm()));
     }
-    for (Entry entry : ready.entries()) {
+    for (Entry entry : write.entries()) {
       log.tailMap(entry.getIndex()).clear();
       log.put(entry.getIndex(), entry);
     }
-    if (ready.hardState() != null) {
-      hardState = ready.hardState();
+    if (write.hardState() != null) {
+      hardState = write.hardState();
     }
   }
 
@@ -326,15 +326,6 @@ public abstract class LogStorageContract<S extends LogStorage> {
 
   private static long bytes(List<Entry> entries) {
     return entries.stream().mapToLong(Entry::getSerializedSize).sum();
-  }
-
-  private static Ready ready(
-      @Nullable Snapshot received,
-      List<Entry> entries,
-      @Nullable HardState state,
-      boolean mustSync) {
-    return new Ready(
-        null, state, List.of(), entries, received, List.of(), List.of(), mustSync, null);
   }
 
   private static List<Entry> entries(long first, long last, long term) {

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.raft.Checkpoint;
-import io.raftwire.raft.Ready;
+import io.raftwire.raft.LogWrite;
 import io.raftwire.raft.storage.DiskStorage;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,8 +22,8 @@ class DiskStorageContractTest extends LogStorageContract<DiskStorage> {
   }
 
   @Override
-  protected Mono<Void> save(DiskStorage storage, Ready ready) {
-    return storage.save(ready);
+  protected Mono<Void> save(DiskStorage storage, LogWrite write) {
+    return storage.save(write);
   }
 
   @Override

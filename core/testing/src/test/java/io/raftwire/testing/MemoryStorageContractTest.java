@@ -4,8 +4,8 @@ package io.raftwire.testing;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.Checkpoint;
+import io.raftwire.raft.LogWrite;
 import io.raftwire.raft.MemoryStorage;
-import io.raftwire.raft.Ready;
 import reactor.core.publisher.Mono;
 
 class MemoryStorageContractTest extends LogStorageContract<MemoryStorage> {
@@ -16,8 +16,8 @@ class MemoryStorageContractTest extends LogStorageContract<MemoryStorage> {
   }
 
   @Override
-  protected Mono<Void> save(MemoryStorage storage, Ready ready) {
-    return storage.save(ready);
+  protected Mono<Void> save(MemoryStorage storage, LogWrite write) {
+    return storage.save(write);
   }
 
   @Override

@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Batches the committed entries and snapshots that wait for the apply stage. */
@@ -25,6 +27,8 @@ final class ApplyQueue {
   private final Committed.Source source;
   private final Deque<Item> items = new ArrayDeque<>();
   private final BatchSize batchSize;
+  private ToIntFunction<Entry> commandCount = entry -> 1;
+  private Consumer<Committed> onApplied = work -> {};
   private long applied;
   private long appliedTerm;
 
@@ -40,6 +44,17 @@ final class ApplyQueue {
 
   void add(Snapshot snapshot, ClusterMembers members) {
     items.add(new Item(null, snapshot, members));
+  }
+
+  /** Counts the entries as those of {@link Commands}, and reports each completed call to those. */
+  void use(CommandQueue<?> commands) {
+    commandCount = CommandEntry::count;
+    onApplied = commands::applied;
+  }
+
+  /** Returns how many commands an entry may have, since no call can apply a part of one. */
+  long maxCommandsInEntry() {
+    return Math.min(BatchSize.MAX_COUNT, batchSize.maxCommands());
   }
 
   void tick() {
@@ -70,11 +85,14 @@ final class ApplyQueue {
       items.removeFirst();
       EntryId last =
           new EntryId(snapshot.getMetadata().getTerm(), snapshot.getMetadata().getIndex());
-      return job(new Committed(last, List.of(), snapshot, members, source), last, List.of());
+      return job(new Committed(last, List.of(), 0, snapshot, members, source), last, List.of());
     }
     List<Entry> entries = new ArrayList<>();
     List<Entry> commands = new ArrayList<>();
-    while (commands.size() < batchSize.maxCommands() && !items.isEmpty()) {
+    int count = 0;
+    while (count < batchSize.maxCommands()
+        && commands.size() < BatchSize.MAX_COUNT
+        && !items.isEmpty()) {
       Entry entry = items.getFirst().entry();
       if (entry == null) {
         break;
@@ -83,26 +101,28 @@ final class ApplyQueue {
       entries.add(entry);
       if (entry.getType() == EntryType.EntryNormal && !entry.getData().isEmpty()) {
         commands.add(entry);
+        count += commandCount.applyAsInt(entry);
       }
     }
     Entry entry = entries.get(entries.size() - 1);
     EntryId last = new EntryId(entry.getTerm(), entry.getIndex());
     return job(
-        new Committed(last, Collections.unmodifiableList(commands), null, members, source),
+        new Committed(last, Collections.unmodifiableList(commands), count, null, members, source),
         last,
         entries);
   }
 
   private Job<Committed> job(Committed work, EntryId last, List<Entry> entries) {
-    Runnable measure = batchSize.start(work.commands().size());
+    Runnable measure = batchSize.start(work.commandCount());
     return new Job<>(
         work,
-        (double) work.commands().size() / BatchSize.MAX_COMMANDS,
+        (double) work.commandCount() / BatchSize.MAX_COUNT,
         () -> {
           applied = last.index();
           appliedTerm = last.term();
           node.applied(entries);
           measure.run();
+          onApplied.accept(work);
         });
   }
 }

@@ -24,6 +24,7 @@ public final class Committed {
 
   private final EntryId last;
   private final List<Entry> commands;
+  private final int commandCount;
   private final @Nullable Snapshot snapshot;
   private final ClusterMembers members;
   private final Source source;
@@ -38,11 +39,13 @@ public final class Committed {
   Committed(
       EntryId last,
       List<Entry> commands,
+      int commandCount,
       @Nullable Snapshot snapshot,
       ClusterMembers members,
       Source source) {
     this.last = last;
     this.commands = commands;
+    this.commandCount = commandCount;
     this.snapshot = snapshot;
     this.members = members;
     this.source = source;
@@ -53,10 +56,24 @@ public final class Committed {
     return last.index();
   }
 
+  long term() {
+    return last.term();
+  }
+
+  boolean isSnapshot() {
+    return snapshot != null;
+  }
+
+  /** Returns the number of commands, of which an entry of {@link Commands} has several. */
+  int commandCount() {
+    return commandCount;
+  }
+
   /**
    * Returns up to 256 entries with the data of {@link RaftDriver#propose}, in the order of the log.
    * There are fewer if the previous ones were slow to apply. The list omits Raft's own entries, so
-   * it may be empty, and its indexes may have gaps.
+   * it may be empty, and its indexes may have gaps. With {@link Commands}, call its {@code in}
+   * instead.
    */
   public List<Entry> commands() {
     return commands;

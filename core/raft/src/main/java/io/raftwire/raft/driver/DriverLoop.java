@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +60,7 @@ final class DriverLoop {
   final RawNode node;
   final ProposalQueue proposals;
   final PendingReads reads = new PendingReads();
+  final Queries queries = new Queries();
   final Followers followers;
   final Leadership leadership;
 
@@ -74,6 +76,7 @@ final class DriverLoop {
 
   private ClusterMembers members = ClusterMembers.EMPTY;
   private HardState state;
+  private @Nullable CommandQueue<?> commands;
 
   DriverLoop(RawNode node, RaftConfig config, Stages stages, Executor tasks, Output output) {
     this.node = node;
@@ -88,6 +91,11 @@ final class DriverLoop {
     commits = new ApplyQueue(node, config.electionTicks(), output);
     restores = new Restores(commits::applied, output::discard);
     readiness = new Readiness(config, node.status().commit());
+  }
+
+  void use(CommandQueue<?> queue) {
+    commands = queue;
+    commits.use(queue);
   }
 
   /** Starts the replay with the storage's snapshot. */
@@ -122,7 +130,7 @@ final class DriverLoop {
     if (fault != null) {
       throw new IllegalStateException(
           fault
-              + ". This member's storage was emptied, is an old copy, or was bootstrapped with other founders. Remove the member, and add one with a new id and an empty storage");
+              + ". This member's storage was emptied, is an old copy, or belongs to another cluster. Remove the member, and add one with a new id and an empty storage");
     }
     if ((type == MsgAppResp || type == MsgHeartbeatResp) && result == StepResult.OK) {
       followers.responded(message);
@@ -153,6 +161,10 @@ final class DriverLoop {
     followers.tick(members);
     commits.tick();
     reads.retry();
+    queries.tick();
+    if (commands != null) {
+      commands.tick();
+    }
     logSize.trim(config.storage().firstIndex() - 1, commits.applied());
     // The algorithm repeats this proposal only after an apply, which an idle cluster never has.
     if (members.isLeavingJoint() && leadership.isLeader() && !node.isConfChangePending()) {
@@ -176,7 +188,7 @@ final class DriverLoop {
     }
     do {
       dispatchAll();
-    } while (!isFull() && proposals.admit(members, leadership.hasLeader()));
+    } while (admitProposals());
     reads.complete(commits.applied());
     if (stages.save().isReady() && !writes.isEmpty()) {
       if (writes.mustSync()) {
@@ -185,9 +197,19 @@ final class DriverLoop {
         tasks.execute(writes.takeActions());
       }
     }
-    if (stages.apply().isReady() && !commits.isEmpty()) {
+    if (stages.apply().isReady() && queries.takeTurn(!commits.isEmpty())) {
+      stages.apply().runBetweenCalls(queries::run);
+    } else if (stages.apply().isReady() && !commits.isEmpty()) {
       stages.apply().start(commits.take());
     }
+  }
+
+  private boolean admitProposals() {
+    // A member that has yet to learn the members would check a change against the wrong ones.
+    return members.contains(leadership.leader())
+        && !isFull()
+        && (proposals.admit(members)
+            || (commands != null && commands.admit(state, commits.maxCommandsInEntry())));
   }
 
   private void dispatchAll() {
@@ -334,6 +356,10 @@ final class DriverLoop {
   void fail(Throwable cause) {
     proposals.fail(cause);
     reads.fail(cause);
+    queries.fail(cause);
+    if (commands != null) {
+      commands.fail(cause);
+    }
     leadership.fail(cause);
   }
 }

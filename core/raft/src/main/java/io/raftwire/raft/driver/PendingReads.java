@@ -7,9 +7,10 @@ import io.raftwire.raft.ReadState;
 import io.raftwire.raft.internal.rules.ReadAttempts;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The reads that wait for their index, and then for it to be applied. */
@@ -18,7 +19,7 @@ final class PendingReads {
   /** The reads that arrived before the same attempt, which share a round of heartbeats. */
   private static final class Batch {
     final long attempt;
-    final Set<Requester<Long>> requesters = new LinkedHashSet<>();
+    final Map<Requester<?>, LongConsumer> actions = new LinkedHashMap<>();
     @Nullable Long index;
 
     Batch(long attempt) {
@@ -29,14 +30,18 @@ final class PendingReads {
   private final ReadAttempts attempts = new ReadAttempts(ThreadLocalRandom.current().nextLong());
   private final Deque<Batch> batches = new ArrayDeque<>();
 
-  /** Adds a read, and returns the action that removes it after a cancellation. */
-  Runnable add(Requester<Long> requester) {
+  /**
+   * Adds a read, and returns what removes it after a cancellation.
+   *
+   * @param action gets the read index once that is applied
+   */
+  Runnable add(Requester<?> requester, LongConsumer action) {
     if (batches.isEmpty() || batches.getLast().attempt != attempts.next()) {
       batches.add(new Batch(attempts.next()));
     }
-    Set<Requester<Long>> requesters = batches.getLast().requesters;
-    requesters.add(requester);
-    return () -> requesters.remove(requester);
+    Map<Requester<?>, LongConsumer> actions = batches.getLast().actions;
+    actions.put(requester, action);
+    return () -> actions.remove(requester);
   }
 
   /** Requests the index for the reads that have none, unless a recent request is in flight. */
@@ -65,15 +70,15 @@ final class PendingReads {
     for (Batch batch : batches) {
       Long index = batch.index;
       if (index != null && Long.compareUnsigned(index, applied) <= 0) {
-        batch.requesters.forEach(requester -> requester.success(index));
-        batch.requesters.clear();
+        batch.actions.values().forEach(action -> action.accept(index));
+        batch.actions.clear();
       }
     }
-    batches.removeIf(batch -> batch.requesters.isEmpty());
+    batches.removeIf(batch -> batch.actions.isEmpty());
   }
 
   void fail(Throwable cause) {
-    batches.forEach(batch -> batch.requesters.forEach(requester -> requester.error(cause)));
+    batches.forEach(batch -> batch.actions.keySet().forEach(requester -> requester.error(cause)));
     batches.clear();
   }
 }

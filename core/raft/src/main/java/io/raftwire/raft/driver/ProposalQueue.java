@@ -5,8 +5,6 @@ package io.raftwire.raft.driver;
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.ConfChanges;
 import io.raftwire.raft.RawNode;
-import io.raftwire.raft.StepResult;
-import io.raftwire.raft.driver.RequestDroppedException.Reason;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;
 import io.raftwire.raftpb.Message;
@@ -16,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The proposals that the algorithm has not taken yet. They stay here during a leadership transfer,
- * and then go to the new leader.
+ * The proposals that the algorithm has not taken yet. They stay here while there is no leader, and
+ * during a leadership transfer.
  */
 final class ProposalQueue {
 
@@ -53,10 +51,10 @@ final class ProposalQueue {
   }
 
   /** Proposes one batch of commands and the next message, and returns whether it removed any. */
-  boolean admit(ClusterMembers members, boolean hasLeader) {
+  boolean admit(ClusterMembers members) {
     boolean batched = admitBatch();
     for (var waiting : messages.entrySet()) {
-      if (admit(waiting.getKey(), waiting.getValue(), members, hasLeader)) {
+      if (admit(waiting.getKey(), waiting.getValue(), members)) {
         messages.remove(waiting.getKey());
         return true;
       }
@@ -80,21 +78,19 @@ final class ProposalQueue {
       requesters.add(waiting.getKey());
       batch.add(waiting.getValue());
     }
-    StepResult result = node.propose(batch);
-    if (result == StepResult.LEADER_TRANSFER) {
+    if (node.propose(batch).isDropped()) {
       return false;
     }
     for (Requester<Void> requester : requesters) {
       commands.remove(requester);
-      signal(requester, result);
+      requester.success(null);
     }
     return true;
   }
 
-  private boolean admit(
-      Requester<Void> requester, Message proposal, ClusterMembers members, boolean hasLeader) {
+  private boolean admit(Requester<Void> requester, Message proposal, ClusterMembers members) {
     for (Entry entry : proposal.getEntriesList()) {
-      if (hasLeader && entry.getType() != EntryType.EntryNormal) {
+      if (entry.getType() != EntryType.EntryNormal) {
         // The leader would silently append an empty entry instead.
         if (node.isConfChangePending() || members.isLeavingJoint()) {
           return false;
@@ -107,21 +103,10 @@ final class ProposalQueue {
         }
       }
     }
-    StepResult result = node.step(proposal);
-    // The sender of a forwarded proposal would not learn of a drop, and would wait for its timeout.
-    boolean forwarded = proposal.getFrom() != 0;
-    if (result == StepResult.LEADER_TRANSFER || (forwarded && result == StepResult.NO_LEADER)) {
+    if (node.step(proposal).isDropped()) {
       return false;
     }
-    signal(requester, result);
+    requester.success(null);
     return true;
-  }
-
-  private static void signal(Requester<Void> requester, StepResult result) {
-    if (result.isDropped()) {
-      requester.error(new RequestDroppedException(Reason.valueOf(result.name())));
-    } else {
-      requester.success(null);
-    }
   }
 }

@@ -18,11 +18,12 @@ import io.raftwire.SendOutcome;
 import io.raftwire.internal.LogLimiter;
 import io.raftwire.internal.RecorderGuard;
 import io.raftwire.internal.TransportThreads;
+import io.raftwire.raft.Checkpoint;
 import io.raftwire.raft.LogStorage;
+import io.raftwire.raft.LogWrite;
 import io.raftwire.raft.RaftConfig;
 import io.raftwire.raft.RaftStatus;
 import io.raftwire.raft.RawNode;
-import io.raftwire.raft.Ready;
 import io.raftwire.raft.driver.DriverRecorder.StageName;
 import io.raftwire.raft.internal.rules.BackgroundReader;
 import io.raftwire.raft.internal.rules.CatchUpEntries;
@@ -31,7 +32,6 @@ import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.ConfChangeType;
 import io.raftwire.raftpb.ConfChangeV2;
 import io.raftwire.raftpb.Entry;
-import io.raftwire.raftpb.EntryType;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.raftpb.Snapshot;
@@ -51,6 +51,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,20 +61,25 @@ import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
 
 /**
- * Runs a {@link RawNode} and its ticks, and orders the three stages that send, save and apply its
- * work (etcd: {@code raft.Node} with {@code AsyncStorageWrites}). The application supplies each
- * stage:
+ * Runs a {@link RawNode} and its ticks, and orders the stages that send, save and apply its work,
+ * and that take snapshots (etcd: {@code raft.Node} with {@code AsyncStorageWrites}). The
+ * application supplies each stage:
  *
  * <pre>{@code
- * RaftDriver raft = RaftDriver.builder(id, storage).bootstrap(founders).build();
+ * RaftDriver raft = RaftDriver.builder(id, storage).build();
  * RaftBinding binding = raft.bind(transport);
  * transport.start()
  *     .then(Mono.when(
  *         binding.send(raft.messages()),
  *         raft.saveWith(storage::save),
- *         raft.applyWith(this::apply)))
+ *         raft.applyWith(this::apply),
+ *         raft.snapshotWith(commands -> commands >= 10_000, this::snapshot)))
  *     .subscribe();
  * }</pre>
+ *
+ * <p>A member with an empty storage waits until a leader contacts it, or until it is asked to
+ * {@link #found} a cluster. {@link Commands} returns the results of commands, and {@link #query}
+ * reads the state. Each request waits for a leader.
  *
  * <p><b>Threads.</b> All methods may be called from any thread, and none blocks. Each {@code Mono}
  * is cold, so each subscription is one request. The algorithm, the save stage and the apply stage
@@ -93,8 +99,8 @@ import reactor.core.scheduler.Scheduler;
  * once their calls in progress have completed, or hang. After a removal, they fail with a {@link
  * MemberRemovedException}.
  *
- * <p>The driver has no client sessions or timeouts, and repeats no proposal. {@code RaftNode} has
- * those.
+ * <p>The driver has no client sessions, and its requests have no timeout. {@code RaftNode} has
+ * both.
  */
 public final class RaftDriver implements Raft {
 
@@ -114,15 +120,17 @@ public final class RaftDriver implements Raft {
   private final Map<MemberId, PeerUrls> peerUrls;
   private final DriverRecorder recorder;
   private final TaskQueue tasks;
-  private final Executor results;
+  private final TaskQueue results;
   private final Executor terminalSignals;
   private final Scheduler saver;
   private final Scheduler workers;
   private final Stages stages;
+  private final SnapshotStage snapshots;
   private final DriverLoop loop;
   private final Sinks.Many<ClusterMembers> memberUpdates = Sinks.many().replay().latest();
   private final List<RaftBinding> bindings = new CopyOnWriteArrayList<>();
   private final AtomicBoolean started = new AtomicBoolean();
+  private final AtomicBoolean hasCommands = new AtomicBoolean();
   private final LogLimiter unknownPeers = new LogLimiter();
 
   private volatile @Nullable RaftTransport transport;
@@ -159,16 +167,17 @@ public final class RaftDriver implements Raft {
             stage(StageName.SAVE, saver),
             stage(StageName.APPLY, builder.scheduler("apply", TransportThreads::contextFree)),
             new LogReads(node, config, cached, storage, this::read));
+    snapshots = new SnapshotStage(id);
     loop = new DriverLoop(node, config, stages, tasks, new LoopOutput());
     stored.ifPresent(loop::replay);
-    if (!builder.founders.isEmpty() && storage.lastIndex() == 0) {
-      node.bootstrap(builder.founders);
-    }
   }
 
-  private Executor signals(Scheduler thread) {
+  // After each burst, the requests that the subscribers have made start; see submit.
+  private TaskQueue signals(Scheduler thread) {
     return new TaskQueue(
-        thread, () -> {}, cause -> log.error("{}: a subscriber could not be signalled", id, cause));
+        thread,
+        tasks::start,
+        cause -> log.error("{}: a subscriber could not be signalled", id, cause));
   }
 
   private <W> Stage<W> stage(StageName name, Scheduler thread) {
@@ -233,7 +242,7 @@ public final class RaftDriver implements Raft {
     return binding;
   }
 
-  // ---- the three stages -------------------------------------------------------------------------
+  // ---- the stages -------------------------------------------------------------------------------
 
   /**
    * Returns the outgoing messages, each as soon as it is safe to send. They are emitted on the
@@ -254,45 +263,156 @@ public final class RaftDriver implements Raft {
    * Runs the save stage, with one call at a time. Writes that arrive during a call are merged. The
    * first subscription to either stage starts the ticks.
    *
-   * @param save writes the snapshot, the entries and the hard state of a {@link Ready} atomically.
-   *     It completes only when those are durable. The other components are empty.
+   * @param save completes only when the whole write is durable
    * @return terminates with the driver. A second subscriber gets an {@link IllegalStateException}.
    */
   @CheckReturnValue
-  public Mono<Void> saveWith(Function<Ready, Mono<Void>> save) {
-    return stages.save().run(requireNonNull(save, "save")).doFirst(this::start).then();
+  public Mono<Void> saveWith(Function<LogWrite, Mono<Void>> save) {
+    requireNonNull(save, "save");
+    return stages.save().run(write -> requireResult(save.apply(write))).doFirst(this::start);
   }
 
   /**
    * Runs the apply stage, with one call at a time and in the order of the log.
    *
    * @param apply restores a snapshot or applies commands. The work counts as applied when its
-   *     {@code Mono} completes. It must not wait for a read or a proposal, which may wait for it.
-   *     Its error terminates the driver, so reject a bad command by a result instead.
-   * @return the values of those {@code Mono}s, such as a snapshot that is due. Without demand, the
-   *     stage pauses. Otherwise as {@link #saveWith}.
+   *     {@code Mono} completes. It must not wait for a request to this driver, which may wait for
+   *     it. Its error terminates the driver, so reject a command by a result instead.
+   * @return as {@link #saveWith}
    */
   @CheckReturnValue
-  public <T> Flux<T> applyWith(Function<Committed, Mono<T>> apply) {
-    return stages.apply().run(requireNonNull(apply, "apply")).doFirst(this::start);
+  public Mono<Void> applyWith(Function<Committed, Mono<Void>> apply) {
+    requireNonNull(apply, "apply");
+    return stages
+        .apply()
+        .run(work -> requireResult(apply.apply(work)).doOnSuccess(done -> snapshots.applied(work)))
+        .doFirst(this::start);
+  }
+
+  /**
+   * Runs the snapshot stage, without which the log grows for ever. Both functions are called
+   * between two calls of the apply stage, on the thread that has completed the first, and never
+   * while a snapshot is being written. If one of them throws, the driver terminates.
+   *
+   * @param isDue gets the number of commands since the last snapshot that was taken or restored
+   * @param take captures the state at once, and returns the work that writes it beside the apply
+   *     stage, such as a storage's {@code createSnapshot}. An error of that work is only logged.
+   * @return as {@link #saveWith}. After {@link #stop}, it waits for a snapshot in progress.
+   */
+  @CheckReturnValue
+  public Mono<Void> snapshotWith(LongPredicate isDue, Function<Checkpoint, Mono<Void>> take) {
+    requireNonNull(isDue, "isDue");
+    requireNonNull(take, "take");
+    return snapshots
+        .run(isDue, at -> requireResult(take.apply(at)))
+        .doOnCancel(() -> tasks.execute(() -> terminate(null)));
+  }
+
+  private static Mono<Void> requireResult(Mono<Void> result) {
+    return requireNonNull(result, "a stage's function returned null");
   }
 
   // ---- requests ---------------------------------------------------------------------------------
 
   /**
-   * Proposes a command. A follower forwards it to the leader. During a leadership transfer, it
-   * waits. A cancellation withdraws a proposal that still waits.
+   * Founds a cluster with these voters. Call this once in the life of the cluster, on one of them.
+   * The others start with an empty storage, and learn the members from the leader. <b>Never call it
+   * at each start:</b> a founder that has lost its storage would found a second cluster.
+   *
+   * @return completes when the members are saved. Fails with an {@link IllegalStateException} if
+   *     this member already belongs to a cluster.
+   * @throws IllegalArgumentException if this member is not among the founders, or if an id is 0
+   */
+  @CheckReturnValue
+  public Mono<Void> found(Map<MemberId, PeerUrls> founders) {
+    checkFounders(founders.keySet());
+    return found(ClusterChanges.founding(id, founders));
+  }
+
+  /**
+   * Like {@link #found}, with the first entries of etcd's {@code StartNode}, for a cluster with
+   * Go's members. Each founder calls this with the same ids, before its transport starts. The
+   * application adds the founders to each transport itself.
+   */
+  @CheckReturnValue
+  public Mono<Void> bootstrap(Collection<MemberId> founders) {
+    checkFounders(founders);
+    // The order of a set differs between JVMs, but the first entries must be the same everywhere.
+    return found(
+        founders.stream()
+            .sorted()
+            .distinct()
+            .map(voter -> ClusterChanges.change(ConfChangeType.ConfChangeAddNode, voter, ""))
+            .map(ClusterChanges::entry)
+            .toList());
+  }
+
+  private void checkFounders(Collection<MemberId> founders) {
+    if (!founders.contains(id) || founders.contains(MemberId.of(0))) {
+      throw new IllegalArgumentException(
+          "founders: %s (expected: ids other than 0, including %s)".formatted(founders, id));
+    }
+  }
+
+  private Mono<Void> found(List<Entry> changes) {
+    return request(
+            results,
+            requester -> {
+              if (isBlank()) {
+                loop.node.bootstrapWith(changes);
+                requester.success(null);
+              } else {
+                requester.error(
+                    new IllegalStateException(
+                        "member %s already belongs to a cluster (expected: an empty storage; a cluster is founded only once)"
+                            .formatted(id)));
+              }
+            })
+        .then(members().next())
+        .then();
+  }
+
+  // A member that has voted has an empty log, but must not go back to the first term.
+  private boolean isBlank() {
+    return loop.node.status().term() == 0 && loop.node.lastIndex() == 0;
+  }
+
+  /**
+   * Proposes an entry, for an application that needs no {@link Commands}. A follower forwards it to
+   * the leader. A cancellation withdraws a proposal that still waits.
    *
    * @param data not empty, and at least 256 bytes below the transport's {@code maxMessageBytes}
    * @return completes when this member has accepted the proposal, which <b>may still be lost</b>.
-   *     It has succeeded only when it appears in {@link Committed#commands}. Fails with a {@link
-   *     RequestDroppedException} if this member has dropped it, and with an {@link
-   *     IllegalArgumentException} if its size is invalid.
+   *     It has succeeded only when it appears in {@link Committed#commands}. Fails with an {@link
+   *     IllegalArgumentException} if its size is invalid, and with an {@link IllegalStateException}
+   *     if this driver has {@code Commands}.
    */
   @CheckReturnValue
   public Mono<Void> propose(ByteString data) {
     requireNonNull(data, "data");
+    if (hasCommands.get()) {
+      return Mono.error(
+          new IllegalStateException("this driver has Commands (expected: Commands.propose)"));
+    }
     return enqueue(results, data.size(), requester -> loop.proposals.add(requester, data));
+  }
+
+  /** Creates the queue of this driver's {@link Commands}. */
+  <R> CommandQueue<R> useCommands(Duration timeout) {
+    if (started.get() || hasCommands.getAndSet(true)) {
+      throw new IllegalStateException(
+          "the driver runs or has Commands already (expected: one call, before the stages start)");
+    }
+    long ticks = timeout.dividedBy(tickInterval) + 1;
+    CommandQueue<R> queue = new CommandQueue<>(loop.node, config.maxAppendBytes(), ticks, results);
+    tasks.execute(
+        () -> {
+          loop.use(queue);
+          if (stopped != null) {
+            queue.fail(stopped);
+          }
+        });
+    return queue;
   }
 
   /**
@@ -305,21 +425,17 @@ public final class RaftDriver implements Raft {
    */
   @CheckReturnValue
   public Mono<Void> proposeConfChange(ConfChange change) {
-    return proposeChange(EntryType.EntryConfChange, change.toByteString());
+    return proposeChange(ClusterChanges.entry(change));
   }
 
   /** Like {@link #proposeConfChange(ConfChange)}, for a change that may be joint. */
   @CheckReturnValue
   public Mono<Void> proposeConfChange(ConfChangeV2 change) {
-    return proposeChange(EntryType.EntryConfChangeV2, change.toByteString());
+    return proposeChange(ClusterChanges.entry(change));
   }
 
-  private Mono<Void> proposeChange(EntryType type, ByteString data) {
-    Message proposal =
-        Message.newBuilder()
-            .setType(MessageType.MsgProp)
-            .addEntries(Entry.newBuilder().setType(type).setData(data))
-            .build();
+  private Mono<Void> proposeChange(Entry change) {
+    Message proposal = Message.newBuilder().setType(MessageType.MsgProp).addEntries(change).build();
     return enqueue(
         results,
         proposal.getSerializedSize(),
@@ -327,40 +443,75 @@ public final class RaftDriver implements Raft {
   }
 
   private Mono<Void> enqueue(Executor signals, long bytes, Consumer<Requester<Void>> add) {
+    return Mono.defer(
+        () -> {
+          checkSize(bytes, 0);
+          return request(
+              signals,
+              requester -> {
+                add.accept(requester);
+                onCancel(requester, () -> loop.proposals.remove(requester));
+              });
+        });
+  }
+
+  /** Throws unless an entry can have this many bytes after a header. From any thread. */
+  void checkSize(long bytes, int headerBytes) {
+    RaftTransport bound = transport;
+    long max =
+        (bound == null ? Integer.MAX_VALUE : bound.maxMessageBytes())
+            - APPEND_OVERHEAD_BYTES
+            - headerBytes;
+    // An entry that no append can carry would hold up all later ones. An empty one would pass for
+    // that of a new leader.
+    if (bytes + headerBytes == 0 || bytes > max) {
+      throw new IllegalArgumentException(
+          "size of the proposal: %s (expected: 1 to %s bytes, by maxMessageBytes of the transport)"
+              .formatted(bytes, max));
+    }
+  }
+
+  private void onCancel(Requester<?> requester, Runnable remove) {
+    requester.sink().onCancel(() -> tasks.execute(remove));
+  }
+
+  /**
+   * Reads the state linearizably. The function runs on the apply stage's thread between two calls,
+   * so it sees only whole commands and needs no lock. Commands wait while it runs. As with {@link
+   * #readIndex}, add a timeout.
+   *
+   * @param query returns a value that does not change afterwards, such as a copy
+   * @return the function's value, or empty for null. The function's error affects only this
+   *     request.
+   */
+  @CheckReturnValue
+  public <T> Mono<T> query(Callable<? extends @Nullable T> query) {
+    requireNonNull(query, "query");
     return request(
-        signals,
+        results,
         requester -> {
-          RaftTransport bound = transport;
-          long max =
-              (bound == null ? Integer.MAX_VALUE : bound.maxMessageBytes()) - APPEND_OVERHEAD_BYTES;
-          // An entry that no append can carry would hold up all later ones. An empty one would pass
-          // for that of a new leader.
-          if (bytes == 0 || bytes > max) {
-            requester.error(
-                new IllegalArgumentException(
-                    "size of the proposal: %s (expected: 1 to %s bytes, by maxMessageBytes of the transport)"
-                        .formatted(bytes, max)));
-            return;
-          }
-          add.accept(requester);
-          requester.sink().onCancel(() -> tasks.execute(() -> loop.proposals.remove(requester)));
+          Runnable remove = loop.reads.add(requester, index -> loop.queries.add(requester, query));
+          onCancel(
+              requester,
+              () -> {
+                remove.run();
+                loop.queries.remove(requester, query);
+              });
         });
   }
 
   /**
    * Waits until a read of the local state is linearizable (thesis, section 6.4). The driver repeats
    * the request until a leader confirms it. That never happens without a quorum, so add a timeout.
+   * The apply stage goes on meanwhile, so use this for a state that isolates its readers itself,
+   * such as a database. Otherwise use {@link #query}.
    *
    * @return the unsigned read index, once the apply stage has applied it
    */
   @CheckReturnValue
   public Mono<Long> readIndex() {
     return request(
-        results,
-        requester -> {
-          Runnable remove = loop.reads.add(requester);
-          requester.sink().onCancel(() -> tasks.execute(remove));
-        });
+        results, requester -> onCancel(requester, loop.reads.add(requester, requester::success)));
   }
 
   /**
@@ -439,17 +590,18 @@ public final class RaftDriver implements Raft {
   }
 
   private <T> Mono<T> request(Executor signals, Consumer<Requester<T>> action) {
-    return Mono.create(
-        sink -> {
-          Runnable task = () -> serve(new Requester<>(sink, signals), action);
-          // The callers that one call of the apply stage completes often make their next requests
-          // at once. Those share a batch if the end of the call, or else a tick, starts the burst.
-          if (stages.apply().isInCall()) {
-            tasks.executeLater(task);
-          } else {
-            tasks.execute(task);
-          }
-        });
+    return Mono.create(sink -> submit(() -> serve(new Requester<>(sink, signals), action)));
+  }
+
+  /** Runs the task of a request on the algorithm's thread. */
+  void submit(Runnable task) {
+    // The callers that get their results together often make their next requests at once. Those
+    // share a batch if the last of the results, or else a tick, starts the burst.
+    if (results.isInTask()) {
+      tasks.executeLater(task);
+    } else {
+      tasks.execute(task);
+    }
   }
 
   private <T> void serve(Requester<T> requester, Consumer<Requester<T>> action) {
@@ -563,7 +715,15 @@ public final class RaftDriver implements Raft {
 
   private void start() {
     if (!started.getAndSet(true)) {
-      tasks.execute(this::scheduleTick);
+      tasks.execute(
+          () -> {
+            if (isBlank()) {
+              log.info(
+                  "{}: the storage is empty, so this member waits for a leader, or for a call of found",
+                  id);
+            }
+            scheduleTick();
+          });
     }
   }
 
@@ -594,8 +754,10 @@ public final class RaftDriver implements Raft {
       }
     }
     if (stopped != null && !isWaitingForStage()) {
-      stages.save().close(stopped.getCause());
-      stages.apply().close(stopped.getCause());
+      Throwable cause = stopped.getCause();
+      stages.save().close(cause);
+      stages.apply().close(cause);
+      terminalSignals.execute(() -> snapshots.close(cause));
     }
   }
 
@@ -687,7 +849,6 @@ public final class RaftDriver implements Raft {
     private Consumer<RaftConfig.Builder> customizer = settings -> {};
     private Duration tickInterval = Duration.ofMillis(100);
     private @Nullable Scheduler scheduler;
-    private List<ConfChange> founders = List.of();
     private Map<MemberId, PeerUrls> peerUrls = Map.of();
     private long catchUpEntries = CatchUpEntries.DEFAULT;
     private DriverRecorder recorder = DriverRecorder.NONE;
@@ -695,43 +856,6 @@ public final class RaftDriver implements Raft {
     private Builder(MemberId id, LogStorage storage) {
       this.id = id;
       this.storage = storage;
-    }
-
-    /**
-     * Founds a cluster with these voters if the storage is empty (etcd: {@code StartNode}). Each of
-     * them must pass the same voters. <b>A member that is added later must not call this.</b> It
-     * learns the members and their URLs from the leader.
-     *
-     * @throws IllegalArgumentException if this member is not among them, or if an id is 0
-     */
-    public Builder bootstrap(Map<MemberId, PeerUrls> voters) {
-      return bootstrap(voters.keySet(), voter -> requireNonNull(voters.get(voter)).toString());
-    }
-
-    /**
-     * Like {@link #bootstrap(Map)}, for an application that adds these voters to each member's
-     * transport itself. Their URLs may then change between restarts.
-     */
-    public Builder bootstrap(Collection<MemberId> voters) {
-      return bootstrap(voters, voter -> "");
-    }
-
-    private Builder bootstrap(Collection<MemberId> voters, Function<MemberId, String> urls) {
-      if (!voters.contains(id) || voters.contains(MemberId.of(0))) {
-        throw new IllegalArgumentException(
-            "voters: %s (expected: ids other than 0, including %s)".formatted(voters, id));
-      }
-      // The order of a set differs between JVMs, but the first entries must be the same everywhere.
-      founders =
-          voters.stream()
-              .sorted()
-              .distinct()
-              .map(
-                  voter ->
-                      ClusterChanges.change(
-                          ConfChangeType.ConfChangeAddNode, voter, urls.apply(voter)))
-              .toList();
-      return this;
     }
 
     /**

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.driver;
 
+import io.raftwire.raft.LogWrite;
 import io.raftwire.raft.Ready;
 import io.raftwire.raft.driver.Stage.Job;
 import io.raftwire.raftpb.Entry;
@@ -57,18 +58,8 @@ final class SaveQueue {
   }
 
   /** Removes all writes, and returns them as one. */
-  Job<Ready> take() {
-    Ready merged =
-        new Ready(
-            null,
-            hardState,
-            List.of(),
-            List.copyOf(entries),
-            snapshot,
-            List.of(),
-            List.of(),
-            true,
-            null);
+  Job<LogWrite> take() {
+    LogWrite merged = new LogWrite(snapshot, List.copyOf(entries), hardState);
     long bytes = LogSize.ENTRY_OVERHEAD;
     for (Entry entry : entries) {
       bytes += entry.getData().size();

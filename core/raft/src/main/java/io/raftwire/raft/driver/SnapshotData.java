@@ -5,6 +5,7 @@ package io.raftwire.raft.driver;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -29,10 +30,16 @@ public final class SnapshotData {
     return file == null ? inMessage.newInput() : Files.newInputStream(file);
   }
 
-  /** Reads the whole state into the heap. */
-  public ByteString read() throws IOException {
+  /**
+   * Reads the whole state into the heap.
+   *
+   * @throws UncheckedIOException if the file cannot be read
+   */
+  public ByteString read() {
     try (InputStream in = open()) {
       return ByteString.readFrom(in);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

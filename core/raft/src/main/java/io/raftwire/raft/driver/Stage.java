@@ -13,14 +13,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.MonoSink;
 import reactor.core.scheduler.Scheduler;
 
 /**
  * Calls one of the application's functions on a scheduler of its own, one call at a time. Except
- * for {@link #run} and {@link #isInCall}, only the driver's tasks use this class.
+ * for {@link #run}, only the driver's tasks use this class.
  *
  * @param <W> the function's argument
  */
@@ -33,7 +32,7 @@ final class Stage<W> {
    */
   record Job<W>(W work, double load, Runnable onSuccess) {}
 
-  private record Subscription<W>(FluxSink<?> sink, Function<W, Mono<?>> function) {}
+  private record Subscription<W>(MonoSink<Void> sink, Function<W, Mono<?>> function) {}
 
   private final StageName name;
   private final DriverRecorder recorder;
@@ -44,7 +43,6 @@ final class Stage<W> {
   private final Consumer<@Nullable Throwable> terminate;
   private final AtomicBoolean subscribed = new AtomicBoolean();
   private final Disposable.Swap call = Disposables.swap();
-  private volatile @Nullable Thread caller;
 
   private @Nullable Subscription<W> subscription;
   private boolean busy;
@@ -72,32 +70,21 @@ final class Stage<W> {
     this.terminate = terminate;
   }
 
-  /** Returns the function's results. The subscription runs the stage. */
-  <T> Flux<T> run(Function<W, Mono<T>> function) {
-    return Flux.create(
+  /** Returns a {@code Mono} whose subscription runs the stage. */
+  Mono<Void> run(Function<W, Mono<?>> function) {
+    return Mono.create(
         sink -> {
           if (subscribed.getAndSet(true)) {
             sink.error(new IllegalStateException(this + " allows only one subscriber"));
             return;
           }
-          Function<W, Mono<?>> emitting =
-              work ->
-                  requireNonNull(function.apply(work), "a stage's function returned null")
-                      .doOnNext(sink::next)
-                      .contextWrite(sink.contextView());
-          tasks.execute(() -> subscription = new Subscription<>(sink, emitting));
-          sink.onRequest(count -> tasks.execute(() -> {}));
+          tasks.execute(() -> subscription = new Subscription<>(sink, function));
           sink.onCancel(
               () -> {
                 call.dispose();
                 tasks.execute(this::cancelled);
               });
         });
-  }
-
-  /** Returns whether the current thread is inside a call of the function. From any thread. */
-  boolean isInCall() {
-    return Thread.currentThread().equals(caller);
   }
 
   /** Returns whether a call is in progress. */
@@ -112,11 +99,11 @@ final class Stage<W> {
 
   /** Returns whether {@link #start} may be called. */
   boolean isReady() {
-    return !busy && subscription != null && subscription.sink().requestedFromDownstream() > 0;
+    return !busy && subscription != null;
   }
 
   void start(Job<W> job) {
-    Function<W, Mono<?>> function = requireNonNull(subscription).function();
+    Subscription<W> current = requireNonNull(subscription);
     scheduler.schedule(
         () -> {
           if (call.isDisposed()) {
@@ -124,33 +111,47 @@ final class Stage<W> {
           }
           Consumer<Throwable> onError = cause -> finish(() -> terminate.accept(cause));
           recorder.callStarted(name);
-          caller = Thread.currentThread();
           try {
-            Mono<?> result = function.apply(job.work());
+            Mono<?> result =
+                current.function().apply(job.work()).contextWrite(current.sink().contextView());
             call.replace(result.subscribe(null, onError, () -> finish(job.onSuccess())));
           } catch (Throwable e) {
             // Reactor throws a LinkageError or a VirtualMachineError instead of signalling it.
             onError.accept(e);
-          } finally {
-            caller = null;
           }
         });
     busy = true;
     timer.started(job.load());
   }
 
+  /** Runs an action in the place of a call. The action must not throw. */
+  void runBetweenCalls(Runnable action) {
+    scheduler.schedule(
+        () -> {
+          if (!call.isDisposed()) {
+            action.run();
+            tasks.execute(this::completed);
+          }
+        });
+    busy = true;
+  }
+
   private void finish(Runnable then) {
     recorder.callEnded(name);
     tasks.execute(
         () -> {
-          busy = false;
-          timer.completed();
+          completed();
           then.run();
         });
   }
 
+  private void completed() {
+    busy = false;
+    timer.completed();
+  }
+
   void tick() {
-    String obstacle = busy ? "not completed its call" : "had no subscriber with demand";
+    String obstacle = busy ? "not completed its call" : "had no subscriber";
     timer.tick(isReady() ? null : obstacle);
   }
 
@@ -162,15 +163,15 @@ final class Stage<W> {
     return timer.hangs();
   }
 
-  /** Terminates the flux, and cancels a call that is still in progress. */
+  /** Terminates the subscriber, and cancels a call that is still in progress. */
   void close(@Nullable Throwable cause) {
     if (subscription != null) {
-      FluxSink<?> sink = subscription.sink();
+      MonoSink<Void> sink = subscription.sink();
       signals.execute(
           () -> {
             call.dispose();
             if (cause == null) {
-              sink.complete();
+              sink.success();
             } else {
               sink.error(cause);
             }

@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft.driver;
 
-import io.raftwire.raft.Ready;
+import io.raftwire.raft.LogWrite;
 import io.raftwire.raft.driver.DriverStatus.Condition;
 import org.jspecify.annotations.Nullable;
 
 /** All that the algorithm's thread may have to wait for. */
-record Stages(MessageStage messages, Stage<Ready> save, Stage<Committed> apply, LogReads reads) {
+record Stages(MessageStage messages, Stage<LogWrite> save, Stage<Committed> apply, LogReads reads) {
 
   void tick() {
     messages.tick();

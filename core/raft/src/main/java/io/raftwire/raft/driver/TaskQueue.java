@@ -9,6 +9,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import reactor.core.scheduler.Scheduler;
 
 /**
@@ -22,6 +23,7 @@ final class TaskQueue implements Executor {
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicInteger taskCount = new AtomicInteger();
   private final AtomicBoolean scheduled = new AtomicBoolean();
+  private volatile @Nullable Thread runner;
 
   /**
    * Creates an empty queue.
@@ -38,9 +40,19 @@ final class TaskQueue implements Executor {
   @Override
   public void execute(Runnable task) {
     executeLater(task);
-    if (!scheduled.getAndSet(true)) {
+    start();
+  }
+
+  /** Starts a burst if a task waits. */
+  void start() {
+    if (taskCount.get() > 0 && !scheduled.getAndSet(true)) {
       schedule();
     }
+  }
+
+  /** Returns whether the current thread is inside one of the tasks. */
+  boolean isInTask() {
+    return Thread.currentThread().equals(runner);
   }
 
   /** Adds a task to the next burst, without starting one. */
@@ -67,9 +79,11 @@ final class TaskQueue implements Executor {
   /** Runs the queued tasks, and returns whether more of them wait. */
   private boolean runBurst() {
     int count = taskCount.getAndSet(0);
+    runner = Thread.currentThread();
     for (int i = 0; i < count; i++) {
       run(tasks.remove());
     }
+    runner = null;
     run(afterBurst);
     scheduled.set(false);
     return taskCount.get() > 0 && !scheduled.getAndSet(true);

@@ -32,11 +32,10 @@ class DriverThreadsTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private final MemoryStorage storage = new MemoryStorage();
-  private final RaftDriver.Builder builder =
-      RaftDriver.builder(MemberId.of(1), storage).bootstrap(List.of(MemberId.of(1)));
+  private final RaftDriver.Builder builder = RaftDriver.builder(MemberId.of(1), storage);
 
   private static void awaitLeader(RaftDriver raft) {
-    raft.campaign().then(raft.readIndex()).block();
+    raft.bootstrap(List.of(MemberId.of(1))).then(raft.readIndex()).block();
   }
 
   @Test
@@ -46,7 +45,8 @@ class DriverThreadsTest {
     var running =
         Mono.when(
                 raft.saveWith(storage::save),
-                raft.applyWith(work -> Mono.just(count.addAndGet(work.commands().size()))))
+                raft.applyWith(
+                    work -> Mono.fromRunnable(() -> count.addAndGet(work.commands().size()))))
             .toFuture();
     awaitLeader(raft);
     Flux.range(0, 10_000)
@@ -67,13 +67,11 @@ class DriverThreadsTest {
           }
         };
     // With a second voter that never responds, the ticks show as repeated pre-votes.
-    RaftDriver raft =
-        builder
-            .bootstrap(List.of(MemberId.of(1), MemberId.of(2)))
-            .tickInterval(Duration.ofMillis(5))
-            .build();
+    RaftDriver raft = builder.tickInterval(Duration.ofMillis(5)).build();
+
     var running =
         Mono.when(raft.saveWith(storage::save), raft.applyWith(work -> Mono.empty())).toFuture();
+    raft.bootstrap(List.of(MemberId.of(1), MemberId.of(2))).block();
     try {
       for (int i = 0; i < Schedulers.DEFAULT_POOL_SIZE; i++) {
         Schedulers.parallel().schedule(block);
@@ -102,7 +100,7 @@ class DriverThreadsTest {
                                 entered.countDown();
                                 released.await();
                               }
-                              return work;
+                              return null;
                             })))
             .toFuture();
     awaitLeader(raft);

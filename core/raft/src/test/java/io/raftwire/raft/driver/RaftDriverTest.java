@@ -13,7 +13,6 @@ import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.MemoryTransport;
 import io.raftwire.raft.MemoryStorage;
-import io.raftwire.raft.driver.RequestDroppedException.Reason;
 import io.raftwire.raft.driver.VirtualCluster.Member;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.MessageType;
@@ -43,14 +42,6 @@ class RaftDriverTest {
   @RegisterExtension final DriverLog log = new DriverLog();
   private final VirtualCluster cluster = new VirtualCluster();
 
-  private static void assertDropped(Mono<?> request) {
-    StepVerifier.create(request)
-        .verifyErrorMatches(
-            e ->
-                e instanceof RequestDroppedException dropped
-                    && dropped.reason() == Reason.NO_LEADER);
-  }
-
   private static void delay(Member member, String stage, Mono<?> delay) {
     if (stage.equals("save")) {
       member.beforeSave = delay;
@@ -73,15 +64,20 @@ class RaftDriverTest {
   }
 
   @Test
-  void withoutALeaderAProposalIsDroppedAndAReadWaits() {
+  void requestsWaitForALeader() {
     cluster.found(3);
-    RaftDriver raft = cluster.get(1).raft;
-    assertDropped(raft.propose(DATA));
-    assertDropped(raft.proposeConfChange(ClusterChanges.remove(MemberId.of(2))));
-    var read = raft.readIndex().toFuture();
-    assertThat(read).isNotDone();
+    RaftDriver raft = cluster.get(2).raft;
+    List<CompletableFuture<?>> requests =
+        List.of(
+            raft.propose(DATA).toFuture(),
+            raft.proposeConfChange(ClusterChanges.remove(MemberId.of(3))).toFuture(),
+            raft.readIndex().toFuture(),
+            raft.query(() -> 0).toFuture());
+    assertThat(requests).noneMatch(CompletableFuture::isDone);
     cluster.pass(2_000);
-    assertThat(read).isCompleted();
+    assertThat(requests).allSatisfy(request -> assertThat(request).isCompleted());
+    assertThat(cluster.get(1).count).isOne();
+    assertThat(cluster.get(1).members().voters()).hasSize(2);
   }
 
   @Test
@@ -239,7 +235,7 @@ class RaftDriverTest {
     member.start();
     cluster.pass(100);
     assertThatThrownBy(() -> member.running.getNow(null))
-        .hasMessageContaining("the log has lost acknowledged entries (last index 3, expected")
+        .hasMessageContaining("the log has lost acknowledged entries (last index 0, expected")
         .hasMessageContaining("Remove the member, and add one with a new id");
   }
 
@@ -268,12 +264,9 @@ class RaftDriverTest {
   @Test
   void messagesWithoutASubscriberAreReportedUntilOneArrives() {
     MemoryStorage storage = new MemoryStorage();
-    RaftDriver raft =
-        RaftDriver.builder(MemberId.of(1), storage)
-            .bootstrap(List.of(MemberId.of(1), MemberId.of(2)))
-            .scheduler(cluster.time)
-            .build();
+    RaftDriver raft = RaftDriver.builder(MemberId.of(1), storage).scheduler(cluster.time).build();
     Mono.when(raft.saveWith(storage::save), raft.applyWith(work -> Mono.empty())).subscribe();
+    raft.bootstrap(List.of(MemberId.of(1), MemberId.of(2))).block();
     cluster.pass(60_000);
     assertThat(log.warnings)
         .singleElement()

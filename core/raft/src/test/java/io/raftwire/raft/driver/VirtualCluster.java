@@ -8,11 +8,11 @@ import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.Raft.SnapshotStatus;
+import io.raftwire.raft.LogWrite;
 import io.raftwire.raft.MemoryStorage;
 import io.raftwire.raft.RaftConfig;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.RaftStatus;
-import io.raftwire.raft.Ready;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import java.time.Duration;
@@ -39,6 +39,7 @@ final class VirtualCluster {
   final VirtualTimeScheduler time = VirtualTimeScheduler.create();
   Consumer<RaftConfig.Builder> settings = config -> {};
   long catchUpEntries;
+  boolean usesCommands;
   Predicate<Message> lost = message -> false;
 
   final Map<MemberId, PeerUrls> founders = new TreeMap<>();
@@ -106,6 +107,7 @@ final class VirtualCluster {
       founders.put(MemberId.of(id), url(id));
     }
     founders.keySet().forEach(id -> get(id.value()).start());
+    get(1).raft.found(founders).subscribe();
   }
 
   /** Returns a member, which is not started if it is new. */
@@ -125,9 +127,11 @@ final class VirtualCluster {
     final MemberId id;
     MemoryStorage storage = new MemoryStorage();
     final List<Message> sent = new ArrayList<>();
-    final List<Ready> saved = new ArrayList<>();
+    final List<LogWrite> saved = new ArrayList<>();
     final List<Committed> applied = new ArrayList<>();
     RaftDriver raft;
+    Commands<String, Long> commands;
+    final List<String> values = new ArrayList<>();
     CompletableFuture<Void> running;
     long count;
     int restores;
@@ -154,7 +158,8 @@ final class VirtualCluster {
               .snapshotCatchUpEntries(catchUpEntries)
               .config(config -> config.electionJitter(bound -> 2 * (int) id.value() - 1))
               .config(settings);
-      raft = (founders.containsKey(id) ? builder.bootstrap(founders) : builder).build();
+      raft = builder.build();
+      commands = usesCommands ? Commands.create(raft, bytes -> bytes.toStringUtf8()) : null;
       count = 0;
       running =
           Mono.when(
@@ -168,10 +173,10 @@ final class VirtualCluster {
     }
 
     private Mono<?> commandDelay(Committed work) {
-      return commandMillis == 0 ? Mono.empty() : delay(commandMillis * work.commands().size());
+      return commandMillis == 0 ? Mono.empty() : delay(commandMillis * work.commandCount());
     }
 
-    private Mono<Void> save(Ready write) {
+    private Mono<Void> save(LogWrite write) {
       Mono<?> latency =
           saveMillisPerEntry == 0
               ? Mono.empty()
@@ -182,11 +187,17 @@ final class VirtualCluster {
     private Mono<Void> apply(Committed work) {
       applied.add(work);
       if (work.snapshot().isPresent()) {
-        count =
-            Long.parseLong(Mono.fromCallable(work.snapshot().get()::read).block().toStringUtf8());
+        count = Long.parseLong(work.snapshot().get().read().toStringUtf8());
         restores++;
       }
-      count += work.commands().size();
+      if (commands == null) {
+        count += work.commands().size();
+      } else {
+        for (Command<String, Long> command : commands.in(work)) {
+          values.add(command.value());
+          command.complete(++count);
+        }
+      }
       return work.index() - snapshotIndex < snapshotEvery ? Mono.empty() : snapshot();
     }
 

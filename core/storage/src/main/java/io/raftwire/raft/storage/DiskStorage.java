@@ -17,6 +17,7 @@ import io.raftwire.internal.TransportThreads;
 import io.raftwire.internal.file.DurableFiles;
 import io.raftwire.raft.Checkpoint;
 import io.raftwire.raft.LogStorage;
+import io.raftwire.raft.LogWrite;
 import io.raftwire.raft.Ready;
 import io.raftwire.raft.driver.FileBackedStorage;
 import io.raftwire.raft.storage.internal.directory.DataDirectory;
@@ -176,18 +177,30 @@ public final class DiskStorage implements FileBackedStorage {
   }
 
   /**
-   * Saves the snapshot, the entries and the hard state of a {@link Ready}, with an fsync if Raft
-   * requires one. Subscribe to one at a time. A driver's save stage writes on its own thread.
+   * Makes a write durable. Subscribe to one at a time. A driver's save stage writes on its own
+   * thread.
+   */
+  @CheckReturnValue
+  public Mono<Void> save(LogWrite write) {
+    return save(requireNonNull(write, "write"), true);
+  }
+
+  /**
+   * Like {@link #save(LogWrite)}, for a loop around a {@code RawNode}. It omits the fsync unless
+   * Raft requires one.
    *
    * @return completes when the messages of the {@code Ready} may be sent
    */
   @CheckReturnValue
   public Mono<Void> save(Ready ready) {
-    requireNonNull(ready, "ready");
+    return save(LogWrite.of(ready), ready.mustSync());
+  }
+
+  private Mono<Void> save(LogWrite write, boolean mustSync) {
     Step step =
         () -> {
-          Snapshot received = ready.snapshot();
-          write(ready, received == null ? null : store(received));
+          Snapshot received = write.snapshot();
+          write(write, received == null ? null : store(received), mustSync);
           if (received != null) {
             files.deleteBefore(received.getMetadata().getIndex());
           }
@@ -197,21 +210,22 @@ public final class DiskStorage implements FileBackedStorage {
         () -> TransportThreads.isWriter() ? Mono.create(sink -> run(step, sink)) : onWorker(step));
   }
 
-  private void write(Ready ready, @Nullable Snapshot record) throws IOException {
+  private void write(LogWrite write, @Nullable Snapshot record, boolean mustSync)
+      throws IOException {
     synchronized (directory) {
       if (record != null) {
-        disk.install(record, ready.hardState());
+        disk.install(record, write.hardState());
       }
-      disk.append(ready.entries(), ready.hardState());
-      if (ready.mustSync() || record != null) {
+      disk.append(write.entries(), write.hardState());
+      if (mustSync || record != null) {
         directory.log().sync();
       } else {
         directory.log().flush();
       }
       // The garbage collector would spend more time on small entries than the cache saves.
       disk.evict(Math.max(0, lastIndex() - CACHE_ENTRIES));
-      if (ready.snapshot() != null) {
-        snapshot = ready.snapshot();
+      if (write.snapshot() != null) {
+        snapshot = write.snapshot();
       }
     }
   }
@@ -226,8 +240,7 @@ public final class DiskStorage implements FileBackedStorage {
    *     state if that includes its applied index, by which the application skips commands.
    * @return completes when the snapshot is durable. It keeps the present snapshot unless the
    *     checkpoint is later. Fails with an {@link IOException} if the writer fails, which leaves
-   *     the storage as it was. A failure is also logged. After a cancellation, a writer that has
-   *     begun runs on.
+   *     the storage as it was. After a cancellation, a writer that has begun runs on.
    */
   @CheckReturnValue
   public Mono<Void> createSnapshot(Checkpoint at, Writer writer) {
@@ -264,8 +277,7 @@ public final class DiskStorage implements FileBackedStorage {
               }
             })
         .then(Mono.defer(() -> at.compactable(Math.max(MIN_SPARED_BYTES, snapshotBytes))))
-        .flatMap(index -> onWorker(() -> compact(index)))
-        .doOnError(cause -> log.warn("the snapshot at index {} has failed", at.index(), cause));
+        .flatMap(index -> onWorker(() -> compact(index)));
   }
 
   private void compact(long index) throws IOException {

@@ -1,0 +1,49 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.driver;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A committed command, within one call of the apply stage.
+ *
+ * @param <C> the decoded command
+ * @param <R> its result
+ */
+public final class Command<C, R> {
+
+  private final long index;
+  private final C value;
+  private final CommandQueue.@Nullable Call<R> call;
+
+  Command(long index, C value, CommandQueue.@Nullable Call<R> call) {
+    this.index = index;
+    this.value = value;
+    this.call = call;
+  }
+
+  /**
+   * Returns the unsigned index of its entry. Several commands may share one, and are then in the
+   * same call. A durable state skips a command if it has applied this index.
+   */
+  public long index() {
+    return index;
+  }
+
+  /** Returns what the decoder has made of the command. */
+  public C value() {
+    return value;
+  }
+
+  /**
+   * Sets the result, from any thread. If this member has proposed the command, its caller gets the
+   * result after the call of the apply stage has completed. Without a result, that caller fails.
+   *
+   * @param result must not change afterwards; null completes the caller's {@code Mono} empty
+   */
+  public void complete(@Nullable R result) {
+    if (call != null) {
+      call.complete(result);
+    }
+  }
+}

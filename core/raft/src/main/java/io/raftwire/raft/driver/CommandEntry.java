@@ -1,0 +1,77 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.driver;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.raftwire.raftpb.Entry;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The data of an entry of {@link Commands}. All numbers are big-endian.
+ *
+ * <pre>
+ * version (1 byte), term (8), id (8), count (4), and for each command: size (4), bytes
+ * </pre>
+ */
+final class CommandEntry {
+
+  static final int HEADER_BYTES = 21;
+  static final int BYTES_PER_COMMAND = 4;
+
+  // No UTF-8 text starts with this byte.
+  private static final byte VERSION = (byte) 0xc1;
+
+  private CommandEntry() {}
+
+  /**
+   * Encodes commands.
+   *
+   * @param term the only term in which the entry takes effect
+   * @param id by which the proposer recognizes the entry
+   */
+  static ByteString encode(long term, long id, List<ByteString> commands) {
+    int size = HEADER_BYTES;
+    for (ByteString command : commands) {
+      size += BYTES_PER_COMMAND + command.size();
+    }
+    ByteBuffer out = ByteBuffer.allocate(size);
+    out.put(VERSION).putLong(term).putLong(id).putInt(commands.size());
+    commands.forEach(command -> command.copyTo(out.putInt(command.size())));
+    return UnsafeByteOperations.unsafeWrap(out.array());
+  }
+
+  static long id(Entry entry) {
+    return header(entry).getLong(9);
+  }
+
+  /** Returns the number of commands that take effect, which is 0 in another term. */
+  static int count(Entry entry) {
+    ByteBuffer header = header(entry);
+    return header.getLong(1) == entry.getTerm() ? header.getInt(17) : 0;
+  }
+
+  /** Returns the commands that take effect. */
+  static List<ByteString> commands(Entry entry) {
+    ByteBuffer in = entry.getData().asReadOnlyByteBuffer().slice();
+    List<ByteString> commands = new ArrayList<>();
+    for (int left = count(entry), at = HEADER_BYTES; left > 0; left--) {
+      int start = at + BYTES_PER_COMMAND;
+      at = start + in.getInt(at);
+      commands.add(entry.getData().substring(start, at));
+    }
+    return commands;
+  }
+
+  private static ByteBuffer header(Entry entry) {
+    ByteString data = entry.getData();
+    if (data.size() < HEADER_BYTES || data.byteAt(0) != VERSION) {
+      throw new IllegalStateException(
+          "the entry at index %s was not proposed by Commands (expected: a log that no member writes with RaftDriver.propose)"
+              .formatted(entry.getIndex()));
+    }
+    return data.substring(0, HEADER_BYTES).asReadOnlyByteBuffer().slice();
+  }
+}

@@ -1,0 +1,225 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.driver;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.raft.RawNode;
+import io.raftwire.raftpb.Entry;
+import io.raftwire.raftpb.HardState;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.publisher.MonoSink;
+
+/**
+ * The commands of this member, from their subscription to their result. Except for {@link
+ * #callsOf}, only the driver's tasks use this class.
+ */
+final class CommandQueue<R> {
+
+  // A leader drops forwarded proposals when its queue is full, in bytes or in messages. The second
+  // number counts for a small entry, so that at most 256 are in flight.
+  private static final long MAX_INFLIGHT_BYTES = 4 << 20;
+  private static final long MIN_ENTRY_BYTES = 16 << 10;
+
+  /** One subscription. It is disposed when it no longer waits for a result. */
+  static final class Call<R> implements Disposable {
+    private final ByteString command;
+    private final MonoSink<R> sink;
+    private long deadline;
+    private @Nullable R result;
+    private boolean completed;
+    private volatile boolean disposed;
+
+    Call(ByteString command, MonoSink<R> sink) {
+      this.command = command;
+      this.sink = sink;
+    }
+
+    void complete(@Nullable R value) {
+      result = value;
+      completed = true;
+    }
+
+    @Override
+    public void dispose() {
+      disposed = true;
+    }
+  }
+
+  /** The calls that share an entry. */
+  private static final class Batch<R> {
+    final List<Call<R>> calls = new ArrayList<>();
+    final long term;
+    // The commit index at the proposal, which precedes the entry.
+    final long commit;
+    long bytes = CommandEntry.HEADER_BYTES;
+    boolean mayBeInSnapshot;
+
+    Batch(HardState state) {
+      term = state.getTerm();
+      commit = state.getCommit();
+    }
+  }
+
+  private final RawNode node;
+  private final long maxEntryBytes;
+  private final long timeoutTicks;
+  private final TaskQueue results;
+  // In the order of the deadlines.
+  private final Deque<Call<R>> waiting = new ArrayDeque<>();
+  // With a counter for the id, an entry from before a restart could complete a new call.
+  private final Map<Long, Batch<R>> proposed = Collections.synchronizedMap(new LinkedHashMap<>());
+  private long inflightBytes;
+  private long appliedTerm;
+  private long now;
+  private @Nullable Throwable stopped;
+
+  CommandQueue(RawNode node, long maxEntryBytes, long timeoutTicks, TaskQueue results) {
+    this.node = node;
+    this.maxEntryBytes = maxEntryBytes;
+    this.timeoutTicks = timeoutTicks;
+    this.results = results;
+  }
+
+  void add(Call<R> call) {
+    call.deadline = now + timeoutTicks;
+    waiting.add(call);
+    if (stopped != null) {
+      fail(stopped);
+    }
+  }
+
+  /** Proposes one entry with at most this many commands, and returns whether it has. */
+  boolean admit(HardState state, long maxCommands) {
+    while (!waiting.isEmpty() && waiting.getFirst().disposed) {
+      waiting.removeFirst();
+    }
+    if (waiting.isEmpty() || inflightBytes >= MAX_INFLIGHT_BYTES) {
+      return false;
+    }
+    Batch<R> batch = new Batch<>(state);
+    List<ByteString> commands = new ArrayList<>();
+    for (Call<R> call : waiting) {
+      long bytes = batch.bytes + CommandEntry.BYTES_PER_COMMAND + call.command.size();
+      boolean fits = !call.disposed && bytes <= maxEntryBytes && commands.size() < maxCommands;
+      if (!fits && !commands.isEmpty()) {
+        break;
+      }
+      batch.bytes = bytes;
+      batch.calls.add(call);
+      commands.add(call.command);
+    }
+    long id = ThreadLocalRandom.current().nextLong();
+    if (node.propose(CommandEntry.encode(batch.term, id, commands)).isDropped()) {
+      return false;
+    }
+    batch.calls.forEach(call -> waiting.removeFirst());
+    batch.bytes = Math.max(batch.bytes, MIN_ENTRY_BYTES);
+    inflightBytes += batch.bytes;
+    proposed.put(id, batch);
+    return true;
+  }
+
+  /** Returns the calls of an entry, or none if they are not this member's. From any thread. */
+  List<Call<R>> callsOf(Entry entry) {
+    Batch<R> batch = proposed.get(CommandEntry.id(entry));
+    return batch == null ? List.of() : batch.calls;
+  }
+
+  /** Signals the results of a call of the apply stage, and repeats what it proves to be lost. */
+  void applied(Committed work) {
+    for (Entry entry : work.commands()) {
+      Batch<R> batch =
+          CommandEntry.count(entry) > 0 ? proposed.remove(CommandEntry.id(entry)) : null;
+      if (batch != null) {
+        inflightBytes -= batch.bytes;
+        batch.calls.forEach(this::signal);
+      }
+    }
+    if (work.isSnapshot()) {
+      for (Batch<R> batch : proposed.values()) {
+        batch.mayBeInSnapshot |= batch.term <= work.term() && batch.commit < work.index();
+      }
+    }
+    if (work.term() > appliedTerm) {
+      appliedTerm = work.term();
+      remove(batch -> batch.term < appliedTerm, this::repeat);
+      List<Call<R>> all = new ArrayList<>(waiting);
+      all.sort(Comparator.comparingLong(call -> call.deadline));
+      waiting.clear();
+      waiting.addAll(all);
+    }
+    // One start for all results lets the callers' next commands share an entry.
+    results.start();
+  }
+
+  private void signal(Call<R> call) {
+    if (!call.completed) {
+      fail(call, "the apply stage has set no result for the command", true, null);
+    } else if (!call.disposed) {
+      results.executeLater(() -> call.sink.success(call.result));
+    }
+  }
+
+  private void repeat(Batch<R> batch) {
+    if (batch.mayBeInSnapshot) {
+      batch.calls.forEach(call -> fail(call, "a snapshot may include the command", true, null));
+    } else {
+      waiting.addAll(batch.calls);
+    }
+  }
+
+  void tick() {
+    now++;
+    while (!waiting.isEmpty() && waiting.getFirst().deadline < now) {
+      fail(
+          waiting.removeFirst(),
+          "the command has timed out while it waited for a leader or for capacity",
+          false,
+          null);
+    }
+    for (Batch<R> batch : proposed.values()) {
+      for (int i = 0; i < batch.calls.size() && batch.calls.get(i).deadline < now; i++) {
+        fail(batch.calls.get(i), "the command has timed out", true, null);
+      }
+    }
+    remove(batch -> batch.calls.get(batch.calls.size() - 1).deadline < now, batch -> {});
+  }
+
+  void fail(Throwable cause) {
+    stopped = cause;
+    String reason = "the driver has terminated before the command's result";
+    remove(batch -> true, batch -> batch.calls.forEach(call -> fail(call, reason, true, cause)));
+    waiting.forEach(call -> fail(call, reason, false, cause));
+    waiting.clear();
+  }
+
+  private void remove(Predicate<Batch<R>> condition, Consumer<Batch<R>> action) {
+    for (var batch : List.copyOf(proposed.entrySet())) {
+      if (condition.test(batch.getValue())) {
+        proposed.remove(batch.getKey());
+        inflightBytes -= batch.getValue().bytes;
+        action.accept(batch.getValue());
+      }
+    }
+  }
+
+  private void fail(Call<R> call, String reason, boolean indeterminate, @Nullable Throwable cause) {
+    if (!call.disposed) {
+      call.dispose();
+      results.execute(
+          () -> call.sink.error(new CommandFailedException(reason, indeterminate, cause)));
+    }
+  }
+}

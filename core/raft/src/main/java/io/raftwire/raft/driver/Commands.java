@@ -1,0 +1,132 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.raft.driver;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import io.raftwire.CheckReturnValue;
+import io.raftwire.raftpb.Entry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import reactor.core.publisher.Mono;
+
+/**
+ * Proposes commands, and returns the results of applying them (etcd: {@code pkg/wait}).
+ *
+ * <pre>{@code
+ * Commands<Long, Long> commands = Commands.create(raft, bytes -> Long.valueOf(bytes.toStringUtf8()));
+ *
+ * // In the apply stage:
+ * commands.in(work).forEach(command -> command.complete(sum += command.value()));
+ *
+ * // From any thread:
+ * Mono<Long> newSum = commands.propose(ByteString.copyFromUtf8("5"));
+ * }</pre>
+ *
+ * <p>A change of the leader fails no command, and applies none twice. An entry names the term for
+ * which it was proposed, and all members skip it in any other. So a member that has applied a later
+ * term proposes the commands that it has not seen again. Commands that wait together share an
+ * entry. Those that are pending at the same time may be applied in any order.
+ *
+ * <p>The entries have a format of their own, so all members of a cluster must use this class, from
+ * its founding on. Thread-safe.
+ *
+ * @param <C> a decoded command
+ * @param <R> a result
+ */
+public final class Commands<C, R> {
+
+  /** Decodes and validates a command. */
+  @FunctionalInterface
+  public interface Decoder<C> {
+    /**
+     * Returns the command, or throws if it is invalid. It is called before the command is proposed,
+     * on the subscribing thread, and again in each member's apply stage. A failure there terminates
+     * the member, so the outcome must depend only on the bytes.
+     */
+    C decode(ByteString command) throws Exception;
+  }
+
+  private final RaftDriver raft;
+  private final Decoder<C> decoder;
+  private final CommandQueue<R> queue;
+
+  private Commands(RaftDriver raft, Decoder<C> decoder, Duration timeout) {
+    if (timeout.compareTo(Duration.ZERO) <= 0) {
+      throw new IllegalArgumentException("timeout: " + timeout + " (expected: positive)");
+    }
+    this.raft = raft;
+    this.decoder = requireNonNull(decoder, "decoder");
+    this.queue = raft.useCommands(timeout);
+  }
+
+  /** Like {@link #create(RaftDriver, Decoder, Duration)}, with a timeout of 10 seconds. */
+  public static <C, R> Commands<C, R> create(RaftDriver raft, Decoder<C> decoder) {
+    return create(raft, decoder, Duration.ofSeconds(10));
+  }
+
+  /**
+   * Creates the commands of a driver, whose {@link RaftDriver#propose} then fails.
+   *
+   * @param timeout the time from a subscription to its failure, counted in the driver's ticks
+   * @throws IllegalStateException if the driver has commands already, or if its stages run
+   */
+  public static <C, R> Commands<C, R> create(
+      RaftDriver raft, Decoder<C> decoder, Duration timeout) {
+    return new Commands<>(raft, decoder, timeout);
+  }
+
+  /**
+   * Proposes a command. It waits while there is no leader, and while this member has 4 MiB of
+   * commands in flight. A cancellation withdraws a command that still waits.
+   *
+   * @param command at least 281 bytes below the transport's {@code maxMessageBytes}
+   * @return a cold {@code Mono}, for which each subscription is one command. It emits the result on
+   *     the driver's thread for results, once this member has applied the command. It fails with an
+   *     {@link IllegalArgumentException} if the command is too large or cannot be decoded. It fails
+   *     with a {@link CommandFailedException} after the timeout, if the driver terminates, or if
+   *     the result is lost because this member has caught up by a snapshot.
+   */
+  @CheckReturnValue
+  public Mono<R> propose(ByteString command) {
+    requireNonNull(command, "command");
+    return Mono.create(
+        sink -> {
+          raft.checkSize(
+              command.size(), CommandEntry.HEADER_BYTES + CommandEntry.BYTES_PER_COMMAND);
+          // In the log, a command that cannot be decoded would stop every member for good.
+          decode(command);
+          CommandQueue.Call<R> call = new CommandQueue.Call<>(command, sink);
+          sink.onCancel(call);
+          raft.submit(() -> queue.add(call));
+        });
+  }
+
+  /**
+   * Returns the decoded commands of a call of the apply stage, in the order in which to apply them.
+   * The list is empty for a snapshot.
+   */
+  public List<Command<C, R>> in(Committed work) {
+    List<Command<C, R>> commands = new ArrayList<>(work.commandCount());
+    for (Entry entry : work.commands()) {
+      Iterator<CommandQueue.Call<R>> calls = queue.callsOf(entry).iterator();
+      for (ByteString command : CommandEntry.commands(entry)) {
+        commands.add(
+            new Command<>(
+                entry.getIndex(), decode(command), calls.hasNext() ? calls.next() : null));
+      }
+    }
+    return commands;
+  }
+
+  private C decode(ByteString command) {
+    try {
+      return requireNonNull(decoder.decode(command), "the decoder returned null");
+    } catch (Exception e) {
+      throw new IllegalArgumentException("the command is invalid: " + e.getMessage(), e);
+    }
+  }
+}
