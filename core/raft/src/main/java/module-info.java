@@ -14,6 +14,8 @@ module io.raftwire.raft {
 
   exports io.raftwire.raft;
   exports io.raftwire.raft.driver;
+  exports io.raftwire.raft.internal.event to
+      io.raftwire.node;
   exports io.raftwire.raft.internal.rules to
       io.raftwire.node;
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -100,5 +101,24 @@ class IdTest {
         .extracting(LinkException::failure)
         .isEqualTo(failure);
     assertThat(new TransportStoppedException("send")).hasMessageStartingWith("send: ");
+  }
+
+  @Test
+  void aDerivedClusterIdDependsOnTheNameAndOnEachFounder() {
+    MemberId one = MemberId.of(1);
+    MemberId two = MemberId.of(2);
+    PeerUrls a = PeerUrls.of("http://a:1", "http://a:2");
+    PeerUrls b = PeerUrls.of("http://b:1");
+    ClusterId id = ClusterId.of("shop", Map.of(one, a, two, b));
+    // The id is stored in each directory, so no release may derive another one.
+    assertThat(id).hasToString("e53ce45b0059860c");
+    assertThat(ClusterId.of("shop", Map.of(two, b, one, PeerUrls.of("http://a:2", "http://a:1"))))
+        .isEqualTo(id);
+    assertThat(id)
+        .isNotIn(
+            ClusterId.of("staging", Map.of(one, a, two, b)),
+            ClusterId.of("shop", Map.of(one, b, two, a)),
+            ClusterId.of("shop", Map.of(one, a, two, PeerUrls.of("http://b:2"))),
+            ClusterId.of("shop", Map.of(one, a)));
   }
 }

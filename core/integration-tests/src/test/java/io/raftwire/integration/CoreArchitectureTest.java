@@ -87,7 +87,9 @@ class CoreArchitectureTest {
 
   @Test
   void theAlgorithmUsesOnlyRaftpbOfTheOtherModules() {
-    String[] algorithm = {"io.raftwire.raft", "io.raftwire.raft.internal.quorum"};
+    String[] algorithm = {
+      "io.raftwire.raft", "io.raftwire.raft.internal.event", "io.raftwire.raft.internal.quorum"
+    };
     noClasses()
         .that(resideInAnyPackage(algorithm))
         .should()
@@ -100,8 +102,8 @@ class CoreArchitectureTest {
   }
 
   /**
-   * The node's API and its SPI refer to each other, and count as one package. {@link Simulation}
-   * creates its implementation as the builders do.
+   * The node's API and its SPI refer to each other, and count as one package. So do the algorithm
+   * and its events. {@link Simulation} creates its implementation as the builders do.
    */
   @Test
   void packagesFormNoCyclesExceptThroughTheBuilders() {
@@ -111,7 +113,8 @@ class CoreArchitectureTest {
           public SliceIdentifier getIdentifierOf(JavaClass type) {
             String name = type.getPackageName();
             return name.startsWith("io.raftwire")
-                ? SliceIdentifier.of(name.replace(".node.spi", ".node"))
+                ? SliceIdentifier.of(
+                    name.replace(".node.spi", ".node").replace(".raft.internal.event", ".raft"))
                 : SliceIdentifier.ignore();
           }
 
@@ -132,6 +135,18 @@ class CoreArchitectureTest {
         .ignoreDependency(belongToAnyOf(RaftClient.class), resideInAPackage(CLIENT))
         .ignoreDependency(
             belongToAnyOf(Simulation.class), resideInAPackage("io.raftwire.simulation.."))
+        .check(CLASSES);
+  }
+
+  @Test
+  void theSharedRulesKnowNeitherLoopAndHaveNoClock() {
+    noClasses()
+        .that()
+        .resideInAPackage("io.raftwire.raft.internal.rules")
+        .should()
+        .dependOnClassesThat(
+            resideInAnyPackage(NODE, STORAGE, "io.raftwire.raft.driver", "java.time..", "reactor..")
+                .or(belongToAnyOf(System.class, Thread.class)))
         .check(CLASSES);
   }
 

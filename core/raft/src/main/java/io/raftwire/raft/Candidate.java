@@ -2,10 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft;
 
-import io.raftwire.raft.RaftEvent.ProposalDropped;
-import io.raftwire.raft.RaftEvent.TimeoutNowReceived;
-import io.raftwire.raft.RaftEvent.VoteReceived;
-import io.raftwire.raft.RaftEvent.VotesCounted;
+import io.raftwire.raft.internal.event.RaftEvent.ProposalDropped;
+import io.raftwire.raft.internal.event.RaftEvent.TimeoutNowReceived;
+import io.raftwire.raft.internal.event.RaftEvent.VoteReceived;
+import io.raftwire.raft.internal.event.RaftEvent.VotesCounted;
 import io.raftwire.raft.internal.quorum.IdSet;
 import io.raftwire.raft.internal.quorum.JointConfig;
 import io.raftwire.raft.internal.quorum.Vote;

@@ -3,13 +3,13 @@
 package io.raftwire.raft;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.raft.RaftEvent.CampaignRefusal;
-import io.raftwire.raft.RaftEvent.CampaignRefused;
-import io.raftwire.raft.RaftEvent.CampaignStarted;
-import io.raftwire.raft.RaftEvent.VoteDecided;
-import io.raftwire.raft.RaftEvent.VoteIgnored;
-import io.raftwire.raft.RaftEvent.VoteRequest;
-import io.raftwire.raft.RaftEvent.VoteRequested;
+import io.raftwire.raft.internal.event.RaftEvent.CampaignRefusal;
+import io.raftwire.raft.internal.event.RaftEvent.CampaignRefused;
+import io.raftwire.raft.internal.event.RaftEvent.CampaignStarted;
+import io.raftwire.raft.internal.event.RaftEvent.VoteDecided;
+import io.raftwire.raft.internal.event.RaftEvent.VoteIgnored;
+import io.raftwire.raft.internal.event.RaftEvent.VoteRequest;
+import io.raftwire.raft.internal.event.RaftEvent.VoteRequested;
 import io.raftwire.raft.internal.quorum.IdSet;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;

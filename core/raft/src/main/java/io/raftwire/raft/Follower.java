@@ -2,17 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft;
 
-import io.raftwire.raft.RaftEvent.AppendRefused;
-import io.raftwire.raft.RaftEvent.LeaderForgotten;
-import io.raftwire.raft.RaftEvent.LeaderKept;
-import io.raftwire.raft.RaftEvent.LeaderTransfer;
-import io.raftwire.raft.RaftEvent.ProposalDropped;
-import io.raftwire.raft.RaftEvent.ReadDropped;
-import io.raftwire.raft.RaftEvent.SnapshotIgnored;
-import io.raftwire.raft.RaftEvent.SnapshotRefusal;
-import io.raftwire.raft.RaftEvent.SnapshotRestored;
-import io.raftwire.raft.RaftEvent.TimeoutNowReceived;
-import io.raftwire.raft.RaftEvent.TransferStep;
+import io.raftwire.raft.internal.event.RaftEvent.AppendRefused;
+import io.raftwire.raft.internal.event.RaftEvent.LeaderForgotten;
+import io.raftwire.raft.internal.event.RaftEvent.LeaderKept;
+import io.raftwire.raft.internal.event.RaftEvent.LeaderTransfer;
+import io.raftwire.raft.internal.event.RaftEvent.ProposalDropped;
+import io.raftwire.raft.internal.event.RaftEvent.ReadDropped;
+import io.raftwire.raft.internal.event.RaftEvent.SnapshotIgnored;
+import io.raftwire.raft.internal.event.RaftEvent.SnapshotRefusal;
+import io.raftwire.raft.internal.event.RaftEvent.SnapshotRestored;
+import io.raftwire.raft.internal.event.RaftEvent.TimeoutNowReceived;
+import io.raftwire.raft.internal.event.RaftEvent.TransferStep;
 import io.raftwire.raft.internal.quorum.Configuration;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;

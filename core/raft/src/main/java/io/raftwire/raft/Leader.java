@@ -3,12 +3,12 @@
 package io.raftwire.raft;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.raft.RaftEvent.InvalidMessage;
-import io.raftwire.raft.RaftEvent.LeaderTransfer;
-import io.raftwire.raft.RaftEvent.ProposalDropped;
-import io.raftwire.raft.RaftEvent.QuorumLost;
-import io.raftwire.raft.RaftEvent.TransferStep;
-import io.raftwire.raft.RaftEvent.UnknownPeerIgnored;
+import io.raftwire.raft.internal.event.RaftEvent.InvalidMessage;
+import io.raftwire.raft.internal.event.RaftEvent.LeaderTransfer;
+import io.raftwire.raft.internal.event.RaftEvent.ProposalDropped;
+import io.raftwire.raft.internal.event.RaftEvent.QuorumLost;
+import io.raftwire.raft.internal.event.RaftEvent.TransferStep;
+import io.raftwire.raft.internal.event.RaftEvent.UnknownPeerIgnored;
 import io.raftwire.raft.internal.quorum.Changer.Change;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Message;

@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft;
 
-import io.raftwire.raft.RaftEvent.ConfChangeRefusal;
-import io.raftwire.raft.RaftEvent.ConfChangeRefused;
-import io.raftwire.raft.RaftEvent.InvalidMessage;
-import io.raftwire.raft.RaftEvent.JointLeaveProposed;
-import io.raftwire.raft.RaftEvent.ProposalDropped;
+import io.raftwire.raft.internal.event.RaftEvent.ConfChangeRefusal;
+import io.raftwire.raft.internal.event.RaftEvent.ConfChangeRefused;
+import io.raftwire.raft.internal.event.RaftEvent.InvalidMessage;
+import io.raftwire.raft.internal.event.RaftEvent.JointLeaveProposed;
+import io.raftwire.raft.internal.event.RaftEvent.ProposalDropped;
 import io.raftwire.raftpb.ConfChangeV2;
 import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Entry;

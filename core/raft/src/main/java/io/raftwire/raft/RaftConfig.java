@@ -3,6 +3,7 @@
 package io.raftwire.raft;
 
 import io.raftwire.InternalApi;
+import io.raftwire.raft.internal.event.RaftEvent;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 
@@ -252,6 +253,7 @@ public final class RaftConfig {
    * @hidden
    */
   @InternalApi
+  @SuppressWarnings("exports")
   public Consumer<RaftEvent> listener() {
     return values.listener;
   }
@@ -427,6 +429,7 @@ public final class RaftConfig {
      * @hidden
      */
     @InternalApi
+    @SuppressWarnings("exports")
     public Builder listener(Consumer<RaftEvent> value) {
       values.listener = value;
       return this;

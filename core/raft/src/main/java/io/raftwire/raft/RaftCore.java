@@ -3,11 +3,12 @@
 package io.raftwire.raft;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.raft.RaftEvent.HigherTermReceived;
-import io.raftwire.raft.RaftEvent.LowerTermIgnored;
-import io.raftwire.raft.RaftEvent.MembersChanged;
-import io.raftwire.raft.RaftEvent.RoleTaken;
-import io.raftwire.raft.RaftEvent.Started;
+import io.raftwire.raft.internal.event.RaftEvent;
+import io.raftwire.raft.internal.event.RaftEvent.HigherTermReceived;
+import io.raftwire.raft.internal.event.RaftEvent.LowerTermIgnored;
+import io.raftwire.raft.internal.event.RaftEvent.MembersChanged;
+import io.raftwire.raft.internal.event.RaftEvent.RoleTaken;
+import io.raftwire.raft.internal.event.RaftEvent.Started;
 import io.raftwire.raft.internal.quorum.Changer;
 import io.raftwire.raft.internal.quorum.Changer.Change;
 import io.raftwire.raft.internal.quorum.Configuration;

@@ -2,8 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft;
 
-import io.raftwire.raft.RaftEvent.LogConflict;
-import io.raftwire.raft.RaftEvent.SnapshotRestoring;
+import io.raftwire.raft.internal.event.RaftEvent;
+import io.raftwire.raft.internal.event.RaftEvent.LogConflict;
+import io.raftwire.raft.internal.event.RaftEvent.SnapshotRestoring;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Snapshot;
 import java.util.ArrayList;

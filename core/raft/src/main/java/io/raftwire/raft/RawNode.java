@@ -4,7 +4,7 @@ package io.raftwire.raft;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.InternalApi;
-import io.raftwire.raft.RaftEvent.InvalidMessage;
+import io.raftwire.raft.internal.event.RaftEvent.InvalidMessage;
 import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.ConfChangeV2;
 import io.raftwire.raftpb.ConfState;

@@ -2,9 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.raft;
 
-import io.raftwire.raft.RaftEvent.SavedIgnored;
-import io.raftwire.raft.RaftEvent.SavedRefusal;
-import io.raftwire.raft.RaftEvent.UnsavedReplaced;
+import io.raftwire.raft.internal.event.RaftEvent;
+import io.raftwire.raft.internal.event.RaftEvent.SavedIgnored;
+import io.raftwire.raft.internal.event.RaftEvent.SavedRefusal;
+import io.raftwire.raft.internal.event.RaftEvent.UnsavedReplaced;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.Snapshot;
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.raft.internal.event.RaftEvent;
 import io.raftwire.raftpb.ConfChange;
 import io.raftwire.raftpb.ConfChangeSingle;
 import io.raftwire.raftpb.ConfChangeTransition;

@@ -3,6 +3,7 @@
 package io.raftwire.raft;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.raft.internal.event.RaftEvent;
 import io.raftwire.raftpb.ConfState;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;

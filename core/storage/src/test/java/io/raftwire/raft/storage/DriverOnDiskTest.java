@@ -72,7 +72,7 @@ class DriverOnDiskTest {
     raft.stop().then(Mono.fromFuture(running)).then(storage.close()).block();
   }
 
-  private void run(RaftDriver.Builder builder, Function<Committed, Mono<Object>> apply) {
+  private void run(RaftDriver.Builder builder, Function<Committed, Mono<Void>> apply) {
     // No pause of the machine reaches this election timeout.
     raft =
         builder
@@ -87,14 +87,14 @@ class DriverOnDiskTest {
             .toFuture();
   }
 
-  private Mono<Object> restore(Committed work) {
+  private Mono<Void> restore(Committed work) {
     return Mono.fromCallable(
         () -> {
           if (work.snapshot().isPresent()) {
             SnapshotData state = work.snapshot().get();
             restored.add(state.read().toStringUtf8() + " of size " + state.size());
           }
-          return work;
+          return null;
         });
   }
 
@@ -115,7 +115,8 @@ class DriverOnDiskTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void bothKindsOfSnapshotAreRestoredInTheSameWay(boolean inFile) {
-    run(RaftDriver.builder(MEMBER, storage).bootstrap(List.of(MEMBER)), Mono::just);
+    run(RaftDriver.builder(MEMBER, storage), work -> Mono.empty());
+    raft.bootstrap(List.of(MEMBER)).block();
     long index = lead();
     SnapshotMetadata.Builder metadata =
         SnapshotMetadata.newBuilder().setIndex(index).setTerm(storage.term(index));
@@ -177,7 +178,8 @@ class DriverOnDiskTest {
                   }
                   return method.invoke(storage, arguments);
                 });
-    run(RaftDriver.builder(MEMBER, slow).bootstrap(List.of(MEMBER)), Mono::just);
+    run(RaftDriver.builder(MEMBER, slow), work -> Mono.empty());
+    raft.bootstrap(List.of(MEMBER)).block();
     lead();
     // Each round is applied before the next, so only the learner needs evicted entries.
     Flux.range(0, 1_000)

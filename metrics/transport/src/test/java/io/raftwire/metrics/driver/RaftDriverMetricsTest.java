@@ -305,14 +305,17 @@ class RaftDriverMetricsTest {
       id = MemberId.of(number);
       RaftDriver.Builder driver =
           RaftDriver.builder(id, storage).scheduler(time).recorder(recorder.apply(metrics));
-      raft = (FOUNDERS.contains(id) ? driver.bootstrap(FOUNDERS) : driver).build();
+      raft = driver.build();
+      if (FOUNDERS.contains(id)) {
+        raft.bootstrap(FOUNDERS).subscribe();
+      }
       members.put(number, this);
       raft.messages()
           .filter(message -> !lost.test(message))
           .flatMap(message -> members.get(message.getTo()).raft.process(message).onErrorComplete())
           .subscribe();
-      raft.saveWith(ready -> delay("save").then(storage.save(ready))).subscribe();
-      raft.applyWith(work -> delay("apply")).subscribe();
+      raft.saveWith(write -> delay("save").then(storage.save(write))).subscribe();
+      raft.applyWith(work -> delay("apply").then()).subscribe();
     }
 
     private Mono<?> delay(String stage) {

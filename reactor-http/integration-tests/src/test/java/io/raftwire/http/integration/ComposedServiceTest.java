@@ -21,7 +21,6 @@ import io.raftwire.raft.driver.ClusterChanges;
 import io.raftwire.raft.driver.ClusterMembers;
 import io.raftwire.raft.driver.Committed;
 import io.raftwire.raft.driver.RaftDriver;
-import io.raftwire.raft.driver.RequestDroppedException;
 import io.raftwire.raft.storage.DiskStorage;
 import io.raftwire.raftpb.ConfChange;
 import io.raftwire.testkit.Ports;
@@ -63,7 +62,7 @@ class ComposedServiceTest {
   // Every request here is idempotent, and an election on a busy machine can lose one.
   private static final Retry WHILE_LOST =
       Retry.fixedDelay(Long.MAX_VALUE, Duration.ofMillis(50))
-          .filter(e -> e instanceof RequestDroppedException || e instanceof TimeoutException);
+          .filter(TimeoutException.class::isInstance);
 
   private final Map<MemberId, PeerUrls> founders = new HashMap<>();
   private final Map<MemberId, PeerUrls> moved = new HashMap<>();
@@ -110,12 +109,12 @@ class ComposedServiceTest {
       transport.removedMembers(removed);
       RaftDriver.Builder driver =
           RaftDriver.builder(id, storage).peerUrls(moved).snapshotCatchUpEntries(0);
-      raft = (founders.containsKey(id) ? driver.bootstrap(founders) : driver).build();
+      raft = driver.build();
       Mono<Void> stages =
           Mono.when(
               raft.bind(transport).send(raft.messages()),
               raft.saveWith(storage::save),
-              raft.applyWith(work -> Mono.fromCallable(() -> apply(work))));
+              raft.applyWith(work -> Mono.fromRunnable(() -> apply(work))));
       running =
           Flux.concatDelayError(transport.start().then(stages), transport.stop(), storage.close())
               .then()
@@ -123,13 +122,12 @@ class ComposedServiceTest {
       return this;
     }
 
-    private Committed apply(Committed work) throws IOException {
+    private void apply(Committed work) {
       if (work.snapshot().isPresent()) {
         state = work.snapshot().get().read().toStringUtf8();
       }
       work.commands().forEach(command -> state = command.getData().toStringUtf8());
       last = work;
-      return work;
     }
 
     void write(String value) {
@@ -184,6 +182,7 @@ class ComposedServiceTest {
     three = new Member(3);
     members.forEach(member -> founders.put(member.id, member.url));
     members.forEach(Member::start);
+    one.raft.found(founders).block();
     three.write("first");
     three.raft.transferLeadership().block();
     three.stop();

@@ -3,8 +3,8 @@
 package io.raftwire.raft.node.internal.leadership;
 
 import io.raftwire.MemberId;
-import io.raftwire.raft.RaftEvent;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.internal.event.RaftEvent;
 import io.raftwire.raft.internal.rules.TransferAttempts;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.NodeStatus.Condition;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftwire.MemberId;
 import io.raftwire.raft.EntryId;
-import io.raftwire.raft.RaftEvent;
 import io.raftwire.raft.client.RequestException;
+import io.raftwire.raft.internal.event.RaftEvent;
 import io.raftwire.raft.internal.rules.Pace;
 import io.raftwire.raft.node.Member;
 import io.raftwire.raft.node.Members;
