@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.Checkpoint;
+import io.raftwire.raft.LogWrite;
 import io.raftwire.raft.MemoryStorage;
-import io.raftwire.raft.Ready;
 import io.raftwire.raftpb.Entry;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -23,14 +23,14 @@ class PlantedFaultsTest {
 
   private static final class KeepsAReplacedSuffix extends MemoryStorageContractTest {
     @Override
-    protected Mono<Void> save(MemoryStorage storage, Ready ready) {
-      List<Entry> added = ready.entries();
+    protected Mono<Void> save(MemoryStorage storage, LogWrite write) {
+      List<Entry> added = write.entries();
       long next = added.isEmpty() ? Long.MAX_VALUE : added.get(added.size() - 1).getIndex() + 1;
       List<Entry> stale =
           next > storage.lastIndex()
               ? List.of()
               : storage.entries(next, storage.lastIndex() + 1, Long.MAX_VALUE);
-      return storage.save(ready).doOnSuccess(saved -> storage.append(stale));
+      return storage.save(write).doOnSuccess(saved -> storage.append(stale));
     }
   }
 
