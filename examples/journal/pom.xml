@@ -32,6 +32,10 @@
       <artifactId>raftwire-metrics</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
@@ -109,11 +113,6 @@
           <groupId>io.raftwire</groupId>
           <artifactId>raftwire-metrics</artifactId>
           <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>io.micrometer</groupId>
-          <artifactId>micrometer-registry-prometheus</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

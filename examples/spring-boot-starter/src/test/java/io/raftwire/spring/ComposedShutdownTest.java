@@ -3,14 +3,19 @@
 package io.raftwire.spring;
 
 import static io.raftwire.spring.Fixtures.eventually;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.testkit.Ports;
+import java.io.File;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -21,7 +26,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,15 +41,17 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.beans.BeanUtils;
+import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -76,12 +83,31 @@ class ComposedShutdownTest {
       """
           .formatted(ROUTE_PROVIDER);
 
+  private static final String FAILING =
+      """
+      import org.springframework.boot.SpringApplication;
+
+      @org.springframework.boot.autoconfigure.EnableAutoConfiguration
+      public class Failing {
+        public static void main(String[] args) {
+          Tally tally = SpringApplication.run(new Class<?>[] {Failing.class, Member.class}, args).getBean(Tally.class);
+          tally.raft.reportError(new IllegalStateException("planted"));
+        }
+
+        @jakarta.annotation.PreDestroy
+        void destroy() {
+          System.out.println("The beans are destroyed.");
+        }
+      }
+      """;
+
   @TempDir private static Path classes;
   private static URLClassLoader listening;
   private static URLClassLoader mounted;
 
   @TempDir private Path data;
   private final int webPort = Ports.free();
+  private final Map<MemberId, PeerUrls> founders = new LinkedHashMap<>();
   private final List<Member> members = new ArrayList<>();
   private final List<Member> others = new ArrayList<>();
   private final Application application = new Application();
@@ -91,6 +117,7 @@ class ComposedShutdownTest {
   static void compileTheGuide() throws IOException {
     String tally = block("public class Tally");
     tally = replace(tally, "Duration.ofSeconds(10)", "Duration.ofHours(1)");
+    tally = replace(tally, "raft, Tally::decode)", "raft, Tally::decode, Duration.ofHours(1))");
     tally =
         replace(
             tally,
@@ -115,16 +142,16 @@ class ComposedShutdownTest {
   void stop() {
     application.proceed.complete(null);
     members.forEach(member -> member.raft().stop().block());
-    members.forEach(member -> member.running().block());
+    members.forEach(member -> member.running().blockLast());
     if (context != null) {
       context.close();
     }
   }
 
-  @ParameterizedTest(name = "{0}, member {1}")
-  @CsvSource({"OwnPort, 1", "OwnPort, 2", "SharedPort, 1", "SharedPort, 2"})
-  void noRequestFailsAndTheOthersGoOn(String bean, int id) throws Exception {
-    start(bean, id);
+  @ParameterizedTest(name = "shared port: {0}, member {1}")
+  @CsvSource({"false, 1", "false, 2", "true, 1", "true, 2"})
+  void noRequestFailsAndTheOthersGoOn(boolean shared, int id) throws Exception {
+    start(shared, id);
     CompletableFuture<HttpResponse<String>> inFlight = sendRequest();
     CompletableFuture<Void> closed = beginShutdown();
 
@@ -135,7 +162,7 @@ class ComposedShutdownTest {
     assertThat(inFlight.get().body()).isEqualTo("12");
     closed.get();
 
-    assertThat(application.member.running().toFuture()).isCompleted();
+    assertThat(application.member.running().then().toFuture()).isCompleted();
     for (Member other : others) {
       eventually().until(() -> other.leader() != 0 && other.leader() != id);
     }
@@ -145,7 +172,7 @@ class ComposedShutdownTest {
 
   @Test
   void aMemberThatStopsBeforeItsRequestsFailsThem() throws Exception {
-    start("OwnPort", 1);
+    start(false, 1);
     context.addApplicationListener(
         event -> {
           if (event instanceof ContextClosedEvent) {
@@ -160,42 +187,89 @@ class ComposedShutdownTest {
     closed.get();
   }
 
+  @Test
+  void aTakenPeerPortFailsTheStart() throws IOException {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      founders.put(MemberId.of(1), PeerUrls.of("http://127.0.0.1:" + taken.getLocalPort()));
+
+      assertThatExceptionOfType(BeanCreationException.class)
+          .isThrownBy(() -> context = spring(listening, "Member").run(arguments(1)))
+          .withMessageContaining(":" + taken.getLocalPort());
+    }
+  }
+
+  @Test
+  void aMemberThatFailsLaterExitsTheProcessAfterSpringsShutdown() throws Exception {
+    founders.put(MemberId.of(1), PeerUrls.of(Ports.freeUrl()));
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String classPath =
+        classes.resolve("listening") + File.pathSeparator + System.getProperty("java.class.path");
+    List<String> command =
+        new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1", "-cp", classPath, "Failing"));
+    command.addAll(List.of(arguments(1)));
+    File output = data.resolve("output").toFile();
+    Process process =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output).start();
+    try {
+      assertThat(process.waitFor()).isOne();
+      assertThat(output).content().containsSubsequence("planted", "The beans are destroyed.");
+    } finally {
+      process.destroyForcibly();
+    }
+  }
+
+  private SpringApplication spring(ClassLoader loader, String... beans)
+      throws ClassNotFoundException {
+    SpringApplication spring =
+        new SpringApplication(new DefaultResourceLoader(loader), Defaults.class);
+    for (String bean : beans) {
+      spring.addPrimarySources(List.of(loader.loadClass(bean)));
+    }
+    spring.addInitializers(
+        created -> created.getBeanFactory().registerSingleton("application", application));
+    return spring;
+  }
+
+  private String[] arguments(int id) {
+    return new String[] {
+      "--id=" + id,
+      "--url=" + founders.get(MemberId.of(id)),
+      "--founders=" + founders.values().stream().map(PeerUrls::toString).collect(joining(",")),
+      "--data=" + data.resolve("member-" + id),
+      "--server.port=" + webPort,
+      "--server.shutdown=graceful",
+      "--spring.lifecycle.timeout-per-shutdown-phase=1h"
+    };
+  }
+
   /** Starts three members, one of them in Spring, and lets member 1 lead. */
-  private void start(String bean, int inSpring) throws Exception {
-    boolean shared = bean.equals("SharedPort");
-    ClassLoader loader = shared ? mounted : listening;
-    Map<MemberId, PeerUrls> founders = new HashMap<>();
+  private void start(boolean shared, int inSpring) throws Exception {
     for (int id = 1; id <= 3; id++) {
       int port = shared && id == inSpring ? webPort : Ports.free();
       founders.put(MemberId.of(id), PeerUrls.of("http://127.0.0.1:" + port));
     }
-    for (int id = 1; id <= 3; id++) {
-      Class<?> type = (id == inSpring ? loader : listening).loadClass("Tally");
-      Object[] arguments = {
-        MemberId.of(id), founders.get(MemberId.of(id)), founders, data.resolve("member-" + id)
-      };
-      members.add(
-          new Member(BeanUtils.instantiateClass(type.getDeclaredConstructors()[0], arguments)));
+    for (MemberId id : founders.keySet()) {
+      if (id.value() == inSpring) {
+        SpringApplication spring =
+            shared
+                ? spring(mounted, "Member", "SharedPort", "PeerRoutes")
+                : spring(listening, "Member");
+        context = spring.run(arguments(inSpring));
+        application.member =
+            new Member(
+                (Flux<?>) ReflectionTestUtils.getField(context.getBean("member"), "running"));
+        members.add(application.member);
+      } else {
+        Object[] arguments = {id, founders.get(id), founders, data.resolve("member-" + id)};
+        Flux<?> run =
+            ReflectionTestUtils.invokeMethod(listening.loadClass("Tally"), "run", arguments);
+        Member other = new Member(run.cache());
+        others.add(other);
+        members.add(other);
+      }
     }
-    others.addAll(members);
-    application.member = others.remove(inSpring - 1);
-    others.forEach(other -> other.running().subscribe());
 
-    SpringApplication spring = new SpringApplication(Defaults.class, loader.loadClass(bean));
-    if (shared) {
-      spring.addPrimarySources(List.of(loader.loadClass("PeerRoutes")));
-    }
-    spring.addInitializers(
-        created -> {
-          created.getBeanFactory().registerSingleton("tally", application.member.tally());
-          created.getBeanFactory().registerSingleton("application", application);
-        });
-    context =
-        spring.run(
-            "--server.port=" + webPort,
-            "--server.shutdown=graceful",
-            "--spring.lifecycle.timeout-per-shutdown-phase=1h");
-
+    members.get(0).raft().found(founders).block();
     eventually()
         .until(
             () -> {
@@ -244,6 +318,7 @@ class ComposedShutdownTest {
       System.getProperty("java.class.path"),
       Files.writeString(directory.resolve("Tally.java"), tally).toString(),
       Files.writeString(directory.resolve("Shutdown.java"), shutdown).toString(),
+      Files.writeString(directory.resolve("Failing.java"), FAILING).toString(),
       Files.writeString(directory.resolve("PeerRoutes.java"), ROUTES).toString()
     };
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
@@ -267,17 +342,17 @@ class ComposedShutdownTest {
   }
 
   /** An instance of the guide's class. */
-  private record Member(Object tally) {
+  private record Member(Object tally, Flux<?> running) {
+    Member(Flux<?> running) {
+      this(running.blockFirst(), running);
+    }
+
     RaftDriver raft() {
       return (RaftDriver) ReflectionTestUtils.getField(tally, "raft");
     }
 
-    Mono<?> running() {
-      return (Mono<?>) ReflectionTestUtils.getField(tally, "running");
-    }
-
     Mono<Long> add(long amount) {
-      return ReflectionTestUtils.invokeMethod(tally, "add", amount);
+      return ReflectionTestUtils.invokeMethod(tally, "add", Long.toString(amount));
     }
 
     long leader() {

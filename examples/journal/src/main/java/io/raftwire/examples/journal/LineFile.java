@@ -8,59 +8,76 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.raftwire.DirectorySnapshotStore.Writer;
 import io.raftwire.raft.driver.SnapshotData;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The durable state: a header with the applied index and the length, and then the lines. */
+/**
+ * The durable state: a header with the applied index and the length, and then the lines. Only the
+ * stages and the queries access it. {@link #append} and {@link #restore} return the applied index.
+ */
 final class LineFile {
 
   static final int HEADER_BYTES = 16;
 
   final Path path;
-  final FileChannel file;
   long applied;
-  volatile long length;
+  long length;
+  long snapshotDue = 64 << 10;
 
-  LineFile(Path path) throws IOException {
+  @SuppressWarnings("NullAway.Init")
+  private FileChannel file;
+
+  LineFile(Path path) {
     this.path = path;
+  }
+
+  /** Reads the header, and returns what the caller closes after the last use. */
+  Closeable open() throws IOException {
     file = FileChannel.open(path, CREATE, READ, WRITE);
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
     file.read(header, 0);
     applied = header.getLong(0);
     length = header.getLong(8);
+    return file;
   }
 
   /** After a crash, lines that the header does not count are applied and written again. */
-  void append(InputStream lines, long index) throws IOException {
-    long next = length;
-    next += lines.transferTo(Channels.newOutputStream(file.position(HEADER_BYTES + length)));
+  long append(InputStream lines, long index, long newLength) throws IOException {
+    lines.transferTo(Channels.newOutputStream(file.position(HEADER_BYTES + length)));
     file.force(false);
-    file.write(ByteBuffer.allocate(HEADER_BYTES).putLong(index).putLong(next).flip(), 0);
-    length = next;
     applied = index;
+    length = newLength;
+    file.write(header(), 0);
+    return applied;
   }
 
   /** A journal only grows, so a later snapshot starts with the lines that this file has. */
-  void restore(SnapshotData snapshot, long index) throws IOException {
-    try (InputStream lines = snapshot.open()) {
-      lines.skipNBytes(length);
-      append(lines, index);
+  long restore(SnapshotData snapshot) throws IOException {
+    try (InputStream in = snapshot.open()) {
+      ByteBuffer header = ByteBuffer.wrap(in.readNBytes(HEADER_BYTES));
+      in.skipNBytes(length);
+      return append(in, header.getLong(0), header.getLong(8));
     }
   }
 
-  /** Returns a writer of the present lines, which may run while further ones are appended. */
+  /**
+   * Returns a writer of a copy with the present header, which counts no later lines. During a
+   * replay, its applied index is ahead of the checkpoint.
+   */
   Writer capture() {
-    long captured = length;
-    return snapshot -> {
-      try (FileChannel out = FileChannel.open(snapshot, CREATE, WRITE)) {
-        while (out.position() < captured) {
-          file.transferTo(HEADER_BYTES + out.position(), captured - out.position(), out);
-        }
-      }
-    };
+    // Each snapshot copies all lines, so the intervals grow with the journal.
+    snapshotDue = length + length / 4;
+    byte[] header = header().array();
+    return snapshot -> Files.write(Files.copy(path, snapshot), header, WRITE);
+  }
+
+  private ByteBuffer header() {
+    return ByteBuffer.allocate(HEADER_BYTES).putLong(applied).putLong(length).flip();
   }
 }

@@ -2,35 +2,46 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.journal;
 
+import static com.google.protobuf.ByteString.EMPTY;
+import static io.raftwire.examples.journal.LineFile.HEADER_BYTES;
+import static io.raftwire.raft.driver.ClusterChanges.addVoter;
+import static io.raftwire.raft.driver.ClusterChanges.remove;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import com.google.protobuf.ByteString;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
 import io.raftwire.metrics.dashboard.RaftwireDashboard;
-import io.raftwire.raft.driver.ClusterChanges;
-import java.io.IOException;
+import io.raftwire.raft.driver.ClusterMembers;
+import io.raftwire.raft.driver.RaftDriver;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.netty.DisposableServer;
 import reactor.netty.http.server.HttpServer;
 import reactor.netty.http.server.HttpServerRequest;
 import reactor.netty.http.server.HttpServerResponse;
+import reactor.netty.http.server.HttpServerRoutes;
 
 /** Runs one member of the journal, with an HTTP API on the loopback address. */
 public final class Main {
 
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
   private Main() {}
 
   /** Takes {@code ID PEER_URL PORT FOUNDER_URLS}. Founder n has the nth of those URLs. */
-  public static void main(String[] args) throws IOException {
+  public static void main(String[] args) {
     if (args.length != 4) {
       throw new IllegalArgumentException("expected: the arguments ID PEER_URL PORT FOUNDER_URLS");
     }
@@ -39,61 +50,57 @@ public final class Main {
       founders.put(MemberId.of(founders.size() + 1), PeerUrls.of(url));
     }
     MemberId id = MemberId.parse(args[0]);
-    MeterRegistry registry = new SimpleMeterRegistry();
-    Journal journal =
-        new Journal(id, PeerUrls.of(args[1]), founders, Path.of("journal-" + id), registry);
-    RaftwireDashboard dashboard = RaftwireDashboard.of(registry);
+    PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    Flux<Journal> running =
+        Journal.run(id, PeerUrls.of(args[1]), founders, Path.of("journal-" + id), meters).cache();
+    Journal journal = requireNonNull(running.blockFirst());
+
+    Mono<Long> length = journal.raft.query(() -> journal.lines.length).timeout(TIMEOUT);
+    Path file = journal.lines.path;
+    HttpServerRoutes routes = HttpServerRoutes.newRoutes();
+    routes.post("/init", (in, out) -> send(out, journal.raft.found(founders)));
+    routes.post("/lines", (in, out) -> send(out, body(in).flatMap(journal.commands::propose)));
+    routes.get("/lines", (in, out) -> length.flatMapMany(n -> out.sendFile(file, HEADER_BYTES, n)));
+    routes.put("/members/{id}", (in, out) -> send(out, change(journal.raft, in)));
+    routes.delete("/members/{id}", (in, out) -> send(out, change(journal.raft, in)));
+    routes.get("/metrics", (in, out) -> send(out, Mono.just(meters.scrape())));
+    RaftwireDashboard.of(meters).mount(routes, "/dashboard");
+    HttpServer http = HttpServer.create().host("127.0.0.1").port(Integer.parseInt(args[2]));
     DisposableServer server =
-        HttpServer.create()
-            .host("127.0.0.1")
-            .port(Integer.parseInt(args[2]))
-            .channelGroup(new DefaultChannelGroup(GlobalEventExecutor.INSTANCE))
-            .route(
-                routes -> {
-                  dashboard.mount(routes, "/dashboard");
-                  routes.route(
-                      any -> true, (request, response) -> handle(journal, request, response));
-                })
+        http.channelGroup(new DefaultChannelGroup(GlobalEventExecutor.INSTANCE))
+            .handle((in, out) -> Mono.from(routes.apply(in, out)).onErrorResume(e -> fail(out, e)))
             .bindNow();
+
     // The requests in flight still need Raft, so the server shuts down first.
-    Mono<Void> shutdown =
-        Mono.fromRunnable(() -> server.disposeNow(Duration.ofSeconds(15))).then(journal.stop());
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> shutdown.onErrorComplete().block()));
-    journal.running.onErrorComplete(MemberRemovedException.class).block();
+    Mono<?> drained = Mono.fromRunnable(() -> server.disposeNow(Duration.ofSeconds(15)));
+    Mono<Void> stopped = drained.then(journal.raft.transferLeadership()).then(journal.raft.stop());
+    Runtime.getRuntime().addShutdownHook(new Thread(stopped.and(running).onErrorComplete()::block));
+    // Any other failure is thrown here, so the process exits with status 1.
+    running.onErrorComplete(MemberRemovedException.class).blockLast();
   }
 
-  private static Mono<Void> handle(Journal journal, HttpServerRequest in, HttpServerResponse out) {
-    return in.receive()
-        .aggregate()
-        .asString(UTF_8)
-        .defaultIfEmpty("")
-        .flatMap(body -> route(journal, in.method() + " " + in.fullPath(), body, out))
-        .onErrorResume(e -> send(out.status(e instanceof IllegalArgumentException ? 400 : 503), e));
+  /** Adds or removes a voter, and returns the members once they show the change. */
+  private static Mono<ClusterMembers> change(RaftDriver raft, HttpServerRequest in) {
+    MemberId id = MemberId.parse(requireNonNull(in.param("id")));
+    boolean adds = in.method().equals(HttpMethod.PUT);
+    return body(in)
+        .map(url -> adds ? addVoter(id, PeerUrls.parse(url.toStringUtf8())) : remove(id))
+        .flatMap(raft::proposeConfChange)
+        .then(raft.members().filter(m -> adds ? m.voters().contains(id) : m.isRemoved(id)).next())
+        .timeout(TIMEOUT);
   }
 
-  private static Mono<Void> route(
-      Journal journal, String request, String body, HttpServerResponse out) {
-    if (request.equals("POST /lines")) {
-      return journal.append(body).flatMap(index -> send(out, index));
-    }
-    if (request.equals("GET /lines")) {
-      return journal
-          .length()
-          .flatMap(
-              length -> out.sendFile(journal.lines.path, LineFile.HEADER_BYTES, length).then());
-    }
-    if (!request.matches("(PUT|DELETE) /members/.*")) {
-      return out.sendNotFound();
-    }
-    MemberId id = MemberId.parse(request.replaceFirst(".*/", ""));
-    return (request.startsWith("PUT")
-            ? journal.change(
-                ClusterChanges.addVoter(id, PeerUrls.parse(body)), now -> now.voters().contains(id))
-            : journal.change(ClusterChanges.remove(id), now -> now.isRemoved(id)))
-        .flatMap(members -> send(out, members));
+  private static Mono<ByteString> body(HttpServerRequest in) {
+    return in.receive().asByteArray().map(ByteString::copyFrom).reduce(EMPTY, ByteString::concat);
   }
 
-  private static Mono<Void> send(HttpServerResponse out, Object text) {
-    return out.sendString(Mono.just(text + "\n"), UTF_8).then();
+  private static Mono<Void> fail(HttpServerResponse out, Throwable e) {
+    boolean refused = e instanceof IllegalArgumentException || e instanceof IllegalStateException;
+    return send(out.status(refused ? 400 : 503), Mono.just(e));
+  }
+
+  private static Mono<Void> send(HttpServerResponse out, Mono<?> result) {
+    out.header("Content-Type", "text/plain; charset=utf-8");
+    return result.flatMap(text -> out.sendString(Mono.just(text + "\n"), UTF_8).then());
   }
 }

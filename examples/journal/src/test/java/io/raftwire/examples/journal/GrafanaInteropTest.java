@@ -5,6 +5,7 @@ package io.raftwire.examples.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftwire.MemberId;
@@ -36,6 +37,7 @@ class GrafanaInteropTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   private final List<Journal> journals = new ArrayList<>();
+  private final List<Flux<Journal>> running = new ArrayList<>();
   private final List<MetricsEndpoint> endpoints = new ArrayList<>();
   @TempDir private Path directory;
 
@@ -49,17 +51,18 @@ class GrafanaInteropTest {
     for (MemberId id : founders.keySet()) {
       PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
       Path data = directory.resolve("journal-" + id);
-      Journal journal = new Journal(id, founders.get(id), founders, data, registry);
-      journal.running.subscribe();
-      journals.add(journal);
+      Flux<Journal> member = Journal.run(id, founders.get(id), founders, data, registry).cache();
+      running.add(member);
+      journals.add(member.blockFirst());
       endpoints.add(new MetricsEndpoint(registry::scrape));
     }
+    journals.get(0).raft.found(founders).block();
   }
 
   @AfterEach
   void stop() {
     endpoints.forEach(MetricsEndpoint::close);
-    Flux.fromIterable(journals).flatMap(Journal::stop).blockLast(PATIENCE);
+    Flux.merge(running).flatMap(journal -> journal.raft.stop()).blockLast(PATIENCE);
   }
 
   @Test
@@ -114,8 +117,13 @@ class GrafanaInteropTest {
             () -> {
               Flux.fromIterable(journals)
                   .flatMap(
-                      journal -> journal.append("line").then(journal.length()).onErrorComplete())
-                  .blockLast();
+                      journal ->
+                          journal
+                              .commands
+                              .propose(ByteString.copyFromUtf8("line"))
+                              .then(journal.raft.readIndex())
+                              .onErrorComplete())
+                  .blockLast(PATIENCE);
               assertion.run();
             });
   }

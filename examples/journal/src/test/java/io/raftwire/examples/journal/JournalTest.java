@@ -44,6 +44,7 @@ class JournalTest {
     for (int id = 1; id <= 3; id++) {
       members.start(id);
     }
+    members.found();
     writers.forEach(Thread::start);
     awaitWrites(200);
   }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.examples.journal;
 
+import static org.awaitility.Awaitility.await;
+
 import io.raftwire.testkit.Ports;
 import io.raftwire.testkit.TcpProxy;
 import java.io.IOException;
@@ -67,6 +69,11 @@ public final class Members implements AutoCloseable {
             .redirectOutput(
                 ProcessBuilder.Redirect.appendTo(directory.resolve(id + ".log").toFile()))
             .start());
+  }
+
+  /** Founds the cluster on member 1, once that serves requests. */
+  public void found() {
+    await().atMost(PATIENCE).until(() -> call(1, "POST", "/init", "").equals("200 "));
   }
 
   public void kill(int id) {

@@ -15,7 +15,6 @@ import io.raftwire.http.RaftHttpTransport;
 import io.raftwire.raft.driver.ClusterChanges;
 import io.raftwire.raft.driver.ClusterMembers;
 import io.raftwire.raft.driver.RaftDriver;
-import io.raftwire.raft.driver.RequestDroppedException;
 import io.raftwire.raftpb.ConfChange;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.netty.http.server.HttpServerRequest;
 import reactor.netty.http.server.HttpServerResponse;
-import reactor.util.retry.Retry;
 
 /**
  * The clients' API (Go: {@code httpapi.go}). Unlike Go's, it acknowledges a write only after
@@ -40,19 +38,10 @@ record HttpApi(RaftDriver raft, RaftLoop loop, KeyValueStore store, RaftHttpTran
   private static final int MAX_BODY_BYTES = 16 << 20;
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  // A dropped request has had no effect. After any other failure, a retry could apply it twice.
-  private static final Retry WHILE_DROPPED =
-      Retry.fixedDelay(Long.MAX_VALUE, Duration.ofMillis(50))
-          .filter(RequestDroppedException.class::isInstance);
-
   Mono<Void> handle(HttpServerRequest request, HttpServerResponse out) {
     out.header("Allow", "PUT, GET, POST, DELETE");
     return body(request)
-        .flatMap(
-            body ->
-                route(request, body)
-                    .retryWhen(WHILE_DROPPED)
-                    .timeout(TIMEOUT, Mono.just(TIMED_OUT)))
+        .flatMap(body -> route(request, body).timeout(TIMEOUT, Mono.just(TIMED_OUT)))
         .onErrorResume(IllegalArgumentException.class, e -> error(400, e.getMessage()))
         .onErrorResume(e -> error(503, e.getMessage()))
         .flatMap(r -> out.status(r.status()).sendString(Mono.just(r.body()), UTF_8).then());
@@ -76,8 +65,8 @@ record HttpApi(RaftDriver raft, RaftLoop loop, KeyValueStore store, RaftHttpTran
   }
 
   private Mono<Response> get(String key) {
-    return raft.readIndex()
-        .map(index -> store.get(key).map(value -> new Response(200, value)).orElse(NOT_FOUND));
+    return raft.query(
+        () -> store.get(key).map(value -> new Response(200, value)).orElse(NOT_FOUND));
   }
 
   private Mono<Response> change(ConfChange change) {

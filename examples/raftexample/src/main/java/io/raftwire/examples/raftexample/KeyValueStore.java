@@ -9,7 +9,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import tools.jackson.core.StreamReadConstraints;
@@ -17,8 +16,8 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The replicated state (Go: {@code kvstore.go}). Only the apply stage writes it. A snapshot is one
- * JSON object, as in Go.
+ * The replicated state (Go: {@code kvstore.go}). Only the stages and the queries access it. A
+ * snapshot is one JSON object, as in Go.
  */
 final class KeyValueStore {
 
@@ -28,7 +27,7 @@ final class KeyValueStore {
   private static final JsonMapper JSON =
       new JsonMapper(JsonFactory.builder().streamReadConstraints(ANY_LENGTH).build());
 
-  private final Map<String, String> values = new ConcurrentHashMap<>();
+  private final Map<String, String> values = new HashMap<>();
 
   Optional<String> get(String key) {
     return Optional.ofNullable(values.get(key));

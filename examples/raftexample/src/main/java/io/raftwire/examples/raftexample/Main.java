@@ -27,6 +27,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Exceptions;
+import reactor.core.publisher.Mono;
 import reactor.netty.http.server.HttpServer;
 
 /** Creates the parts of one member, and runs it (Go: {@code main.go}). */
@@ -50,14 +51,20 @@ public final class Main {
     DiskStorage storage = requireNonNull(DiskStorage.open(directory, member.id(), CLUSTER).block());
     MeterRegistry registry = new SimpleMeterRegistry();
     RaftHttpTransport transport = transport(member, registry);
-    RaftDriver raft = driver(member, storage, registry);
+    RaftDriver raft =
+        RaftDriver.builder(member.id(), storage)
+            .snapshotCatchUpEntries(RaftLoop.SNAPSHOT_INTERVAL)
+            .recorder(new RaftDriverMetrics(registry))
+            .build();
     KeyValueStore store = new KeyValueStore();
     RaftLoop loop = new RaftLoop(raft, storage, transport, store);
 
     HttpApi api = new HttpApi(raft, loop, store, transport);
     HttpServer.create().host(member.url().host()).port(member.port()).handle(api::handle).bindNow();
     log.info("{}: the dashboard is at {}", member.id(), RaftwireDashboard.of(registry).serve(0));
-    loop.run()
+    // As in Go, an empty log founds the cluster. This is subscribed before the transport starts.
+    boolean founds = !member.joins() && storage.lastIndex() == 0;
+    Mono.when(founds ? raft.bootstrap(member.cluster()) : Mono.empty(), loop.run())
         .onErrorComplete(MemberRemovedException.class)
         .then(transport.stop())
         .then(storage.close())
@@ -79,17 +86,9 @@ public final class Main {
                 .maxMessageBytes(MAX_MESSAGE_BYTES)
                 .recorder(MicrometerRecorder.builder(registry).build())
                 .build());
+    // Go's first entries have no URLs, so those of the founders come from the arguments.
     member.peers().forEach((id, url) -> transport.addPeer(id, PeerUrls.of(url)));
     return transport;
-  }
-
-  private static RaftDriver driver(Arguments member, DiskStorage storage, MeterRegistry registry) {
-    RaftDriver.Builder driver =
-        RaftDriver.builder(member.id(), storage)
-            .snapshotCatchUpEntries(RaftLoop.SNAPSHOT_INTERVAL)
-            .recorder(new RaftDriverMetrics(registry));
-    // Go's first entries have no URLs, so those of the founders come from the arguments.
-    return (member.joins() ? driver : driver.bootstrap(member.cluster())).build();
   }
 
   private record Arguments(

@@ -11,9 +11,7 @@ import io.raftwire.raft.driver.Committed;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.storage.DiskStorage;
 import io.raftwire.raftpb.Entry;
-import java.io.IOException;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
@@ -21,8 +19,6 @@ import reactor.core.publisher.Sinks;
 
 /** Composes the algorithm, the log and the transport (Go: {@code raftNode} in {@code raft.go}). */
 final class RaftLoop {
-
-  private record DueSnapshot(Checkpoint at, Mono<ByteString> data) {}
 
   private static final Logger log = LoggerFactory.getLogger(RaftLoop.class);
 
@@ -33,8 +29,8 @@ final class RaftLoop {
   private final RaftTransport transport;
   private final KeyValueStore store;
   private final Sinks.Many<ByteString> applied = Sinks.many().multicast().directBestEffort();
+  private ClusterMembers members = ClusterMembers.EMPTY;
   private ClusterMembers snapshotMembers = ClusterMembers.EMPTY;
-  private long snapshotIndex;
 
   RaftLoop(RaftDriver raft, DiskStorage storage, RaftTransport transport, KeyValueStore store) {
     this.raft = raft;
@@ -52,9 +48,8 @@ final class RaftLoop {
             Mono.when(
                 binding.send(raft.messages()),
                 raft.saveWith(storage::save),
-                raft.applyWith(work -> Mono.fromCallable(() -> apply(work)))
-                    .onBackpressureLatest()
-                    .concatMap(this::saveSnapshot, 0),
+                raft.applyWith(work -> Mono.fromRunnable(() -> apply(work))),
+                raft.snapshotWith(this::isSnapshotDue, this::snapshot),
                 stopAfterRemoval()));
   }
 
@@ -63,7 +58,7 @@ final class RaftLoop {
     return applied.asFlux().any(data::equals).then();
   }
 
-  private @Nullable DueSnapshot apply(Committed work) throws IOException {
+  private void apply(Committed work) {
     if (work.snapshot().isPresent()) {
       log.info("{}: restoring the snapshot at {}", transport.id(), work.index());
       store.restore(work.snapshot().get().read());
@@ -72,24 +67,23 @@ final class RaftLoop {
       store.apply(Put.decode(entry.getData()));
       applied.tryEmitNext(entry.getData());
     }
-    // A new Go member rejects each snapshot from before its addition, so a change needs a new one.
-    if (work.index() - snapshotIndex < SNAPSHOT_INTERVAL
-        && work.members().equals(snapshotMembers)) {
-      return null;
-    }
-    snapshotIndex = work.index();
-    snapshotMembers = work.members();
-    return new DueSnapshot(work.checkpoint(), store.snapshot());
+    members = work.members();
   }
 
-  private Mono<Void> saveSnapshot(DueSnapshot due) {
-    return due.data().flatMap(data -> storage.createSnapshot(due.at(), data).onErrorComplete());
+  // A new Go member rejects each snapshot from before its addition, so a change needs a new one.
+  private boolean isSnapshotDue(long commands) {
+    return commands >= SNAPSHOT_INTERVAL || !members.equals(snapshotMembers);
+  }
+
+  private Mono<Void> snapshot(Checkpoint at) {
+    snapshotMembers = members;
+    return store.snapshot().flatMap(data -> storage.createSnapshot(at, data));
   }
 
   // Go's members never refuse a removed one. Until they know of the commit, they may need its vote.
   private Mono<Void> stopAfterRemoval() {
     return raft.members()
-        .any(members -> members.isRemoved(transport.id()))
+        .any(now -> now.isRemoved(transport.id()))
         .delayElement(Duration.ofSeconds(5))
         .then(raft.stop())
         .onErrorComplete();

@@ -97,7 +97,7 @@ class ClusterTest {
 
     // Member 2 misses entries, so only the Java member can lead the two, and sends its snapshot.
     kill(2);
-    write(3, 150);
+    write(3, 250); // A snapshot is due every 100 commands, and spares the last 100 entries.
     kill(1);
     startGo(go, 2);
     write(2, 1);

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the code of core/raft/README.md. The starter's tests run its block for Spring. */
 @Tag("long")
@@ -74,7 +76,7 @@ class ComposingGuideTest {
     PrintStream console = System.out;
     System.setOut(new PrintStream(output, true, UTF_8));
     try {
-      run("Tally", program);
+      run("Tally", program, "init");
       run("Tally", program);
     } finally {
       System.setOut(console);
@@ -84,15 +86,43 @@ class ComposingGuideTest {
   }
 
   @Test
-  void theServiceKeepsItsStateThroughSnapshotsChangesOfMembersAndRestarts() throws Exception {
+  void theServiceHasAtMostSixtyCodeLines() {
+    String service =
+        code(block("class Tally")).replaceAll("(?ms)^  public static void main.*?^  }", "");
+    assertThat(
+            service
+                .lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("/")))
+        .hasSizeLessThanOrEqualTo(60);
+  }
+
+  /** Each name is that of a method in TallyScenario.txt. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "keepsItsStateThroughSnapshotsChangesOfMembersAndRestarts",
+        "aFounderWithoutItsDirectoryFoundsNothing",
+        "aDeploymentWithOtherFoundersIsRefused",
+        "eachCommandOfAFloodFromAFollowerIsAppliedOnce",
+        "noWriteFailsWhenTheLeaderIsKilled",
+        "anInvalidCommandStopsNoMember",
+        "aCancellationClosesAllParts",
+        "aTakenPortFailsTheStartAndUnlocksTheDirectory"
+      })
+  void theService(String name) throws Exception {
     String changes = block("addLearner");
+    // No command times out, however slow the machine is.
     String service =
         block("class Tally")
+            .replace("raft, Tally::decode)", "raft, Tally::decode, Duration.ofHours(1))")
             .replace(
                 "public class Tally {", "class Tally {" + code(changes).replace("private ", ""));
+    assertThat(service).contains("Duration.ofHours(1)");
     try (InputStream in = getClass().getResourceAsStream("TallyScenario.txt")) {
       String scenario = new String(in.readAllBytes(), UTF_8);
-      run("TallyScenario", imports(scenario) + imports(changes) + service + code(scenario));
+      String source = imports(scenario) + imports(changes) + service + code(scenario);
+      run("TallyScenario", source, directory.toString(), name);
     }
   }
 
@@ -114,13 +144,12 @@ class ComposingGuideTest {
             + "}}");
   }
 
-  private void run(String name, String source) throws Exception {
+  private void run(String name, String source, String... args) throws Exception {
     Path file = Files.writeString(directory.resolve(name + ".java"), source);
     assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "" + file))
         .isZero();
     assertThat(InternalApiUses.inFiles(List.of(file))).isEmpty();
     try (URLClassLoader loader = new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
-      String[] args = {directory.toString()};
       loader.loadClass(name).getMethod("main", String[].class).invoke(null, (Object) args);
     }
   }

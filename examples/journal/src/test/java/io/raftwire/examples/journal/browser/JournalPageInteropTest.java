@@ -56,6 +56,7 @@ class JournalPageInteropTest {
     for (int id : proxies.keySet()) {
       members.start(id);
     }
+    members.found();
     proxies.keySet().forEach(id -> write(id, 1));
   }
 

@@ -1,0 +1,110 @@
+// Copyright 2026 The Raftwire Authors
+// SPDX-License-Identifier: Apache-2.0
+package io.raftwire.examples.journal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks the responses and the exit status of the journal's processes. */
+@Tag("long")
+@Timeout(900)
+class MainTest {
+
+  @TempDir private Path directory;
+  private Members members;
+
+  @BeforeEach
+  void create() {
+    members = new Members(directory);
+  }
+
+  @AfterEach
+  void killAll() throws IOException {
+    members.close();
+  }
+
+  @Test
+  void anInvalidRequestIsRefusedAndStopsNoMember() throws Exception {
+    members.start(1);
+    members.start(2);
+    members.found();
+    assertThat(members.call(1, "POST", "/init", "")).startsWith("400 ").contains("already belongs");
+    succeed(2, "GET", "/lines", "");
+
+    for (String line : List.of("two\nlines", "two\rlines")) {
+      assertThat(members.call(2, "POST", "/lines", line)).startsWith("400 ").contains("line break");
+    }
+    HttpRequest binary =
+        HttpRequest.newBuilder(members.uri(1, "/lines"))
+            .POST(BodyPublishers.ofByteArray(new byte[] {(byte) 0xff}))
+            .build();
+    assertThat(members.http.send(binary, BodyHandlers.discarding()).statusCode()).isEqualTo(400);
+    assertThat(members.call(1, "DELETE", "/members/x", "")).startsWith("400 ");
+    assertThat(members.call(1, "GET", "/other", "")).startsWith("404 ");
+    assertThat(succeed(1, "GET", "/lines", "")).isEqualTo("200 ");
+
+    succeed(2, "POST", "/lines", "é");
+    assertThat(succeed(1, "GET", "/lines", "")).matches("200 (é\n)+");
+  }
+
+  @Test
+  void anEmptyDirectoryFoundsNothingAndTheMetersAreInPrometheusFormat() throws Exception {
+    members.start(1);
+    succeed(1, "GET", "/dashboard/", "");
+    HttpResponse<String> metrics =
+        members.http.send(members.request(1, "GET", "/metrics", ""), BodyHandlers.ofString());
+
+    assertThat(metrics.headers().firstValue("Content-Type")).hasValue("text/plain; charset=utf-8");
+    assertThat(metrics.body()).containsPattern("(?m)^# TYPE raftwire_\\w+ gauge$");
+    assertThat(members.call(1, "POST", "/init", "")).isEqualTo("200 ");
+  }
+
+  @Test
+  void aTakenPeerPortFailsTheProcess() throws Exception {
+    int port = URI.create(members.urls.get(0)).getPort();
+    try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      members.start(1);
+      assertThat(members.running.get(1).waitFor()).isOne();
+      assertThat(members.output(1)).contains(":" + taken.getLocalPort());
+    }
+  }
+
+  @Test
+  void aMemberThatCannotWriteItsStateFailsTheProcess() throws Exception {
+    Path full = Path.of("/dev/full");
+    assumeTrue(Files.exists(full), "needs /dev/full");
+    Path data = Files.createDirectory(directory.resolve("journal-2"));
+    Files.createSymbolicLink(data.resolve("lines"), full);
+    members.start(1);
+    members.start(2);
+    members.found();
+
+    assertThat(members.running.get(2).waitFor()).isOne();
+    assertThat(members.output(2)).contains("the Raft driver has failed");
+  }
+
+  private String succeed(int id, String method, String path, String body) {
+    return await()
+        .atMost(Members.PATIENCE)
+        .until(() -> members.call(id, method, path, body), result -> result.startsWith("200 "));
+  }
+}
