@@ -670,11 +670,14 @@ public final class RaftDriver implements Raft {
 
   @Override
   public void reportDropped(Message message, SendOutcome reason) {
-    if (reason == SendOutcome.UNKNOWN_PEER && message.getType() == MessageType.MsgHeartbeatResp) {
+    MessageType type = message.getType();
+    // The founding member needs the votes of members that know no URL yet.
+    if (reason == SendOutcome.UNKNOWN_PEER
+        && (type == MessageType.MsgHeartbeatResp || type == MessageType.MsgPreVoteResp)) {
       unknownPeers.warn(
           log,
-          "{}: cannot respond to the leader {}, whose URL is unknown. Set advertisedUrls on the"
-              + " leader's transport, or call addPeer on this one",
+          "{}: cannot respond to member {}, whose URL is unknown. Set advertisedUrls on that"
+              + " member's transport, or call addPeer on this one",
           id,
           MemberId.of(message.getTo()));
     }

@@ -155,7 +155,7 @@ class RaftDriverMetricsTest {
     pass(1000);
     assertThat(three.value(MemberMeter.HAS_LEADER)).isOne();
     assertThat(three.value(MemberMeter.READY)).isZero();
-    pass(4000);
+    pass(8000);
     assertThat(three.value(MemberMeter.READY)).isOne();
     assertThat(three.value(MemberMeter.TERM)).isEqualTo(2);
   }

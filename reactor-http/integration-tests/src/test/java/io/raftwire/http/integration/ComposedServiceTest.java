@@ -274,7 +274,7 @@ class ComposedServiceTest {
       // After a further election on a busy machine, the member may catch up instead.
       until(
           () ->
-              warnings("3: cannot respond to the leader 4, whose URL is unknown") > 0
+              warnings("3: cannot respond to member 4, whose URL is unknown") > 0
                   || three.transport.peers().size() == 3);
     } finally {
       four.stop();
