@@ -21,29 +21,33 @@ import org.jspecify.annotations.Nullable;
 final class ApplyQueue {
 
   /** Either an entry or a snapshot, with the members as of it. */
-  private record Item(@Nullable Entry entry, @Nullable Snapshot snapshot, ClusterMembers members) {}
+  private record Item(
+      @Nullable Entry entry, @Nullable Snapshot snapshot, ClusterMembers members, long addedAt) {}
 
   private final RawNode node;
   private final Committed.Source source;
   private final Deque<Item> items = new ArrayDeque<>();
+  private final int electionTicks;
   private final BatchSize batchSize;
   private ToIntFunction<Entry> commandCount = entry -> 1;
   private Consumer<Committed> onApplied = work -> {};
+  private long now;
   private long applied;
   private long appliedTerm;
 
   ApplyQueue(RawNode node, int electionTicks, Committed.Source source) {
+    this.electionTicks = electionTicks;
     this.batchSize = new BatchSize(electionTicks);
     this.node = node;
     this.source = source;
   }
 
   void add(Entry entry, ClusterMembers members) {
-    items.add(new Item(entry, null, members));
+    items.add(new Item(entry, null, members, now));
   }
 
   void add(Snapshot snapshot, ClusterMembers members) {
-    items.add(new Item(null, snapshot, members));
+    items.add(new Item(null, snapshot, members, now));
   }
 
   /** Counts the entries as those of {@link Commands}, and reports each completed call to those. */
@@ -54,10 +58,16 @@ final class ApplyQueue {
 
   /** Returns how many commands an entry may have, since no call can apply a part of one. */
   long maxCommandsInEntry() {
-    return Math.min(BatchSize.MAX_COUNT, batchSize.maxCommands());
+    return batchSize.maxCommands();
+  }
+
+  /** Returns whether an entry has waited for the apply stage for an election timeout. */
+  boolean hasLastingBacklog() {
+    return !items.isEmpty() && now - items.getFirst().addedAt() > electionTicks;
   }
 
   void tick() {
+    now++;
     batchSize.tick();
   }
 
@@ -90,9 +100,7 @@ final class ApplyQueue {
     List<Entry> entries = new ArrayList<>();
     List<Entry> commands = new ArrayList<>();
     int count = 0;
-    while (count < batchSize.maxCommands()
-        && commands.size() < BatchSize.MAX_COUNT
-        && !items.isEmpty()) {
+    while (count < batchSize.maxCommands() && !items.isEmpty()) {
       Entry entry = items.getFirst().entry();
       if (entry == null) {
         break;
@@ -116,7 +124,7 @@ final class ApplyQueue {
     Runnable measure = batchSize.start(work.commandCount());
     return new Job<>(
         work,
-        (double) work.commandCount() / BatchSize.MAX_COUNT,
+        (double) work.commandCount() / BatchSize.MAX_COMMANDS,
         () -> {
           applied = last.index();
           appliedTerm = last.term();

@@ -9,8 +9,7 @@ package io.raftwire.raft.driver;
  */
 final class BatchSize {
 
-  /** The max number of entries in a call, and of commands in an entry. */
-  static final int MAX_COUNT = 256;
+  static final int MAX_COMMANDS = 256;
 
   private static final int ELECTION_TIMEOUTS = 3;
 
@@ -50,7 +49,8 @@ final class BatchSize {
             ? Math.max(2, budget / (ticks + 1))
             : 1 + (commands - 1) * budget / (ticks - fixedTicks + 1);
     // A quick call says little about the next commands, and a further quick call costs little.
-    maxCommands = ticks == 0 ? Math.min(fitting, Math.max(16, 4L * commands)) : fitting;
+    long cautious = ticks == 0 ? Math.max(16, 4L * commands) : MAX_COMMANDS;
+    maxCommands = Math.min(MAX_COMMANDS, Math.min(fitting, cautious));
     measuredAt = now;
   }
 }

@@ -131,6 +131,12 @@ final class CommandQueue<R> {
     return true;
   }
 
+  /** Stops counting the entries in flight, which may be lost and would hold up all later ones. */
+  void releaseCapacity() {
+    proposed.values().forEach(batch -> batch.bytes = 0);
+    inflightBytes = 0;
+  }
+
   /** Returns the calls of an entry, or none if they are not this member's. From any thread. */
   List<Call<R>> callsOf(Entry entry) {
     Batch<R> batch = proposed.get(CommandEntry.id(entry));

@@ -32,7 +32,8 @@ import reactor.core.publisher.Mono;
  * entry. Those that are pending at the same time may be applied in any order.
  *
  * <p>The entries have a format of their own, so all members of a cluster must use this class, from
- * its founding on. Thread-safe.
+ * its founding on. The transport must not duplicate a proposal, as {@code RaftTransport}
+ * guarantees. Thread-safe.
  *
  * @param <C> a decoded command
  * @param <R> a result
@@ -80,8 +81,12 @@ public final class Commands<C, R> {
   }
 
   /**
-   * Proposes a command. It waits while there is no leader, and while this member has 4 MiB of
-   * commands in flight. A cancellation withdraws a command that still waits.
+   * Proposes a command. It waits while there is no leader, while this member has 4 MiB of commands
+   * in flight, and while its apply stage lags by more than an election timeout.
+   *
+   * <p>A cancellation, such as that of a {@code timeout} operator, only withdraws a command that
+   * still waits. So a {@code retry} may apply the command twice, unless it is limited to a {@link
+   * CommandFailedException} that is not indeterminate.
    *
    * @param command at least 281 bytes below the transport's {@code maxMessageBytes}
    * @return a cold {@code Mono}, for which each subscription is one command. It emits the result on

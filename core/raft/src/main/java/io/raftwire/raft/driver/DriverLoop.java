@@ -208,8 +208,23 @@ final class DriverLoop {
     // A member that has yet to learn the members would check a change against the wrong ones.
     return members.contains(leadership.leader())
         && !isFull()
-        && (proposals.admit(members)
-            || (commands != null && commands.admit(state, commits.maxCommandsInEntry())));
+        && (proposals.admit(members) || admitCommands());
+  }
+
+  // Callers that time out would otherwise add slow commands to the log faster than they are
+  // applied.
+  private boolean admitCommands() {
+    return commands != null
+        && !commits.hasLastingBacklog()
+        && commands.admit(state, commits.maxCommandsInEntry());
+  }
+
+  void reportUnreachable(long member) {
+    followers.unreachable(member);
+    node.reportUnreachable(member);
+    if (commands != null && member == leadership.leader()) {
+      commands.releaseCapacity();
+    }
   }
 
   private void dispatchAll() {

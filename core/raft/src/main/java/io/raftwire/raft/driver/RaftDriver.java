@@ -129,6 +129,7 @@ public final class RaftDriver implements Raft {
   private final DriverLoop loop;
   private final Sinks.Many<ClusterMembers> memberUpdates = Sinks.many().replay().latest();
   private final List<RaftBinding> bindings = new CopyOnWriteArrayList<>();
+  private final Sinks.Empty<Void> closed = Sinks.empty();
   private final AtomicBoolean started = new AtomicBoolean();
   private final AtomicBoolean hasCommands = new AtomicBoolean();
   private final LogLimiter unknownPeers = new LogLimiter();
@@ -548,8 +549,9 @@ public final class RaftDriver implements Raft {
 
   /**
    * Transfers the leadership to the responding voter with the longest log (thesis, section 3.10).
-   * If that has not taken over after half an election timeout, the next voter is asked. Subscribe
-   * to it before {@link #stop}, so that the others need not wait for an election timeout.
+   * If that has not taken over after half an election timeout, or later on slow disks, the next
+   * voter is asked. Subscribe to it before {@link #stop}, so that the others need not wait for an
+   * election timeout.
    *
    * @return completes when another member leads, or else after two election timeouts. It completes
    *     at once if this member does not lead, has no such voter, or has terminated.
@@ -563,8 +565,7 @@ public final class RaftDriver implements Raft {
   }
 
   /**
-   * Terminates the driver, without waiting for a stage. Close the storage and the state only after
-   * the stages have terminated. Idempotent.
+   * Terminates the driver, without waiting for a stage. Idempotent.
    *
    * @return completes on a worker, like {@link #transferLeadership()}. So a shutdown hook may wait
    *     for both while another subscriber is in {@code System.exit}.
@@ -578,6 +579,16 @@ public final class RaftDriver implements Raft {
                   terminate(null);
                   new Requester<>(sink, signals(workers)).success(null);
                 }));
+  }
+
+  /**
+   * Like {@link #stop}, but also waits for the calls of the save and the apply stage that are in
+   * progress, unless they hang. Close the storage and the state after it, also after a
+   * cancellation.
+   */
+  @CheckReturnValue
+  public Mono<Void> close() {
+    return stop().then(closed.asMono());
   }
 
   private Mono<Void> run(Runnable action) {
@@ -686,11 +697,7 @@ public final class RaftDriver implements Raft {
 
   @Override
   public void reportUnreachable(MemberId member) {
-    report(
-        () -> {
-          loop.followers.unreachable(member.value());
-          loop.node.reportUnreachable(member.value());
-        });
+    report(() -> loop.reportUnreachable(member.value()));
   }
 
   @Override
@@ -761,6 +768,7 @@ public final class RaftDriver implements Raft {
       stages.save().close(cause);
       stages.apply().close(cause);
       terminalSignals.execute(() -> snapshots.close(cause));
+      signals(workers).execute(closed::tryEmitEmpty);
     }
   }
 

@@ -176,14 +176,16 @@ final class Stage<W> {
               sink.error(cause);
             }
           });
-      cancelled();
+      subscription = null;
+      busy = false;
     }
   }
 
   private void cancelled() {
     subscription = null;
-    busy = false;
     terminate.accept(null);
+    // The cancelled call signals nothing, but it may still block the stage's thread.
+    scheduler.schedule(() -> tasks.execute(this::completed));
   }
 
   @Override

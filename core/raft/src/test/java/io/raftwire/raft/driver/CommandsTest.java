@@ -232,6 +232,48 @@ class CommandsTest {
     assertThat(log.warnings).isEmpty();
   }
 
+  @Test
+  void slowCommandsThatDirectlyFollowManyQuickOnesCauseNoElection() {
+    Member leader = cluster.elect(3);
+    for (int burst = 0; burst < 5; burst++) {
+      proposeAll(leader, 2_048, "");
+    }
+    cluster.all().forEach(member -> member.commandMillis = 10);
+    proposeAll(leader, 2_048, "");
+    cluster.pass(30_000);
+    assertThat(leader.status().term()).isEqualTo(2);
+  }
+
+  @Test
+  void commandsThatTimeOutUnderOverloadDoNotPileUpInTheLog() {
+    cluster.elect(3);
+    Member follower = cluster.get(2);
+    cluster.all().forEach(member -> member.commandMillis = 10);
+    Disposable producer =
+        Flux.range(0, Integer.MAX_VALUE)
+            .flatMap(i -> follower.commands.propose(DATA).onErrorComplete(), 2_048)
+            .subscribe();
+    cluster.pass(120_000);
+    producer.dispose();
+    var query = follower.raft.query(() -> 0).toFuture();
+    // What the producer had in flight takes 20 seconds.
+    cluster.pass(25_000);
+    assertThat(query).isCompleted();
+  }
+
+  @Test
+  void commandsThatAreLostWithAConnectionHoldUpNoLaterOne() {
+    Member leader = cluster.elect(3);
+    Member follower = cluster.get(2);
+    cluster.lost = message -> message.getType() == MsgProp;
+    for (int i = 0; i < 256; i++) {
+      propose(follower, "lost");
+    }
+    follower.raft.reportUnreachable(leader.id);
+    cluster.lost = message -> false;
+    assertThat(propose(follower, "later")).isCompletedWithValue(1L);
+  }
+
   private RaftDriver soleVoter() {
     return RaftDriver.builder(MemberId.of(1), storage).scheduler(cluster.time).build();
   }

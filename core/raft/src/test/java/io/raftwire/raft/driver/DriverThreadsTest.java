@@ -13,6 +13,7 @@ import io.raftwire.raft.MemoryStorage;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -152,6 +153,28 @@ class DriverThreadsTest {
     } finally {
       stopped.set(true);
     }
+  }
+
+  @Test
+  void theCloseWaitsForACallThatBlocksAfterItsCancellation() throws Exception {
+    RaftDriver raft = builder.config(config -> config.electionTicks(100_000)).build();
+    CountDownLatch entered = new CountDownLatch(1);
+    CountDownLatch released = new CountDownLatch(1);
+    Mono<Boolean> call =
+        Mono.fromCallable(
+            () -> {
+              entered.countDown();
+              return released.await(1, TimeUnit.HOURS);
+            });
+    var running =
+        Mono.when(raft.saveWith(storage::save), raft.applyWith(work -> call.then())).subscribe();
+    raft.bootstrap(List.of(MemberId.of(1))).block();
+    entered.await();
+    running.dispose();
+    var closed = raft.close().thenReturn(released).map(CountDownLatch::getCount).toFuture();
+    raft.stop().repeat(10).blockLast();
+    released.countDown();
+    assertThat(closed.get()).isZero();
   }
 
   @Test

@@ -111,7 +111,7 @@ final class ComposedCluster implements Cluster {
     }
 
     private Mono<Void> close() {
-      return raft.stop().then(transport.stop()).then(storage.close());
+      return raft.close().then(transport.stop()).then(storage.close());
     }
 
     private void apply(Committed work) {
