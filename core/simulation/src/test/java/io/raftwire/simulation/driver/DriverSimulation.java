@@ -2,14 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.simulation.driver;
 
-import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.PeerUrls;
 import io.raftwire.raft.driver.ClusterChanges;
 import io.raftwire.raft.driver.ClusterMembers;
 import io.raftwire.raft.driver.RaftDriver;
-import io.raftwire.raft.driver.RequestDroppedException;
 import io.raftwire.raftpb.ConfChange;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,7 +30,21 @@ final class DriverSimulation {
   /** The events without which a series of seeds would prove little. */
   enum Probe {
     WRITE,
+    RESULT,
+    SHARED_ENTRY,
+    SKIPPED_ENTRY,
+    REPEATED_IN_LATER_TERM,
+    UNKNOWN_AFTER_SNAPSHOT,
+    UNKNOWN_AFTER_TIMEOUT,
+    DEFINITE_FAILURE,
+    FAILED_BY_TERMINATION,
     READ,
+    QUERY,
+    QUERY_AFTER_WAITING_FOR_APPLY,
+    BOOTSTRAP,
+    FOUNDED_BY_TWO,
+    FOUNDED_AGAIN_AFTER_CRASH,
+    INTERRUPTED_FOUNDING,
     ELECTION,
     TRANSFER,
     HUNG_STAGE,
@@ -67,13 +79,11 @@ final class DriverSimulation {
   private static final int RECOVERY_MILLIS = 60_000;
   // Far more than a run needs.
   private static final int MAX_EVENTS = 2_000_000;
-  private static final int ID_BYTES = 6;
-  // A few of these fill a driver's backlog.
-  private static final ByteString PADDING = ByteString.copyFrom(new byte[2 << 20]);
 
   final SplittableRandom random;
   final History history = new History(this);
-  final Map<MemberId, PeerUrls> founders = new TreeMap<>();
+  final Founding founding;
+  final Writers writers;
   final Map<MemberId, SimulatedMember> processes = new TreeMap<>();
   final boolean piggyback;
   final int catchUpEntries;
@@ -92,7 +102,6 @@ final class DriverSimulation {
   private long frequentSnapshotsUntil;
   private int largeCommands;
   private long sequence;
-  private int proposals;
   private Throwable failure;
 
   DriverSimulation(long seed) {
@@ -106,15 +115,14 @@ final class DriverSimulation {
     reorderRarity = oneOf(4, 50);
     // These take much time and heap on simulated disks, so they are rare and get a small cluster.
     largeCommands = oneIn(25) ? 10 : 0;
+    founding = new Founding(this, largeCommands > 0 ? oneOf(1, 2, 3) : oneOf(1, 1, 2, 3, 3, 5));
+    writers = new Writers(this);
   }
 
   /** Returns how often each probe has occurred. */
   Map<Probe, Integer> run() {
     try {
-      for (int id = largeCommands > 0 ? oneOf(1, 2, 3) : oneOf(1, 1, 2, 3, 3, 5); id > 0; id--) {
-        founders.put(MemberId.of(id), urls(MemberId.of(id)));
-      }
-      founders.keySet().forEach(this::launch);
+      founding.founders.keySet().forEach(this::launch);
       repeat(oneOf(100, 400), () -> !healed, () -> write(anyProcess()));
       repeat(300, () -> !healed, () -> anyProcess().read(() -> {}));
       repeat(oneOf(1_500, 4_000), () -> !healed, this::injectFault);
@@ -135,7 +143,7 @@ final class DriverSimulation {
     healed = true;
     broken.clear();
     processes.values().forEach(SimulatedMember::start);
-    int earlier = proposals;
+    int earlier = writers.lastId;
     runUntil(
         "it commits",
         () -> history.hasCommandAfter(earlier) && !history.members().isJoint(),
@@ -146,6 +154,12 @@ final class DriverSimulation {
         "each member serves a read",
         () -> remaining().allMatch(member -> served.contains(member.id)),
         () -> remaining().forEach(member -> member.read(() -> served.add(member.id))));
+    served.clear();
+    runUntil(
+        "each member serves a write",
+        () -> remaining().allMatch(member -> served.contains(member.id)),
+        () -> remaining().forEach(at -> writers.write(at, false, () -> served.add(at.id))));
+    runUntil("each command has an outcome", () -> !writers.isAnyPending(), () -> {});
   }
 
   private Stream<SimulatedMember> remaining() {
@@ -162,14 +176,8 @@ final class DriverSimulation {
 
   private void write(SimulatedMember at) {
     for (int i = oneOf(1, 1, 1, 4); i > 0; i--) {
-      ByteString id = ByteString.copyFromUtf8(Integer.toString(100_000 + ++proposals));
-      boolean large = now > FAULT_MILLIS / 2 && largeCommands-- > 0;
-      at.driver().propose(large ? id.concat(PADDING) : id).subscribe(null, this::refused);
+      writers.write(at, now > FAULT_MILLIS / 2 && largeCommands-- > 0, () -> {});
     }
-  }
-
-  static int idOf(ByteString command) {
-    return Integer.parseInt(command.substring(0, ID_BYTES).toStringUtf8()) - 100_000;
   }
 
   private void injectFault() {
@@ -198,7 +206,7 @@ final class DriverSimulation {
               .transferLeadership()
               .subscribe(
                   null, this::fail, () -> count(Probe.TRANSFER, !victim.id.equals(history.leader)));
-      case 9 -> victim.disk.crashSoon(() -> crash(victim));
+      case 9 -> victim.disk.crashSoon(20, () -> crash(victim));
       case 10, 11 -> fallBehindTwice();
       default -> victim.driver().campaign().subscribe(null, this::refused);
     }
@@ -226,7 +234,7 @@ final class DriverSimulation {
         });
   }
 
-  private void crash(SimulatedMember victim) {
+  void crash(SimulatedMember victim) {
     victim.crash();
     after(random.nextInt(oneOf(20, 3_000)), victim::start);
   }
@@ -249,6 +257,14 @@ final class DriverSimulation {
         }
       }
     }
+    breakLinks(links, millis);
+  }
+
+  void disconnect(MemberId one, MemberId other, int millis) {
+    breakLinks(new HashSet<>(List.of(new Link(one, other), new Link(other, one))), millis);
+  }
+
+  private void breakLinks(Set<Link> links, int millis) {
     broken.addAll(links);
     after(millis, () -> broken.removeAll(links));
   }
@@ -375,8 +391,7 @@ final class DriverSimulation {
 
   /** Accepts the errors with which a correct driver may fail a request. */
   void refused(Throwable error) {
-    if (!(error instanceof RequestDroppedException
-        || error.getCause() instanceof MemberRemovedException)) {
+    if (!(error.getCause() instanceof MemberRemovedException)) {
       fail(error);
     }
   }

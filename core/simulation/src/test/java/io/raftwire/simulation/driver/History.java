@@ -36,6 +36,7 @@ final class History {
   private final DriverSimulation cluster;
   private final List<Command> commands = new ArrayList<>();
   private final Set<Integer> ids = new HashSet<>();
+  private final Set<Integer> refused = new HashSet<>();
   private final NavigableMap<Long, State> states =
       new TreeMap<>(Map.of(0L, new State(0, ClusterMembers.EMPTY)));
   private final Set<Long> termsWithLeader = new HashSet<>();
@@ -88,16 +89,32 @@ final class History {
   }
 
   /** Records the command that a member applies after so many others. */
-  void applied(int position, Entry entry) {
-    Command command = new Command(entry.getIndex(), DriverSimulation.idOf(entry.getData()));
+  void applied(int position, long index, int id) {
+    Command command = new Command(index, id);
     if (position == commands.size()) {
       cluster.check(command.index() > lastIndex(), "another member has skipped %s", command);
       cluster.check(ids.add(command.id()), "%s is applied twice", command);
+      cluster.check(!refused.contains(id), "%s is applied after its definite failure", command);
       cluster.count(Probe.WRITE, true);
       commands.add(command);
     }
     Command first = commands.get(position);
     cluster.check(command.equals(first), "%s is applied in place of %s", command, first);
+  }
+
+  /** Checks the result of a command, which is its position. */
+  void acknowledged(int id, int position) {
+    cluster.check(
+        position < size() && commands.get(position).id() == id,
+        "command %s has the result %s of another one",
+        id,
+        position);
+  }
+
+  /** Records that a command has failed, and that its caller may rely on it having no effect. */
+  void refused(int id) {
+    cluster.check(!ids.contains(id), "command %s has failed definitely, but is applied", id);
+    refused.add(id);
   }
 
   /** Records a member's state after a call of its apply stage. */
@@ -106,8 +123,11 @@ final class History {
         applied == size() || commands.get(applied).index() > index,
         "a command before %s is lost",
         index);
+    if (cluster.founding.mayDifferAt(index)) {
+      return;
+    }
     ClusterMembers before = members();
-    if (index > lastIndex() && index > cluster.founders.size() && !members.equals(before)) {
+    if (index > lastIndex() && !cluster.founding.includes(index) && !members.equals(before)) {
       int voters = members.voters().size();
       cluster.count(Probe.GREW_FROM_ONE_VOTER, before.voters().size() == 1 && voters > 1);
       cluster.count(Probe.SHRANK_TO_ONE_VOTER, before.voters().size() > 1 && voters == 1);

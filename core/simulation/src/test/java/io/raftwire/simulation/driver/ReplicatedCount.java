@@ -5,9 +5,7 @@ package io.raftwire.simulation.driver;
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.raft.driver.ClusterMembers;
-import io.raftwire.raftpb.Entry;
 import io.raftwire.simulation.driver.DriverSimulation.Probe;
-import java.util.List;
 
 /**
  * An application's state: the number of commands that it has applied, which stands for that prefix
@@ -51,12 +49,17 @@ final class ReplicatedCount {
     commands = Integer.parseInt(snapshot.toStringUtf8().split(" ", 2)[0]);
   }
 
-  void apply(List<Entry> batch, long index, ClusterMembers members) {
-    for (Entry command : batch) {
-      if (!durable || command.getIndex() > applied) {
-        cluster.history.applied(commands++, command);
-      }
-    }
+  boolean includes(long index) {
+    return durable && index <= applied;
+  }
+
+  /** Applies a command, and returns its position. */
+  int apply(long index, int command) {
+    cluster.history.applied(commands, index, command);
+    return commands++;
+  }
+
+  void reach(long index, ClusterMembers members) {
     applied = index;
     cluster.history.reached(applied, commands, members);
   }

@@ -5,7 +5,7 @@ package io.raftwire.simulation.driver;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
 import io.raftwire.raft.ConfChanges;
-import io.raftwire.raft.Ready;
+import io.raftwire.raft.LogWrite;
 import io.raftwire.raft.driver.ClusterMembers;
 import io.raftwire.raft.storage.DiskStorage;
 import io.raftwire.raftpb.Entry;
@@ -47,7 +47,7 @@ final class SimulatedDisk {
   private final Disk disk;
   private SimulatedProcess process;
   private SimulatedFileSystem files;
-  private Ready unfinished;
+  private LogWrite unfinished;
 
   SimulatedDisk(MemberId id, DriverSimulation cluster) {
     this.id = id;
@@ -98,7 +98,7 @@ final class SimulatedDisk {
     cluster.count(Probe.START_WITH_COMMIT_BEFORE_SNAPSHOT, synced.getCommit() < covered);
   }
 
-  Mono<Void> save(Ready write) {
+  Mono<Void> save(LogWrite write) {
     List<Entry> entries = write.entries();
     cluster.count(
         Probe.REPLACED_ENTRIES,
@@ -114,16 +114,14 @@ final class SimulatedDisk {
         .doOnSuccess(
             done -> {
               unfinished = null;
-              if (write.mustSync() || write.snapshot() != null) {
-                synced = storage.hardState();
-              }
+              synced = storage.hardState();
             });
   }
 
   /** Runs the crash in place of one of the next system calls, unless the faults are over. */
-  void crashSoon(Runnable crash) {
+  void crashSoon(int maxCalls, Runnable crash) {
     files.crashAt(
-        1 + cluster.random.nextInt(20),
+        1 + cluster.random.nextInt(maxCalls),
         () -> {
           if (!cluster.healed) {
             cluster.count(Probe.CRASH_IN_SYSTEM_CALL, true);

@@ -7,9 +7,9 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
-import io.raftwire.raft.RaftEvent;
+import io.raftwire.raft.internal.event.RaftEvent;
 import io.raftwire.raft.RaftRole;
-import io.raftwire.raft.Ready;
+import io.raftwire.raft.LogWrite;
 import io.raftwire.raft.driver.ClusterMembers;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raftpb.HardState;
@@ -36,6 +36,7 @@ final class SimulatedMember {
   final Map<ByteString, Message> readResponses = new HashMap<>();
 
   SimulatedLinks transport;
+  ComposedService service;
   ClusterMembers members = ClusterMembers.EMPTY;
   boolean removed;
   long saveStallsUntil;
@@ -46,7 +47,6 @@ final class SimulatedMember {
   private final int maxSaveMillis;
   private final int maxApplyMillis;
   private Threads threads;
-  private ComposedService service;
   private boolean restoring;
 
   SimulatedMember(MemberId id, DriverSimulation cluster) {
@@ -83,6 +83,7 @@ final class SimulatedMember {
   void crash() {
     if (isUp()) {
       threads = null;
+      service.crashed = true;
       disk.crash();
     }
   }
@@ -94,10 +95,35 @@ final class SimulatedMember {
   }
 
   void read(Runnable onSuccess) {
+    Disposable read = cluster.oneIn(2) ? query(onSuccess) : readIndex(onSuccess);
+    cluster.after(10_000, read::dispose);
+  }
+
+  private Disposable query(Runnable onSuccess) {
+    int before = history.size();
+    ComposedService asked = service;
+    boolean duringApply = asked.applying;
+    return driver()
+        .query(
+            () -> {
+              cluster.check(!asked.applying, "%s runs a query during a call of apply", id);
+              return state.commands;
+            })
+        .single()
+        .subscribe(
+            seen -> {
+              cluster.check(seen >= before, "%s queried %s of %s commands", id, seen, before);
+              cluster.count(Probe.QUERY, true);
+              cluster.count(Probe.QUERY_AFTER_WAITING_FOR_APPLY, duringApply);
+              onSuccess.run();
+            },
+            cluster::refused);
+  }
+
+  private Disposable readIndex(Runnable onSuccess) {
     int before = history.size();
     long minIndex = history.lastCommandIndex();
-    Disposable read =
-        driver()
+    return driver()
             .readIndex()
             .subscribe(
                 index -> {
@@ -112,8 +138,7 @@ final class SimulatedMember {
                   cluster.count(Probe.READ, true);
                   onSuccess.run();
                 },
-                cluster::refused);
-    cluster.after(10_000, read::dispose);
+cluster::refused);
   }
 
   // ---- what the service and the transport report ----
@@ -155,6 +180,7 @@ final class SimulatedMember {
   }
 
   void received(Message message) {
+    cluster.founding.received(this, message);
     cluster.count(
         Probe.SNAPSHOT_DURING_RESTORE,
         restoring && message.getSnapshot().getMetadata().getIndex() > disk.storage.lastIndex());
@@ -172,7 +198,7 @@ final class SimulatedMember {
 
   // ---- the time that the stages take ----
 
-  Mono<Void> save(Ready write) {
+  Mono<Void> save(LogWrite write) {
     Mono<Void> latency = delay(saveStallsUntil, maxSaveMillis);
     Mono<Void> save = disk.save(write);
     // A storage may show a write long before it reports the completion.

@@ -3,6 +3,8 @@
 package io.raftwire.simulation.faults;
 
 import com.google.protobuf.ByteString;
+import io.raftwire.raft.driver.Command;
+import io.raftwire.raft.driver.Commands;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
@@ -17,18 +19,11 @@ import io.raftwire.raft.driver.Committed;
 import io.raftwire.raft.driver.DriverRecorder;
 import io.raftwire.raft.driver.DriverStatus;
 import io.raftwire.raft.driver.RaftDriver;
-import io.raftwire.raft.driver.RequestDroppedException;
 import io.raftwire.raft.node.spi.Environment.Pool;
-import io.raftwire.raftpb.Entry;
 import io.raftwire.simulation.internal.kernel.SimulatedProcess;
-import java.io.IOException;
-import java.util.HashMap;
-import java.util.Map;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Scheduler;
-import reactor.util.retry.Retry;
 
 /**
  * The service as the guide composes it from a {@link RaftDriver}. The stages run on the simulated
@@ -37,12 +32,15 @@ import reactor.util.retry.Retry;
  */
 final class ComposedService implements Service, DriverRecorder {
 
+  // About as many ordinary commands as fill the log of the node.
+  private static final int SNAPSHOT_COMMANDS = 160;
+
   private final FaultCluster cluster;
   private final MemberId id;
-  private final Map<String, Sinks.Empty<Void>> waiting = new HashMap<>();
   private MemoryStorage storage = new MemoryStorage();
   private SimulatedProcess process;
   private RaftDriver raft;
+  private Commands<ByteString, Long> commands;
   private RaftStatus status;
   private Checkpoint applied;
   private long count;
@@ -55,14 +53,13 @@ final class ComposedService implements Service, DriverRecorder {
   @Override
   public Mono<Void> run(SimulatedProcess process, TransportFactory transports) {
     this.process = process;
-    waiting.clear();
     status = null;
     count = 0;
     RaftTransport transport =
         transports.create(
             new TransportFactory.Context(
                 id,
-                ClusterId.of(1),
+                ClusterId.of("faults", cluster.founders),
                 cluster.founders.get(id),
                 (snapshot, body) -> body.doOnNext(ByteBuf::release).count(),
                 TransportRecorder.noop(),
@@ -71,40 +68,37 @@ final class ComposedService implements Service, DriverRecorder {
                 FaultCluster.ELECTION_TIMEOUT));
     raft =
         RaftDriver.builder(id, storage)
-            .bootstrap(cluster.founders)
             .tickInterval(FaultCluster.TICK)
             .config(settings -> settings.electionJitter(process.random()::nextInt))
             .snapshotCatchUpEntries(CATCH_UP_ENTRIES)
             .scheduler(process.scheduler(Pool.RAFT))
             .recorder(this)
             .build();
+    commands = Commands.create(raft, bytes -> bytes, FaultCluster.REQUEST_TIMEOUT);
     Scheduler saver = process.scheduler(Pool.LOG);
     Scheduler applier = process.scheduler(Pool.APPLY);
     Mono<Void> stages =
         Mono.when(
             raft.bind(transport).send(raft.messages()),
-            raft.saveWith(ready -> storage.save(ready).subscribeOn(saver)),
+            raft.saveWith(write -> storage.save(write).subscribeOn(saver)),
             raft.applyWith(
                 work ->
                     Mono.fromCallable(() -> apply(work))
                         .subscribeOn(applier)
                         // A further task starts only when the time of the commands has passed.
-                        .publishOn(applier)));
+                        .publishOn(applier).then()),
+ raft.snapshotWith(since -> since >= SNAPSHOT_COMMANDS, this::snapshot));
     return Flux.concatDelayError(transport.start().then(stages), raft.stop(), transport.stop())
         .then();
   }
 
-  private long apply(Committed work) throws IOException {
+  private long apply(Committed work) {
     if (work.snapshot().isPresent()) {
       count = Long.parseLong(work.snapshot().get().read().toStringUtf8().strip());
     }
-    for (Entry command : work.commands()) {
+    for (Command<ByteString, Long> command : commands.in(work)) {
       process.spend(cluster.commandNanos);
-      count++;
-      Sinks.Empty<Void> result = waiting.remove(command.getData().toStringUtf8());
-      if (result != null) {
-        result.tryEmitEmpty();
-      }
+      command.complete(++count);
     }
     applied = work.checkpoint();
     return count;
@@ -112,32 +106,27 @@ final class ComposedService implements Service, DriverRecorder {
 
   @Override
   public Mono<Void> found() {
-    return Mono.empty();
+    return raft.found(cluster.founders);
   }
 
   @Override
   public Mono<Void> write(String command) {
-    Sinks.Empty<Void> result = Sinks.empty();
-    waiting.put(command, result);
-    return raft.propose(ByteString.copyFromUtf8(command))
-        .retryWhen(whileDropped())
-        .then(result.asMono());
-  }
-
-  private Retry whileDropped() {
-    return Retry.fixedDelay(Long.MAX_VALUE, FaultCluster.TICK)
-        .scheduler(process.scheduler(Pool.TIMER))
-        .filter(RequestDroppedException.class::isInstance);
+    return commands.propose(ByteString.copyFromUtf8(command)).then();
   }
 
   @Override
   public Mono<Long> read() {
-    return raft.readIndex().map(index -> count);
+    return raft.query(() -> count);
   }
 
+  // The snapshot stage runs only after a call of apply. A query also runs between two calls.
   @Override
   public Mono<Void> snapshot() {
-    return storage.createSnapshot(applied, ByteString.copyFromUtf8(cluster.snapshotOf(count)));
+    return raft.query(() -> snapshot(applied)).flatMap(write -> write);
+  }
+
+  private Mono<Void> snapshot(Checkpoint at) {
+    return storage.createSnapshot(at, ByteString.copyFromUtf8(cluster.snapshotOf(count)));
   }
 
   @Override

@@ -28,6 +28,7 @@ final class FaultCluster implements AutoCloseable {
 
   static final Duration TICK = Duration.ofMillis(100);
   static final Duration ELECTION_TIMEOUT = TICK.multipliedBy(10);
+  static final Duration REQUEST_TIMEOUT = ELECTION_TIMEOUT.multipliedBy(100);
 
   /** The size of an ordinary command, which does not fit into one packet. */
   static final int COMMAND_BYTES = Network.MTU + 100;
@@ -272,6 +273,14 @@ final class FaultCluster implements AutoCloseable {
     }
     run(0.5);
     return new ArrayList<>(served);
+  }
+
+  /** Asserts that every write so far has succeeded, and that a member has applied each once. */
+  void assertEachWriteAppliedOnce(Member via) {
+    assertThat(acknowledged).as("acknowledged writes").isEqualTo(commands);
+    CompletableFuture<Long> count = read(via).toFuture();
+    await("a read", 1, count::isDone);
+    assertThat(count).as("the commands that %s has applied", via).isCompletedWithValue(commands);
   }
 
   /** Asserts that the first leader still leads in its term. */

@@ -6,6 +6,10 @@ import static io.raftwire.simulation.faults.FaultCluster.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
 
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.raftwire.MemberId;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import io.raftwire.raftpb.MessageType;
@@ -52,6 +56,8 @@ class FaultTableTest {
 
     // Members
     rows.add(new Row("the leader crashes", 3, FaultTableTest::leaderCrashes));
+    rows.add(new Row("the leader crashes under 16 writers", 3, c -> underWriters(c, c.leader::crash)));
+    rows.add(new Row("the leader stops under 16 writers", 3, c -> underWriters(c, () -> c.attempt(c.leader.service.stop()))));
     rows.add(new Row("a follower crashes", 3, FaultTableTest::followerCrashes));
     rows.add(new Row("the leader stops", 3, FaultTableTest::leaderStops));
     rows.add(new Row("the leader stops during a restore", 3, c -> leaderStopsDuringRestore(c, 0)));
@@ -122,6 +128,23 @@ class FaultTableTest {
   private static void leaderCrashes(FaultCluster c) {
     c.leader.crash();
     c.assertMajorityServesAfter(ELECTION);
+  }
+
+  /** The writers use the followers. None of their writes fails, and none is applied twice. */
+  private static void underWriters(FaultCluster c, Runnable fault) {
+    AtomicBoolean writing = new AtomicBoolean(true);
+    CompletableFuture<Void> writers =
+        Flux.range(0, 16)
+            .flatMap(i -> c.write(c.follower(i % 2), 0).repeat(writing::get))
+            .then()
+            .toFuture();
+    c.run(0.02);
+    fault.run();
+    c.run(0.02);
+    writing.set(false);
+
+    c.await("the writes", ELECTION, Mono.fromFuture(writers));
+    c.followers.forEach(c::assertEachWriteAppliedOnce);
   }
 
   private static void followerCrashes(FaultCluster c) {
@@ -236,16 +259,9 @@ class FaultTableTest {
     assertCommits(c, 15 * timeouts);
   }
 
-  // A write may be lost when the leader changes again, so the caller repeats it.
+  // One write suffices, however often the leader changes again.
   private static void assertCommits(FaultCluster c, int timeouts) {
-    AtomicInteger succeeded = new AtomicInteger();
-    for (int i = 0; i < timeouts && succeeded.get() == 0; i++) {
-      for (Member via : c.followers) {
-        c.attempt(c.write(via).doOnSuccess(none -> succeeded.incrementAndGet()));
-      }
-      c.run(1);
-    }
-    assertThat(succeeded).as("the writes within %d election timeouts", timeouts).hasPositiveValue();
+    c.await("a write", timeouts, Mono.firstWithSignal(c.followers.stream().map(c::write).toList()));
   }
 
   private static void followersHang(FaultCluster c) {
@@ -278,8 +294,7 @@ class FaultTableTest {
         c.run(0.002);
       }
       c.await("the last write of a burst", 16, c.write(c.leader, 0));
-      // The last batch of the driver may take three election timeouts.
-      c.await("a read after the burst", 5, c.read(c.leader));
+      c.await("a read after the burst", 1, c.read(c.leader));
     }
     c.assertNoElection();
   }

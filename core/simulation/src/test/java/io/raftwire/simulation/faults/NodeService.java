@@ -42,7 +42,7 @@ final class NodeService implements Service {
             .initialMembers(cluster.founders)
             .heartbeatInterval(FaultCluster.TICK)
             .electionTimeout(FaultCluster.ELECTION_TIMEOUT)
-            .requestTimeout(FaultCluster.ELECTION_TIMEOUT.multipliedBy(100))
+            .requestTimeout(FaultCluster.REQUEST_TIMEOUT)
             .snapshotCatchUpEntries(CATCH_UP_ENTRIES)
             .maxLogBytes(256 << 10)
             .transport(transport)

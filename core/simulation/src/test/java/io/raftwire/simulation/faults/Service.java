@@ -15,7 +15,7 @@ interface Service {
   /** Starts the member from its storage, and terminates with it. */
   Mono<Void> run(SimulatedProcess process, TransportFactory transport);
 
-  /** Founds the cluster, if that takes more than the first start of each member. */
+  /** Founds the cluster. Only one member is asked to. */
   Mono<Void> found();
 
   /** Completes when this member has applied the command. */
