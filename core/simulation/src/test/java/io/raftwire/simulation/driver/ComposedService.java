@@ -3,18 +3,18 @@
 package io.raftwire.simulation.driver;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.raft.driver.Command;
-import io.raftwire.raft.driver.Commands;
-import io.raftwire.raftpb.Entry;
-import io.raftwire.simulation.driver.DriverSimulation.Probe;
-import java.util.HashSet;
-import java.util.Set;
 import io.raftwire.raft.Checkpoint;
 import io.raftwire.raft.RaftConfig;
+import io.raftwire.raft.driver.Command;
+import io.raftwire.raft.driver.Commands;
 import io.raftwire.raft.driver.Committed;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.storage.DiskStorage;
+import io.raftwire.raftpb.Entry;
+import io.raftwire.simulation.driver.DriverSimulation.Probe;
 import java.nio.file.Files;
+import java.util.HashSet;
+import java.util.Set;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Scheduler;
 

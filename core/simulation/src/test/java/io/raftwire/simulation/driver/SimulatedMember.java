@@ -7,11 +7,11 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
-import io.raftwire.raft.internal.event.RaftEvent;
-import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.LogWrite;
+import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.driver.ClusterMembers;
 import io.raftwire.raft.driver.RaftDriver;
+import io.raftwire.raft.internal.event.RaftEvent;
 import io.raftwire.raftpb.HardState;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
@@ -124,21 +124,21 @@ final class SimulatedMember {
     int before = history.size();
     long minIndex = history.lastCommandIndex();
     return driver()
-            .readIndex()
-            .subscribe(
-                index -> {
-                  cluster.check(
-                      state.commands >= before,
-                      "%s read %s of %s commands",
-                      id,
-                      state.commands,
-                      before);
-                  cluster.check(
-                      index >= minIndex, "%s read at index %s, before %s", id, index, minIndex);
-                  cluster.count(Probe.READ, true);
-                  onSuccess.run();
-                },
-cluster::refused);
+        .readIndex()
+        .subscribe(
+            index -> {
+              cluster.check(
+                  state.commands >= before,
+                  "%s read %s of %s commands",
+                  id,
+                  state.commands,
+                  before);
+              cluster.check(
+                  index >= minIndex, "%s read at index %s, before %s", id, index, minIndex);
+              cluster.count(Probe.READ, true);
+              onSuccess.run();
+            },
+            cluster::refused);
   }
 
   // ---- what the service and the transport report ----

@@ -3,8 +3,6 @@
 package io.raftwire.simulation.faults;
 
 import com.google.protobuf.ByteString;
-import io.raftwire.raft.driver.Command;
-import io.raftwire.raft.driver.Commands;
 import io.netty.buffer.ByteBuf;
 import io.raftwire.ClusterId;
 import io.raftwire.MemberId;
@@ -15,6 +13,8 @@ import io.raftwire.raft.Checkpoint;
 import io.raftwire.raft.MemoryStorage;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.RaftStatus;
+import io.raftwire.raft.driver.Command;
+import io.raftwire.raft.driver.Commands;
 import io.raftwire.raft.driver.Committed;
 import io.raftwire.raft.driver.DriverRecorder;
 import io.raftwire.raft.driver.DriverStatus;
@@ -86,8 +86,9 @@ final class ComposedService implements Service, DriverRecorder {
                     Mono.fromCallable(() -> apply(work))
                         .subscribeOn(applier)
                         // A further task starts only when the time of the commands has passed.
-                        .publishOn(applier).then()),
- raft.snapshotWith(since -> since >= SNAPSHOT_COMMANDS, this::snapshot));
+                        .publishOn(applier)
+                        .then()),
+            raft.snapshotWith(since -> since >= SNAPSHOT_COMMANDS, this::snapshot));
     return Flux.concatDelayError(transport.start().then(stages), raft.stop(), transport.stop())
         .then();
   }

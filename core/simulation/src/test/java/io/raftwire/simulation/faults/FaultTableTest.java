@@ -6,16 +6,14 @@ import static io.raftwire.simulation.faults.FaultCluster.nanos;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Named.named;
 
-import reactor.core.publisher.Flux;
-import reactor.core.publisher.Mono;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.raftwire.MemberId;
 import io.raftwire.raft.node.spi.Environment.Pool;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.simulation.faults.FaultCluster.Cut;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -24,6 +22,8 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 
 /**
  * Gives each fault to a cluster of nodes and to a composed service, and expects the same outcome
@@ -56,8 +56,13 @@ class FaultTableTest {
 
     // Members
     rows.add(new Row("the leader crashes", 3, FaultTableTest::leaderCrashes));
-    rows.add(new Row("the leader crashes under 16 writers", 3, c -> underWriters(c, c.leader::crash)));
-    rows.add(new Row("the leader stops under 16 writers", 3, c -> underWriters(c, () -> c.attempt(c.leader.service.stop()))));
+    rows.add(
+        new Row("the leader crashes under 16 writers", 3, c -> underWriters(c, c.leader::crash)));
+    rows.add(
+        new Row(
+            "the leader stops under 16 writers",
+            3,
+            c -> underWriters(c, () -> c.attempt(c.leader.service.stop()))));
     rows.add(new Row("a follower crashes", 3, FaultTableTest::followerCrashes));
     rows.add(new Row("the leader stops", 3, FaultTableTest::leaderStops));
     rows.add(new Row("the leader stops during a restore", 3, c -> leaderStopsDuringRestore(c, 0)));
