@@ -37,7 +37,8 @@ class RestoreTest {
         journal ->
             journal
                 .raft
-                .found(founders).then(journal.raft.readIndex())
+                .found(founders)
+                .then(journal.raft.readIndex())
                 .thenMany(lines.concatMap(journal.commands::propose))
                 .then());
     Path file = directory.resolve("lines");

@@ -96,6 +96,10 @@ class JournalPageInteropTest {
     String election = "Election: the leader is [%d%d] in term".formatted(follower, third);
     assertThat(page.locator("#timeline")).containsText(Pattern.compile(election));
 
+    // A compaction spares the last 5,000 entries.
+    for (int i = 0; i < 5_000; i++) {
+      write(follower, 1);
+    }
     // The transfer of this state takes about two minutes, until the proxy is released.
     for (int i = 0; i < 60; i++) {
       write(follower, 500_000);
