@@ -60,9 +60,9 @@ final class DriverLoop {
   final RawNode node;
   final ProposalQueue proposals;
   final PendingReads reads = new PendingReads();
-  final Queries queries = new Queries();
+  final PendingQueries queries = new PendingQueries();
   final Followers followers;
-  final Leadership leadership;
+  final DriverLeadership leadership;
 
   private final RaftConfig config;
   private final Stages stages;
@@ -87,7 +87,7 @@ final class DriverLoop {
     state = config.storage().hardState();
     proposals = new ProposalQueue(node, config.maxAppendBytes());
     followers = new Followers(node, config, logSize);
-    leadership = new Leadership(node, config, followers);
+    leadership = new DriverLeadership(node, config, followers);
     commits = new ApplyQueue(node, config.electionTicks(), output);
     restores = new Restores(commits::applied, output::discard);
     readiness = new Readiness(config, node.status().commit());

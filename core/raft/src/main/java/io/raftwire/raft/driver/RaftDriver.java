@@ -167,7 +167,7 @@ public final class RaftDriver implements Raft {
             new MessageStage(config, tasks, terminalSignals, () -> terminate(null)),
             stage(StageName.SAVE, saver),
             stage(StageName.APPLY, builder.scheduler("apply", TransportThreads::contextFree)),
-            new LogReads(node, config, cached, storage, this::read));
+            new StorageReads(node, config, cached, storage, this::read));
     snapshots = new SnapshotStage(id);
     loop = new DriverLoop(node, config, stages, tasks, new LoopOutput());
     stored.ifPresent(loop::replay);

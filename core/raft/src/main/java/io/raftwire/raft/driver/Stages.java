@@ -7,7 +7,8 @@ import io.raftwire.raft.driver.DriverStatus.Condition;
 import org.jspecify.annotations.Nullable;
 
 /** All that the algorithm's thread may have to wait for. */
-record Stages(MessageStage messages, Stage<LogWrite> save, Stage<Committed> apply, LogReads reads) {
+record Stages(
+    MessageStage messages, Stage<LogWrite> save, Stage<Committed> apply, StorageReads reads) {
 
   void tick() {
     messages.tick();

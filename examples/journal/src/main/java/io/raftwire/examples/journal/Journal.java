@@ -74,7 +74,7 @@ final class Journal {
   }
 
   private Mono<Void> close() {
-    return raft.stop().then(transport.stop()).then(storage.close());
+    return raft.close().then(transport.stop()).then(storage.close());
   }
 
   /** Also runs before a line is proposed. If it throws, the line never reaches the log. */

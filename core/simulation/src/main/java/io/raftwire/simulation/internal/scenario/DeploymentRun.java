@@ -86,7 +86,7 @@ final class DeploymentRun {
   private final List<Cluster> all = new ArrayList<>();
   private final Map<Cluster, HostOperator> live = new LinkedHashMap<>();
   private final Map<Group, Workload> workloads = new HashMap<>();
-  private final Map<Cluster, Command> foundings = new HashMap<>();
+  private final Map<Cluster, OperatorCommand> foundings = new HashMap<>();
   private final List<Nemesis> nemeses = new ArrayList<>();
   private final List<MemberId> freeAddresses = new ArrayList<>();
   private int addresses;
@@ -212,7 +212,7 @@ final class DeploymentRun {
     } else if (hosted && loop.chance(0.2)) {
       operator(target).createAgain(group);
     } else if (mayFound && target.founded && loop.chance(0.3)) {
-      new Command(target, "found()", Incarnation::found).issue();
+      new OperatorCommand(target, "found()", Incarnation::found).issue();
     }
   }
 
@@ -268,7 +268,7 @@ final class DeploymentRun {
     // Until the command, the programs must only wait.
     loop.after(
         loop.skewed(root.timeouts(3)),
-        () -> foundings.put(created, Command.found(created, () -> false)));
+        () -> foundings.put(created, OperatorCommand.found(created, () -> false)));
     return created;
   }
 
@@ -311,13 +311,13 @@ final class DeploymentRun {
   private void remove(Cluster target) {
     target.initialCount = Math.max(target.initialCount, 2);
     Machine host = loop.pick(target.hosts);
-    Command removal;
+    OperatorCommand removal;
     if (host.current instanceof HostIncarnation former) {
       removal = operator(target).remove(host, former.raft.id());
     } else {
       MemberId id = Objects.requireNonNull(host.current).started.get(0).id;
       removal =
-          new Command(
+          new OperatorCommand(
                   target,
                   "the removal of " + id,
                   via -> via.started.get(0).raft().membership().remove(id))
@@ -339,10 +339,10 @@ final class DeploymentRun {
     }
     MemberId removed = awaitRefusal(host);
     MemberId successor = MemberId.of(loop.random.nextLong(1, RaftHost.MAX_ID));
-    Command admission =
+    OperatorCommand admission =
         hosted
             ? operator(target).admission(removed)
-            : new Command(
+            : new OperatorCommand(
                 target,
                 "the addition of " + successor,
                 via -> via.started.get(0).raft().membership().add(successor, host.urls));
@@ -394,7 +394,7 @@ final class DeploymentRun {
       // By now the survivors have contacted the initial members, which must refuse to found.
       await("the restarts", () -> target.hosts.stream().allMatch(LivenessChecker::healthy));
       loop.run(root.timeouts(mayFound ? 0 : 6));
-      new Command(target, "found()", Incarnation::found).issue();
+      new OperatorCommand(target, "found()", Incarnation::found).issue();
       loop.run(root.timeouts(2));
       force(target, loop.pick(rest), false);
     }
@@ -407,8 +407,8 @@ final class DeploymentRun {
     source.live().forEach(group -> certain.put(group.id, group.history.horizon()));
     Disk backup = new Disk(loop);
     String file = BACKUP + "-" + all.size();
-    Command command =
-        new Command(
+    OperatorCommand command =
+        new OperatorCommand(
                 source,
                 "backup()",
                 via ->
@@ -594,7 +594,7 @@ final class DeploymentRun {
     cluster.restarting = true;
     injectFaults(cluster);
     settle();
-    new Command(
+    new OperatorCommand(
             cluster,
             "a second founding of " + group,
             any -> {
@@ -826,7 +826,7 @@ final class DeploymentRun {
 
   // An operator who repeated found() after all volumes were lost would found a second cluster.
   private boolean isFounded(Cluster cluster) {
-    Command founding = foundings.get(cluster);
+    OperatorCommand founding = foundings.get(cluster);
     return founding == null || founding.isDone();
   }
 

@@ -44,7 +44,7 @@ final class HostDriver {
     this.operator = new HostOperator(cluster);
     loop.note(settings.toString());
     cluster.supervise();
-    Command.found(cluster, () -> cluster.network.faulty);
+    OperatorCommand.found(cluster, () -> cluster.network.faulty);
     loop.repeat(
         cluster.timeouts(1), () -> true, () -> live().forEach(each -> each.liveness.check()));
   }

@@ -28,7 +28,7 @@ final class HostOperator {
   final PlacementChecker placement;
   private final Cluster cluster;
   private final SimulationLoop loop;
-  private final List<Command> commands = new ArrayList<>();
+  private final List<OperatorCommand> commands = new ArrayList<>();
   // The groups whose number of replicas the operator has changed.
   private final Set<Long> resized = new HashSet<>();
 
@@ -38,24 +38,24 @@ final class HostOperator {
     this.placement = new PlacementChecker(cluster, this::replicas);
   }
 
-  Command command(String name, Function<RaftHost<?, ?, ?>, Mono<?>> call) {
+  OperatorCommand command(String name, Function<RaftHost<?, ?, ?>, Mono<?>> call) {
     // The catalog rejects a change that an earlier one has made impossible.
-    return new Command(cluster, name, via -> call.apply(((HostIncarnation) via).raft))
+    return new OperatorCommand(cluster, name, via -> call.apply(((HostIncarnation) via).raft))
         .expecting(
             error ->
                 error instanceof IllegalArgumentException
                     || error instanceof MemberRemovedException);
   }
 
-  private Command complete(String name, Function<RaftHost<?, ?, ?>, Mono<?>> call) {
-    Command command = command(name, call).start();
+  private OperatorCommand complete(String name, Function<RaftHost<?, ?, ?>, Mono<?>> call) {
+    OperatorCommand command = command(name, call).start();
     commands.add(command);
     return command;
   }
 
   /** Returns whether all commands that must succeed have done so. */
   boolean isIdle() {
-    return commands.stream().allMatch(Command::isDone);
+    return commands.stream().allMatch(OperatorCommand::isDone);
   }
 
   /** Creates a group on its initial members, or where the catalog likes if it has none. */
@@ -133,7 +133,7 @@ final class HostOperator {
   }
 
   /** Removes or replaces a host. Its supervisor restarts it, and the operator admits it again. */
-  Command remove(Machine host, MemberId id) {
+  OperatorCommand remove(Machine host, MemberId id) {
     loop.count(HostStatistic.HOST_REMOVED);
     host.replaced = true;
     host.onRefused =
@@ -156,7 +156,7 @@ final class HostOperator {
    * done if it is rejected, since an earlier call may have taken effect without a result. A host
    * that is not admitted after all keeps the cluster from settling.
    */
-  Command admission(MemberId id) {
+  OperatorCommand admission(MemberId id) {
     return command(
         "the admission of host " + id,
         raft -> raft.admin().admitHost(id).onErrorComplete(IllegalArgumentException.class));

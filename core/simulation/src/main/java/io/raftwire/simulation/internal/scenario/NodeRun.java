@@ -119,7 +119,7 @@ final class NodeRun {
         };
     cluster.supervise();
     // After a lost directory, a further command might rightly found a second cluster.
-    Command.found(
+    OperatorCommand.found(
         cluster, () -> nemesis.active() && cluster.hosts.stream().noneMatch(host -> host.wiped));
     ReadinessChecker.start(cluster);
     int requests =

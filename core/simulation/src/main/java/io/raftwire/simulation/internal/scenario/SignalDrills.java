@@ -74,7 +74,7 @@ final class SignalDrills {
     loop.count(HostStatistic.DRILL_HOST_STAYS_REMOVED);
     Machine host = loop.pick(cluster.hosts);
     host.downUntil = Long.MAX_VALUE;
-    Command removal = operator.remove(host, raft(host).id());
+    OperatorCommand removal = operator.remove(host, raft(host).id());
     cluster.await(() -> "the removal does not complete", removal::isDone);
     host.crash(false);
     cluster.await(

@@ -254,7 +254,7 @@ final class ZoneRun {
     List<Group> spread = spreadGroups();
     boolean removes =
         zoneOf(host).size() > 1 && placement.liveHosts().size() > 4 && loop.chance(0.5);
-    Command removal = removes ? removal(host) : null;
+    OperatorCommand removal = removes ? removal(host) : null;
     if (!removes) {
       grow();
     }
@@ -340,7 +340,7 @@ final class ZoneRun {
     }
   }
 
-  private Command removal(Machine host) {
+  private OperatorCommand removal(Machine host) {
     host.replaced = true;
     mayBeLeft.add(host);
     return command("removeHost(" + host.id + ")", raft -> raft.admin().removeHost(host.id));
@@ -362,7 +362,7 @@ final class ZoneRun {
   }
 
   /** Checks that a removed host stays out while its supervisor restarts it. */
-  private void finishRemoval(Machine host, Command removal) {
+  private void finishRemoval(Machine host, OperatorCommand removal) {
     await(removal);
     if (loop.chance(0.3)) {
       host.loseDisk();
@@ -429,7 +429,7 @@ final class ZoneRun {
       loop.pick(placement.liveHosts()).crash(false);
     }
     await(
-        new Command(
+        new OperatorCommand(
                 cluster,
                 "backup()",
                 via ->
@@ -475,12 +475,12 @@ final class ZoneRun {
     return cluster.live().stream().filter(group -> survivesAnyZone(hostsOf(group))).toList();
   }
 
-  private Command command(String name, Function<RaftHost<?, ?, ?>, Mono<?>> call) {
+  private OperatorCommand command(String name, Function<RaftHost<?, ?, ?>, Mono<?>> call) {
     return hosts.operator.command(name, call).start();
   }
 
   /** Runs until a command has succeeded. Faults are healed if it takes long. */
-  private void await(Command command) {
+  private void await(OperatorCommand command) {
     for (int i = 0; i < 24 && !command.isDone(); i++) {
       loop.run(cluster.timeouts(1) / 4);
     }

@@ -74,7 +74,7 @@ class DiskSpaceTest {
 
     assertAllRefuse(group);
     NodeInstance successor = requireNonNull(group.node(followers(group).get(0)));
-    new Command(
+    new OperatorCommand(
             group.cluster,
             "transferLeadership",
             via -> successor.raft().membership().transferLeadership(successor.id))
@@ -316,7 +316,7 @@ class DiskSpaceTest {
       group = new Group(cluster, 0, Application.builtIn(loop.random), cluster.hosts);
       clients = new Workload(group);
       cluster.supervise();
-      Command.found(cluster, () -> !cluster.isReady() && started == null);
+      OperatorCommand.found(cluster, () -> !cluster.isReady() && started == null);
     }
     group.cluster.hosts.forEach(host -> host.disk.capacity = CAPACITY);
     group.cluster.heal();

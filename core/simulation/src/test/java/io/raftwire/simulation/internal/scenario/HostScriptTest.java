@@ -95,7 +95,7 @@ class HostScriptTest {
           absent.crash(false);
           Group group = hosts.create(9, List.of(hosts.host(1), hosts.host(2), absent)).group();
           hosts.cluster.await(() -> "the group is not created", hosts.operator::isIdle);
-          Command away = command(hosts, 9, 4, 3);
+          OperatorCommand away = command(hosts, 9, 4, 3);
           hosts.cluster.await(() -> "the replica does not move", away::isDone);
           hosts.cluster.heal();
           move(hosts, 9, 3, 4);
@@ -112,7 +112,7 @@ class HostScriptTest {
           absent.crash(false);
           Group group = hosts.create(9, List.of(absent)).group();
           hosts.cluster.await(() -> "the group is not created", hosts.operator::isIdle);
-          Command away = command(hosts, 9, 4, 1);
+          OperatorCommand away = command(hosts, 9, 4, 1);
           hosts.loop.run(hosts.cluster.timeouts(3));
           hosts.cluster.heal();
           hosts.cluster.await(() -> "the replica does not move", away::isDone);
@@ -155,13 +155,13 @@ class HostScriptTest {
   }
 
   private static void move(HostDriver hosts, long group, int from, int to) {
-    Command move = command(hosts, group, from, to);
+    OperatorCommand move = command(hosts, group, from, to);
     hosts.cluster.await(() -> "the replica does not move", move::isDone);
     hosts.awaitConvergence();
   }
 
-  private static Command command(HostDriver hosts, long group, int from, int to) {
-    return new Command(
+  private static OperatorCommand command(HostDriver hosts, long group, int from, int to) {
+    return new OperatorCommand(
             hosts.cluster,
             "moveReplica",
             via ->

@@ -69,8 +69,8 @@ class StoreRepairTest {
         5,
         hosts -> {
           write(hosts, 19, 100);
-          Command backup =
-              new Command(
+          OperatorCommand backup =
+              new OperatorCommand(
                       hosts.cluster,
                       "backup",
                       via ->

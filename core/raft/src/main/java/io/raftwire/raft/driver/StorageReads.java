@@ -10,7 +10,7 @@ import io.raftwire.raft.internal.rules.CatchUp;
 import io.raftwire.raft.internal.rules.NonBlockingLog;
 
 /** The algorithm's reads of entries that are not cached, which run on other threads. */
-final class LogReads {
+final class StorageReads {
 
   private final NonBlockingLog log;
   private final CatchUp catchUp;
@@ -21,7 +21,7 @@ final class LogReads {
    *
    * @param log the node's storage
    */
-  LogReads(
+  StorageReads(
       RawNode node,
       RaftConfig config,
       NonBlockingLog log,

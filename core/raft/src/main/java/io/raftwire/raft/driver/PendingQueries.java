@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /** The queries whose read index is applied, and which wait for the apply stage's thread. */
-final class Queries {
+final class PendingQueries {
 
   private record Query<T>(Requester<T> requester, Callable<? extends @Nullable T> function) {
     void run() {

@@ -16,7 +16,7 @@ import reactor.core.publisher.Mono;
  * A command of an impatient operator. It goes to any program, and again to others until one call
  * has succeeded. Some calls are interrupted.
  */
-final class Command {
+final class OperatorCommand {
   private final Cluster cluster;
   private final String name;
   private final Function<Incarnation, Mono<?>> call;
@@ -25,16 +25,16 @@ final class Command {
   private boolean done;
   private int calls;
 
-  Command(Cluster cluster, String name, Function<Incarnation, Mono<?>> call) {
+  OperatorCommand(Cluster cluster, String name, Function<Incarnation, Mono<?>> call) {
     this.cluster = cluster;
     this.name = name;
     this.call = call;
   }
 
   /** Founds a cluster, and repeats the command needlessly while a condition holds. */
-  static Command found(Cluster cluster, BooleanSupplier again) {
-    Command found =
-        new Command(
+  static OperatorCommand found(Cluster cluster, BooleanSupplier again) {
+    OperatorCommand found =
+        new OperatorCommand(
             cluster,
             "found()",
             via -> {
@@ -47,12 +47,12 @@ final class Command {
   }
 
   /** Allows the command to fail with some errors, besides injected ones and those of requests. */
-  Command expecting(Predicate<Throwable> errors) {
+  OperatorCommand expecting(Predicate<Throwable> errors) {
     expected = errors;
     return this;
   }
 
-  Command start() {
+  OperatorCommand start() {
     issue();
     cluster.loop.repeat(
         cluster.timeouts(1) / 2,

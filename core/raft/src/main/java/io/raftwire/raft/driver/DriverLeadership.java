@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Decides when this member campaigns, steps down, or transfers its leadership. */
-final class Leadership {
+final class DriverLeadership {
 
   private static final Logger log = LoggerFactory.getLogger(RaftDriver.class);
 
@@ -47,7 +47,7 @@ final class Leadership {
   private long leader;
   private long ticks;
 
-  Leadership(RawNode node, RaftConfig config, Followers followers) {
+  DriverLeadership(RawNode node, RaftConfig config, Followers followers) {
     this.id = MemberId.of(config.id());
     this.node = node;
     this.config = config;
