@@ -57,7 +57,7 @@ final class MessageStage {
   }
 
   void tick() {
-    timer.tick(missed ? "had no subscriber with demand" : null);
+    timer.tick(missed && !closed ? "had no subscriber with demand" : null);
   }
 
   boolean hangs() {
