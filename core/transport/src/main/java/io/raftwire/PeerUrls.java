@@ -3,9 +3,11 @@
 package io.raftwire;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
@@ -66,6 +68,27 @@ public final class PeerUrls {
     return commaSeparated.length() > MAX_SHARED_LENGTH
         ? of(commaSeparated.split(",", -1))
         : SHARED.computeIfAbsent(commaSeparated, text -> of(text.split(",", -1)));
+  }
+
+  /**
+   * Parses the URLs of several members, such as {@code 1=http://a:2380,2=http://b:2380}. As in
+   * etcd's {@code --initial-cluster}, a member with several URLs is named once for each.
+   *
+   * @return an immutable map
+   * @throws IllegalArgumentException if a part is not a hexadecimal id, an equals sign and a peer
+   *     URL
+   */
+  public static Map<MemberId, PeerUrls> parseMembers(String commaSeparated) {
+    Map<MemberId, PeerUrls> members = new TreeMap<>();
+    for (String member : commaSeparated.split(",", -1)) {
+      String[] idAndUrl = member.split("=", 2);
+      if (idAndUrl.length != 2) {
+        throw new IllegalArgumentException("member: " + member + " (expected: id=url)");
+      }
+      members.merge(
+          MemberId.parse(idAndUrl[0].trim()), of(idAndUrl[1]), (a, b) -> parse(a + "," + b));
+    }
+    return Collections.unmodifiableMap(members);
   }
 
   /** Returns the URLs in order of preference; immutable and never empty. */

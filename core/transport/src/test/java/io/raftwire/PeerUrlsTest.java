@@ -5,8 +5,10 @@ package io.raftwire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -182,5 +184,16 @@ class PeerUrlsTest {
     PeerUrl first = PeerUrl.parse("http://b:1");
     assertThat(PeerUrls.of(first, PeerUrl.parse("http://a:2"), first, PeerUrl.parse("https://b:1")))
         .isEqualTo(urls);
+  }
+
+  @Test
+  void parsesTheUrlsOfSeveralMembers() {
+    assertThat(PeerUrls.parseMembers("1=http://a:1, b=http://b:1,1=http://a:2"))
+        .isEqualTo(
+            Map.of(
+                MemberId.of(1), PeerUrls.of("http://a:1", "http://a:2"),
+                MemberId.of(11), PeerUrls.of("http://b:1")));
+    assertThatThrownBy(() -> PeerUrls.parseMembers("1=http://a:1,http://b:1"))
+        .hasMessage("member: http://b:1 (expected: id=url)");
   }
 }

@@ -21,6 +21,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
@@ -74,9 +75,9 @@ class ComposedShutdownTest {
       """
       import reactor.netty.http.server.HttpServerRoutes;
 
-      record PeerRoutes(Tally tally) implements %s {
+      record PeerRoutes(Member member) implements %s {
         public HttpServerRoutes apply(HttpServerRoutes routes) {
-          ((io.raftwire.http.RaftHttpTransport) tally.transport).routes().accept(routes);
+          ((io.raftwire.http.RaftHttpTransport) member.tally.transport).routes().accept(routes);
           return routes;
         }
       }
@@ -90,7 +91,7 @@ class ComposedShutdownTest {
       @org.springframework.boot.autoconfigure.EnableAutoConfiguration
       public class Failing {
         public static void main(String[] args) {
-          Tally tally = SpringApplication.run(new Class<?>[] {Failing.class, Member.class}, args).getBean(Tally.class);
+          Tally tally = SpringApplication.run(new Class<?>[] {Failing.class, Member.class}, args).getBean(Member.class).tally;
           tally.raft.reportError(new IllegalStateException("planted"));
         }
 
@@ -234,7 +235,7 @@ class ComposedShutdownTest {
     return new String[] {
       "--id=" + id,
       "--url=" + founders.get(MemberId.of(id)),
-      "--founders=" + founders.values().stream().map(PeerUrls::toString).collect(joining(",")),
+      "--founders=" + founders.entrySet().stream().map(Object::toString).collect(joining(",")),
       "--data=" + data.resolve("member-" + id),
       "--server.port=" + webPort,
       "--server.shutdown=graceful",
@@ -269,13 +270,19 @@ class ComposedShutdownTest {
       }
     }
 
-    members.get(0).raft().found(founders).block();
+    URI init = URI.create("http://127.0.0.1:" + webPort + "/init");
+    HttpRequest request = HttpRequest.newBuilder(init).POST(BodyPublishers.noBody()).build();
+    assertThat(HTTP.send(request, BodyHandlers.discarding()).statusCode()).isEqualTo(200);
+    RaftDriver founder = application.member.raft();
     eventually()
         .until(
             () -> {
-              members.get(0).raft().campaign().block(); // A leader ignores this.
-              return members.stream().allMatch(member -> member.leader() == 1);
+              founder.campaign().block(); // A leader ignores this.
+              return members.stream().allMatch(member -> member.leader() == inSpring);
             });
+    members.forEach(member -> member.add(0).block());
+    founder.transferLeadership(MemberId.of(1)).block();
+    eventually().until(() -> members.stream().allMatch(member -> member.leader() == 1));
     members.forEach(member -> member.add(0).block());
   }
 
@@ -317,6 +324,7 @@ class ComposedShutdownTest {
       "-cp",
       System.getProperty("java.class.path"),
       Files.writeString(directory.resolve("Tally.java"), tally).toString(),
+      Files.writeString(directory.resolve("Member.java"), block("class Member")).toString(),
       Files.writeString(directory.resolve("Shutdown.java"), shutdown).toString(),
       Files.writeString(directory.resolve("Failing.java"), FAILING).toString(),
       Files.writeString(directory.resolve("PeerRoutes.java"), ROUTES).toString()

@@ -67,10 +67,8 @@ import reactor.core.scheduler.Scheduler;
  *
  * <pre>{@code
  * RaftDriver raft = RaftDriver.builder(id, storage).build();
- * RaftBinding binding = raft.bind(transport);
- * transport.start()
- *     .then(Mono.when(
- *         binding.send(raft.messages()),
+ * raft.run(transport, Mono.when(
+ *         raft.bind(transport).send(raft.messages()),
  *         raft.saveWith(storage::save),
  *         raft.applyWith(this::apply),
  *         raft.snapshotWith(commands -> commands >= 10_000, this::snapshot)))
@@ -243,6 +241,24 @@ public final class RaftDriver implements Raft {
     return binding;
   }
 
+  /**
+   * Starts the transport and then the stages. When those terminate or fail to start, or after a
+   * cancellation, it {@linkplain #close closes} this driver and stops the transport.
+   *
+   * @param stages the pipeline, which has {@linkplain #bind bound} the transport
+   * @return a cold flux for one subscription. It emits this driver once the stages run, and
+   *     terminates as they do, once both parts are closed. An operator such as {@code next} cancels
+   *     it, so {@code cache} it first.
+   */
+  @CheckReturnValue
+  public Flux<RaftDriver> run(RaftTransport transport, Mono<Void> stages) {
+    Flux<RaftDriver> running = Flux.merge(stages.cast(RaftDriver.class), Mono.just(this));
+    return Flux.usingWhen(
+        Mono.just(transport),
+        unused -> transport.start().thenMany(running),
+        unused -> close().then(transport.stop()));
+  }
+
   // ---- the stages -------------------------------------------------------------------------------
 
   /**
@@ -320,8 +336,8 @@ public final class RaftDriver implements Raft {
    * The others start with an empty storage, and learn the members from the leader. <b>Never call it
    * at each start:</b> a founder that has lost its storage would found a second cluster.
    *
-   * @return completes when the members are saved. Fails with an {@link IllegalStateException} if
-   *     this member already belongs to a cluster.
+   * @return completes when this member has saved the founders, and so before an election. Fails
+   *     with an {@link IllegalStateException} if this member already belongs to a cluster.
    * @throws IllegalArgumentException if this member is not among the founders, or if an id is 0
    */
   @CheckReturnValue
@@ -537,14 +553,14 @@ public final class RaftDriver implements Raft {
   /** Starts an election at once. {@link #status} shows the result later. */
   @CheckReturnValue
   public Mono<Void> campaign() {
-    return run(loop.node::campaign);
+    return execute(loop.node::campaign);
   }
 
   /** Requests a leadership transfer to a voter. {@link #status} shows the result later. */
   @CheckReturnValue
   public Mono<Void> transferLeadership(MemberId to) {
     requireNonNull(to, "to");
-    return run(() -> loop.node.transferLeadership(to.value()));
+    return execute(() -> loop.node.transferLeadership(to.value()));
   }
 
   /**
@@ -582,16 +598,16 @@ public final class RaftDriver implements Raft {
   }
 
   /**
-   * Like {@link #stop}, but also waits for the calls of the save and the apply stage that are in
-   * progress, unless they hang. Close the storage and the state after it, also after a
-   * cancellation.
+   * Stops the member gracefully. It {@linkplain #transferLeadership() transfers the leadership},
+   * terminates the driver, and waits for the calls of the save and the apply stage that are in
+   * progress, unless they hang. Idempotent.
    */
   @CheckReturnValue
   public Mono<Void> close() {
-    return stop().then(closed.asMono());
+    return transferLeadership().then(stop()).then(closed.asMono());
   }
 
-  private Mono<Void> run(Runnable action) {
+  private Mono<Void> execute(Runnable action) {
     return request(
         results,
         requester -> {

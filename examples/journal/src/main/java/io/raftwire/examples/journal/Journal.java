@@ -44,10 +44,10 @@ final class Journal {
             .listenUrls(url)
             .electionTimeout(Duration.ofSeconds(1))
             .recorder(MicrometerRecorder.builder(meters).build());
-    Mono<Journal> opened =
-        DiskStorage.open(dir.resolve("raft"), id, cluster)
-            .map(storage -> new Journal(id, storage, http, dir.resolve("lines"), meters));
-    return Flux.usingWhen(opened, Journal::start, Journal::close);
+    return Flux.usingWhen(
+        DiskStorage.open(dir.resolve("raft"), id, cluster),
+        storage -> new Journal(id, storage, http, dir.resolve("lines"), meters).start(),
+        DiskStorage::close);
   }
 
   private Journal(
@@ -68,13 +68,8 @@ final class Journal {
             raft.snapshotWith(
                 count -> lines.length >= lines.snapshotDue,
                 at -> storage.createSnapshot(at, lines.capture())));
-    Flux<Journal> running = Flux.merge(stages.cast(Journal.class), Mono.just(this));
-    return Flux.using(lines::open, file -> transport.start().thenMany(running))
+    return Flux.using(lines::open, file -> raft.run(transport, stages).map(started -> this))
         .subscribeOn(Schedulers.boundedElastic());
-  }
-
-  private Mono<Void> close() {
-    return raft.close().then(transport.stop()).then(storage.close());
   }
 
   /** Also runs before a line is proposed. If it throws, the line never reaches the log. */

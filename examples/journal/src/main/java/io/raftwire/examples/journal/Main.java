@@ -73,7 +73,7 @@ public final class Main {
 
     // The requests in flight still need Raft, so the server shuts down first.
     Mono<?> drained = Mono.fromRunnable(() -> server.disposeNow(Duration.ofSeconds(15)));
-    Mono<Void> stopped = drained.then(journal.raft.transferLeadership()).then(journal.raft.stop());
+    Mono<Void> stopped = drained.then(journal.raft.close());
     Runtime.getRuntime().addShutdownHook(new Thread(stopped.and(running).onErrorComplete()::block));
     // Any other failure is thrown here, so the process exits with status 1.
     running.onErrorComplete(MemberRemovedException.class).blockLast();

@@ -61,7 +61,8 @@ class ComposingGuideTest {
             block("class Tally"),
             block("lines.applied"),
             block("addLearner"),
-            block("org.springframework"),
+            block("class Member"),
+            block("class SharedPort"),
             block("VirtualTimeScheduler"));
   }
 

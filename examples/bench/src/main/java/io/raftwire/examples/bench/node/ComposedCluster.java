@@ -81,10 +81,10 @@ final class ComposedCluster implements Cluster {
     static Flux<Member> run(MemberId id, Map<MemberId, PeerUrls> founders, Path directory) {
       ClusterId cluster = ClusterId.of("bench", founders);
       PeerUrls url = requireNonNull(founders.get(id));
-      Mono<Member> opened =
-          DiskStorage.open(directory, id, cluster)
-              .map(storage -> new Member(id, url, cluster, storage));
-      return Flux.usingWhen(opened, Member::start, Member::close);
+      return Flux.usingWhen(
+          DiskStorage.open(directory, id, cluster),
+          storage -> new Member(id, url, cluster, storage).start(),
+          DiskStorage::close);
     }
 
     private Member(MemberId id, PeerUrls url, ClusterId cluster, DiskStorage storage) {
@@ -107,11 +107,7 @@ final class ComposedCluster implements Cluster {
               raft.saveWith(storage::save),
               raft.applyWith(work -> Mono.fromRunnable(() -> apply(work))),
               raft.snapshotWith(applied -> applied >= SNAPSHOT_INTERVAL, this::snapshot));
-      return transport.start().thenMany(Flux.merge(stages.cast(Member.class), Mono.just(this)));
-    }
-
-    private Mono<Void> close() {
-      return raft.close().then(transport.stop()).then(storage.close());
+      return raft.run(transport, stages).map(started -> this);
     }
 
     private void apply(Committed work) {
