@@ -64,6 +64,17 @@ public final class DirectorySnapshotStore implements SnapshotStore {
     return open(directory, TransportThreads.WORKERS);
   }
 
+  /**
+   * Returns a store without accessing the directory, which {@link #open} must prepare before its
+   * use.
+   *
+   * @hidden
+   */
+  @InternalApi
+  public static DirectorySnapshotStore of(Path directory) {
+    return new DirectorySnapshotStore(directory, TransportThreads.WORKERS);
+  }
+
   /** Opens a store that runs its blocking I/O on the given scheduler. */
   static DirectorySnapshotStore open(Path directory, Scheduler scheduler) throws IOException {
     DurableFiles.createDirectories(directory);
@@ -149,7 +160,7 @@ public final class DirectorySnapshotStore implements SnapshotStore {
    * @throws IOException if the file is missing, or does not match the checksum
    */
   public static void verify(Path directory, SnapshotMetadata snapshot) throws IOException {
-    Path file = new DirectorySnapshotStore(directory, TransportThreads.WORKERS).file(snapshot);
+    Path file = of(directory).file(snapshot);
     if (!Files.exists(file) || checksum(file) != snapshot.getFileChecksum()) {
       throw new IOException("the snapshot " + file + " is damaged or missing");
     }

@@ -5,7 +5,6 @@ package io.raftwire.spring;
 import static io.raftwire.spring.Fixtures.eventually;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
@@ -13,6 +12,7 @@ import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.testkit.Ports;
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -26,6 +26,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.beans.BeanUtils;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -52,7 +53,6 @@ import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -77,7 +77,7 @@ class ComposedShutdownTest {
 
       record PeerRoutes(Member member) implements %s {
         public HttpServerRoutes apply(HttpServerRoutes routes) {
-          ((io.raftwire.http.RaftHttpTransport) member.tally.transport).routes().accept(routes);
+          ((io.raftwire.http.RaftHttpTransport) member.transport).routes().accept(routes);
           return routes;
         }
       }
@@ -91,8 +91,8 @@ class ComposedShutdownTest {
       @org.springframework.boot.autoconfigure.EnableAutoConfiguration
       public class Failing {
         public static void main(String[] args) {
-          Tally tally = SpringApplication.run(new Class<?>[] {Failing.class, Member.class}, args).getBean(Member.class).tally;
-          tally.raft.reportError(new IllegalStateException("planted"));
+          Tally tally = SpringApplication.run(new Class<?>[] {Failing.class, Member.class}, args).getBean(Member.class);
+          tally.raft.status().subscribe(started -> tally.raft.reportError(new IllegalStateException("planted")));
         }
 
         @jakarta.annotation.PreDestroy
@@ -142,8 +142,7 @@ class ComposedShutdownTest {
   @AfterEach
   void stop() {
     application.proceed.complete(null);
-    members.forEach(member -> member.raft().stop().block());
-    members.forEach(member -> member.running().blockLast());
+    members.forEach(member -> member.raft().stop().then(member.raft().close()).block());
     if (context != null) {
       context.close();
     }
@@ -163,7 +162,7 @@ class ComposedShutdownTest {
     assertThat(inFlight.get().body()).isEqualTo("12");
     closed.get();
 
-    assertThat(application.member.running().then().toFuture()).isCompleted();
+    assertThat(application.member.add(1).toFuture()).failsWithin(Duration.ofHours(1));
     for (Member other : others) {
       eventually().until(() -> other.leader() != 0 && other.leader() != id);
     }
@@ -189,19 +188,21 @@ class ComposedShutdownTest {
   }
 
   @Test
-  void aTakenPeerPortFailsTheStart() throws IOException {
+  void aTakenPeerPortExitsTheProcess() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       founders.put(MemberId.of(1), PeerUrls.of("http://127.0.0.1:" + taken.getLocalPort()));
-
-      assertThatExceptionOfType(BeanCreationException.class)
-          .isThrownBy(() -> context = spring(listening, "Member").run(arguments(1)))
-          .withMessageContaining(":" + taken.getLocalPort());
+      assertThat(runUntilExit()).contains("cannot listen on " + founders.get(MemberId.of(1)));
     }
   }
 
   @Test
   void aMemberThatFailsLaterExitsTheProcessAfterSpringsShutdown() throws Exception {
     founders.put(MemberId.of(1), PeerUrls.of(Ports.freeUrl()));
+    assertThat(runUntilExit()).containsSubsequence("planted", "The beans are destroyed.");
+  }
+
+  /** Runs member 1 in a process that must exit with status 1, and returns its output. */
+  private String runUntilExit() throws Exception {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String classPath =
         classes.resolve("listening") + File.pathSeparator + System.getProperty("java.class.path");
@@ -213,7 +214,7 @@ class ComposedShutdownTest {
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output).start();
     try {
       assertThat(process.waitFor()).isOne();
-      assertThat(output).content().containsSubsequence("planted", "The beans are destroyed.");
+      return Files.readString(output.toPath());
     } finally {
       process.destroyForcibly();
     }
@@ -256,15 +257,13 @@ class ComposedShutdownTest {
                 ? spring(mounted, "Member", "SharedPort", "PeerRoutes")
                 : spring(listening, "Member");
         context = spring.run(arguments(inSpring));
-        application.member =
-            new Member(
-                (Flux<?>) ReflectionTestUtils.getField(context.getBean("member"), "running"));
+        application.member = new Member(context.getBean("member"));
         members.add(application.member);
       } else {
         Object[] arguments = {id, founders.get(id), founders, data.resolve("member-" + id)};
-        Flux<?> run =
-            ReflectionTestUtils.invokeMethod(listening.loadClass("Tally"), "run", arguments);
-        Member other = new Member(run.cache());
+        Constructor<?> constructor = listening.loadClass("Tally").getDeclaredConstructors()[0];
+        Member other = new Member(BeanUtils.instantiateClass(constructor, arguments));
+        ReflectionTestUtils.<Mono<Void>>invokeMethod(other.tally(), "run").subscribe();
         others.add(other);
         members.add(other);
       }
@@ -350,11 +349,7 @@ class ComposedShutdownTest {
   }
 
   /** An instance of the guide's class. */
-  private record Member(Object tally, Flux<?> running) {
-    Member(Flux<?> running) {
-      this(running.blockFirst(), running);
-    }
-
+  private record Member(Object tally) {
     RaftDriver raft() {
       return (RaftDriver) ReflectionTestUtils.getField(tally, "raft");
     }

@@ -72,7 +72,6 @@ final class CommandQueue<R> {
     }
   }
 
-  private final RawNode node;
   private final long maxEntryBytes;
   private final long timeoutTicks;
   private final TaskQueue results;
@@ -85,8 +84,7 @@ final class CommandQueue<R> {
   private long now;
   private @Nullable Throwable stopped;
 
-  CommandQueue(RawNode node, long maxEntryBytes, long timeoutTicks, TaskQueue results) {
-    this.node = node;
+  CommandQueue(long maxEntryBytes, long timeoutTicks, TaskQueue results) {
     this.maxEntryBytes = maxEntryBytes;
     this.timeoutTicks = timeoutTicks;
     this.results = results;
@@ -101,7 +99,7 @@ final class CommandQueue<R> {
   }
 
   /** Proposes one entry with at most this many commands, and returns whether it has. */
-  boolean admit(HardState state, long maxCommands) {
+  boolean admit(RawNode node, HardState state, long maxCommands) {
     while (!waiting.isEmpty() && waiting.getFirst().disposed) {
       waiting.removeFirst();
     }

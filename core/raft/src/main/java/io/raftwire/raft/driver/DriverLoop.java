@@ -216,7 +216,7 @@ final class DriverLoop {
   private boolean admitCommands() {
     return commands != null
         && !commits.hasLastingBacklog()
-        && commands.admit(state, commits.maxCommandsInEntry());
+        && commands.admit(node, state, commits.maxCommandsInEntry());
   }
 
   void reportUnreachable(long member) {

@@ -21,6 +21,7 @@ import io.raftwire.internal.TransportThreads;
 import io.raftwire.raft.Checkpoint;
 import io.raftwire.raft.LogStorage;
 import io.raftwire.raft.LogWrite;
+import io.raftwire.raft.MemoryStorage;
 import io.raftwire.raft.RaftConfig;
 import io.raftwire.raft.RaftStatus;
 import io.raftwire.raft.RawNode;
@@ -111,7 +112,7 @@ public final class RaftDriver implements Raft {
 
   private final MemberId id;
   private final LogStorage storage;
-  private final RaftConfig config;
+  private final Consumer<RaftConfig.Builder> customizer;
   private final long catchUpEntries;
   private final Scheduler scheduler;
   private final Duration tickInterval;
@@ -122,31 +123,37 @@ public final class RaftDriver implements Raft {
   private final Executor terminalSignals;
   private final Scheduler saver;
   private final Scheduler workers;
-  private final Stages stages;
+  private final MessageStage messages;
+  private final Stage<LogWrite> save;
+  private final Stage<Committed> apply;
   private final SnapshotStage snapshots;
-  private final DriverLoop loop;
   private final Sinks.Many<ClusterMembers> memberUpdates = Sinks.many().replay().latest();
   private final List<RaftBinding> bindings = new CopyOnWriteArrayList<>();
-  private final Sinks.Empty<Void> closed = Sinks.empty();
+  private final Sinks.Empty<Void> idle = Sinks.empty();
+  private final AtomicBoolean awaitsStorage = new AtomicBoolean();
+  private final AtomicBoolean hasRun = new AtomicBoolean();
   private final AtomicBoolean started = new AtomicBoolean();
   private final AtomicBoolean hasCommands = new AtomicBoolean();
   private final LogLimiter unknownPeers = new LogLimiter();
 
+  private volatile RaftConfig config;
+  private volatile Mono<Void> closed = idle.asMono();
   private volatile @Nullable RaftTransport transport;
   private volatile ClusterMembers members = ClusterMembers.EMPTY;
 
-  // Only the tasks access this field.
+  // Only the tasks access these fields, and what runs while those are paused.
+  private Stages stages;
+  private DriverLoop loop;
   private @Nullable DriverStoppedException stopped;
 
   private RaftDriver(Builder builder) {
     id = builder.id;
     storage = builder.storage;
-    Optional<Snapshot> stored =
-        storage.snapshot().filter(snapshot -> snapshot.getMetadata().getIndex() != 0);
-    NonBlockingLog cached = new NonBlockingLog(storage, this::read);
-    config =
-        builder.config(
-            cached, stored.map(snapshot -> snapshot.getMetadata().getIndex()).orElse(0L));
+    customizer = builder.customizer;
+    awaitsStorage.set(storage instanceof ManagedStorage managed && !managed.isOpen());
+    // If the driver terminates before its storage is open, it has the state of an empty one.
+    LogStorage initial = awaitsStorage.get() ? new MemoryStorage() : storage;
+    config = config(initial);
     catchUpEntries = builder.catchUpEntries;
     peerUrls = builder.peerUrls;
     recorder =
@@ -159,16 +166,64 @@ public final class RaftDriver implements Raft {
     terminalSignals = signals(builder.scheduler("termination", TransportThreads::contextFree));
     saver = builder.scheduler("save", TransportThreads::writer);
     workers = builder.scheduler("worker", name -> TransportThreads.WORKERS);
+    messages = new MessageStage(config, tasks, terminalSignals, () -> terminate(null));
+    save = stage(StageName.SAVE, saver);
+    apply = stage(StageName.APPLY, builder.scheduler("apply", TransportThreads::contextFree));
+    snapshots = new SnapshotStage(id);
+    load(initial);
+    if (awaitsStorage.get()) {
+      tasks.pause();
+    }
+  }
+
+  private RaftConfig config(LogStorage source) {
+    NonBlockingLog cached = new NonBlockingLog(source, this::read);
+    RaftConfig.Builder settings =
+        RaftConfig.builder(id.value(), cached, n -> ThreadLocalRandom.current().nextInt(n))
+            .asyncStorageWrites(true)
+            .stepDownOnRemoval(true)
+            .maxAppendBytes(256 << 10)
+            .maxInflightBytes(4 << 20)
+            .catchUpByPreVote(true)
+            .emptyProbes(true)
+            .piggyback(true)
+            .earlierSnapshots(true);
+    customizer.accept(settings);
+    RaftConfig chosen = settings.build();
+    // With its own applied index, a member would skip the changes of the members before it.
+    if (chosen.applied() != 0 || !chosen.asyncStorageWrites() || !chosen.stepDownOnRemoval()) {
+      throw new IllegalArgumentException(
+          "applied: %s, asyncStorageWrites: %s, stepDownOnRemoval: %s (expected: 0, true, true; a durable state skips the commands that it has applied)"
+              .formatted(
+                  chosen.applied(), chosen.asyncStorageWrites(), chosen.stepDownOnRemoval()));
+    }
+    Snapshot stored = source.snapshot().orElse(Snapshot.getDefaultInstance());
+    return settings.applied(stored.getMetadata().getIndex()).build();
+  }
+
+  /** Creates the algorithm from the storage of the present {@link #config}. */
+  private void load(LogStorage source) {
     RawNode node = new RawNode(config);
+    NonBlockingLog cached = (NonBlockingLog) config.storage();
     stages =
         new Stages(
-            new MessageStage(config, tasks, terminalSignals, () -> terminate(null)),
-            stage(StageName.SAVE, saver),
-            stage(StageName.APPLY, builder.scheduler("apply", TransportThreads::contextFree)),
-            new StorageReads(node, config, cached, storage, this::read));
-    snapshots = new SnapshotStage(id);
+            messages, save, apply, new StorageReads(node, config, cached, source, this::read));
     loop = new DriverLoop(node, config, stages, tasks, new LoopOutput());
-    stored.ifPresent(loop::replay);
+    if (config.applied() != 0) {
+      loop.replay(source.snapshot().orElseThrow());
+    }
+  }
+
+  /** Lets the tasks of a driver that waits for its storage run, after an action of its own. */
+  private void resume(Runnable first) {
+    if (awaitsStorage.getAndSet(false)) {
+      try {
+        first.run();
+      } catch (Throwable e) {
+        terminate(e);
+      }
+      tasks.resume();
+    }
   }
 
   // After each burst, the requests that the subscribers have made start; see submit.
@@ -242,21 +297,34 @@ public final class RaftDriver implements Raft {
   }
 
   /**
-   * Starts the transport and then the stages. When those terminate or fail to start, or after a
-   * cancellation, it {@linkplain #close closes} this driver and stops the transport.
+   * Runs a member with one subscription. It opens a {@link ManagedStorage}, starts the transport,
+   * and subscribes to the stages. After their termination, a failed start or a cancellation, it
+   * closes this driver, the transport and that storage, in this order. Those cannot run again.
    *
    * @param stages the pipeline, which has {@linkplain #bind bound} the transport
-   * @return a cold flux for one subscription. It emits this driver once the stages run, and
-   *     terminates as they do, once both parts are closed. An operator such as {@code next} cancels
-   *     it, so {@code cache} it first.
+   * @return terminates as the stages do, once all parts are closed. A second subscriber gets an
+   *     {@link IllegalStateException}.
    */
   @CheckReturnValue
-  public Flux<RaftDriver> run(RaftTransport transport, Mono<Void> stages) {
-    Flux<RaftDriver> running = Flux.merge(stages.cast(RaftDriver.class), Mono.just(this));
-    return Flux.usingWhen(
-        Mono.just(transport),
-        unused -> transport.start().thenMany(running),
-        unused -> close().then(transport.stop()));
+  public Mono<Void> run(RaftTransport transport, Mono<Void> stages) {
+    ManagedStorage managed = storage instanceof ManagedStorage own ? own : null;
+    Mono<Void> opened = managed == null ? Mono.empty() : managed.open();
+    Mono<Void> released = managed == null ? Mono.empty() : managed.close();
+    Sinks.Empty<Void> finished = Sinks.empty();
+    return Mono.usingWhen(
+        Mono.fromCallable(
+            () -> {
+              // The cleanup of a second subscription would stop the member.
+              if (hasRun.getAndSet(true)) {
+                throw new IllegalStateException("run allows only one subscriber");
+              }
+              closed = finished.asMono();
+              return this;
+            }),
+        unused -> opened.then(transport.start()).then(stages),
+        unused ->
+            Flux.concatDelayError(stop(), idle.asMono(), transport.stop(), released)
+                .doOnTerminate(finished::tryEmitEmpty));
   }
 
   // ---- the stages -------------------------------------------------------------------------------
@@ -273,7 +341,7 @@ public final class RaftDriver implements Raft {
    */
   @CheckReturnValue
   public Flux<Message> messages() {
-    return stages.messages().flux();
+    return messages.flux();
   }
 
   /**
@@ -286,7 +354,7 @@ public final class RaftDriver implements Raft {
   @CheckReturnValue
   public Mono<Void> saveWith(Function<LogWrite, Mono<Void>> save) {
     requireNonNull(save, "save");
-    return stages.save().run(write -> requireResult(save.apply(write))).doFirst(this::start);
+    return this.save.run(write -> requireResult(save.apply(write))).doFirst(this::start);
   }
 
   /**
@@ -300,8 +368,7 @@ public final class RaftDriver implements Raft {
   @CheckReturnValue
   public Mono<Void> applyWith(Function<Committed, Mono<Void>> apply) {
     requireNonNull(apply, "apply");
-    return stages
-        .apply()
+    return this.apply
         .run(work -> requireResult(apply.apply(work)).doOnSuccess(done -> snapshots.applied(work)))
         .doFirst(this::start);
   }
@@ -421,7 +488,7 @@ public final class RaftDriver implements Raft {
           "the driver runs or has Commands already (expected: one call, before the stages start)");
     }
     long ticks = timeout.dividedBy(tickInterval) + 1;
-    CommandQueue<R> queue = new CommandQueue<>(loop.node, config.maxAppendBytes(), ticks, results);
+    CommandQueue<R> queue = new CommandQueue<>(config.maxAppendBytes(), ticks, results);
     tasks.execute(
         () -> {
           loop.use(queue);
@@ -553,7 +620,7 @@ public final class RaftDriver implements Raft {
   /** Starts an election at once. {@link #status} shows the result later. */
   @CheckReturnValue
   public Mono<Void> campaign() {
-    return execute(loop.node::campaign);
+    return execute(() -> loop.node.campaign());
   }
 
   /** Requests a leadership transfer to a voter. {@link #status} shows the result later. */
@@ -575,8 +642,7 @@ public final class RaftDriver implements Raft {
   @CheckReturnValue
   public Mono<Void> transferLeadership() {
     return this.<Void>request(
-            signals(workers),
-            requester -> loop.leadership.transfer(requester, stages.save().allowance()))
+            signals(workers), requester -> loop.leadership.transfer(requester, save.allowance()))
         .onErrorComplete(DriverStoppedException.class);
   }
 
@@ -589,22 +655,27 @@ public final class RaftDriver implements Raft {
   @CheckReturnValue
   public Mono<Void> stop() {
     return Mono.create(
-        sink ->
-            tasks.execute(
-                () -> {
-                  terminate(null);
-                  new Requester<>(sink, signals(workers)).success(null);
-                }));
+        sink -> {
+          resume(() -> terminate(null));
+          tasks.execute(
+              () -> {
+                terminate(null);
+                new Requester<>(sink, signals(workers)).success(null);
+              });
+        });
   }
 
   /**
    * Stops the member gracefully. It {@linkplain #transferLeadership() transfers the leadership},
    * terminates the driver, and waits for the calls of the save and the apply stage that are in
-   * progress, unless they hang. Idempotent.
+   * progress, unless they hang. After {@link #run}, it waits until all parts are closed.
+   * Idempotent.
    */
   @CheckReturnValue
   public Mono<Void> close() {
-    return transferLeadership().then(stop()).then(closed.asMono());
+    return Mono.defer(() -> awaitsStorage.get() ? Mono.empty() : transferLeadership())
+        .then(stop())
+        .then(Mono.defer(() -> closed));
   }
 
   private Mono<Void> execute(Runnable action) {
@@ -741,6 +812,11 @@ public final class RaftDriver implements Raft {
 
   private void start() {
     if (!started.getAndSet(true)) {
+      resume(
+          () -> {
+            config = config(storage);
+            load(storage);
+          });
       tasks.execute(
           () -> {
             if (isBlank()) {
@@ -781,16 +857,16 @@ public final class RaftDriver implements Raft {
     }
     if (stopped != null && !isWaitingForStage()) {
       Throwable cause = stopped.getCause();
-      stages.save().close(cause);
-      stages.apply().close(cause);
+      save.close(cause);
+      apply.close(cause);
       terminalSignals.execute(() -> snapshots.close(cause));
-      signals(workers).execute(closed::tryEmitEmpty);
+      signals(workers).execute(idle::tryEmitEmpty);
     }
   }
 
   // Without a scheduler, there is neither a tick nor a task that would complete the call.
   private boolean isWaitingForStage() {
-    return (stages.save().isWorking() || stages.apply().isWorking())
+    return (save.isWorking() || apply.isWorking())
         && !(stopped != null && stopped.getCause() instanceof RejectedExecutionException);
   }
 
@@ -807,7 +883,7 @@ public final class RaftDriver implements Raft {
     DriverStoppedException error = new DriverStoppedException(cause);
     stopped = error;
     bindings.forEach(RaftBinding::disposeInbound);
-    stages.messages().close();
+    messages.close();
     terminalSignals.execute(() -> bindings.forEach(RaftBinding::dispose));
     loop.fail(error);
     results.execute(() -> memberUpdates.tryEmitError(error));
@@ -956,7 +1032,8 @@ public final class RaftDriver implements Raft {
     }
 
     /**
-     * Creates the driver from the state in its storage.
+     * Creates the driver from the state in its storage, or from that at the start of its stages if
+     * a {@link ManagedStorage} is not open yet.
      *
      * @throws IllegalArgumentException if a setting is invalid
      * @throws IllegalStateException if the storage is inconsistent
@@ -967,29 +1044,6 @@ public final class RaftDriver implements Raft {
 
     private Scheduler scheduler(String job, Function<String, Scheduler> thread) {
       return scheduler != null ? scheduler : thread.apply("raftwire-" + job + "-" + id);
-    }
-
-    private RaftConfig config(LogStorage cached, long snapshotIndex) {
-      RaftConfig.Builder settings =
-          RaftConfig.builder(id.value(), cached, n -> ThreadLocalRandom.current().nextInt(n))
-              .asyncStorageWrites(true)
-              .stepDownOnRemoval(true)
-              .maxAppendBytes(256 << 10)
-              .maxInflightBytes(4 << 20)
-              .catchUpByPreVote(true)
-              .emptyProbes(true)
-              .piggyback(true)
-              .earlierSnapshots(true);
-      customizer.accept(settings);
-      RaftConfig chosen = settings.build();
-      // With its own applied index, a member would skip the changes of the members before it.
-      if (chosen.applied() != 0 || !chosen.asyncStorageWrites() || !chosen.stepDownOnRemoval()) {
-        throw new IllegalArgumentException(
-            "applied: %s, asyncStorageWrites: %s, stepDownOnRemoval: %s (expected: 0, true, true; a durable state skips the commands that it has applied)"
-                .formatted(
-                    chosen.applied(), chosen.asyncStorageWrites(), chosen.stepDownOnRemoval()));
-      }
-      return settings.applied(snapshotIndex).build();
     }
   }
 }

@@ -43,6 +43,16 @@ final class TaskQueue implements Executor {
     start();
   }
 
+  /** Holds back all tasks until {@link #resume}. Call it before the first one. */
+  void pause() {
+    scheduled.set(true);
+  }
+
+  void resume() {
+    scheduled.set(false);
+    start();
+  }
+
   /** Starts a burst if a task waits. */
   void start() {
     if (taskCount.get() > 0 && !scheduled.getAndSet(true)) {

@@ -108,10 +108,11 @@ class ClusterMembersTest {
   void aNewMemberThatListsItselfAmongTheFoundersFailsWithTheRemedy() {
     Member leader = cluster.elect(3);
     change(leader, ClusterChanges.addLearner(FOUR, url(4)));
-    cluster.founders.put(FOUR, url(4));
     Member added = cluster.get(4).start();
+    added.raft.bootstrap(ids(1, 2, 3, 4)).block();
     cluster.pass(1_000);
-    assertThatThrownBy(() -> added.running.getNow(null)).hasMessageContaining("other founders");
+    assertThatThrownBy(() -> added.running.getNow(null))
+        .hasMessageContaining("the log contradicts");
     assertThat(leader.leads()).isTrue();
   }
 

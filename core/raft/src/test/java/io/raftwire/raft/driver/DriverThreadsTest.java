@@ -178,6 +178,20 @@ class DriverThreadsTest {
   }
 
   @Test
+  void aSecondSubscriberOfRunDoesNotStopTheMember() {
+    RaftDriver raft = builder.build();
+    Mono<Void> run =
+        raft.run(
+            new MemoryTransport(),
+            Mono.when(raft.saveWith(storage::save), raft.applyWith(work -> Mono.empty())));
+    var running = run.toFuture();
+    StepVerifier.create(run).verifyErrorMessage("run allows only one subscriber");
+    awaitLeader(raft);
+    raft.close().block();
+    running.join();
+  }
+
+  @Test
   void aResultThatWaitsForAnotherOneFailsInsteadOfDeadlocking() {
     RaftDriver raft = builder.build();
     StepVerifier.create(raft.status().map(status -> raft.status().block()))

@@ -20,6 +20,7 @@ import io.raftwire.raft.LogStorage;
 import io.raftwire.raft.LogWrite;
 import io.raftwire.raft.Ready;
 import io.raftwire.raft.driver.FileBackedStorage;
+import io.raftwire.raft.driver.ManagedStorage;
 import io.raftwire.raft.storage.internal.directory.DataDirectory;
 import io.raftwire.raft.storage.internal.directory.DirectoryReader;
 import io.raftwire.raft.storage.internal.identity.IdentityFile;
@@ -59,7 +60,7 @@ import reactor.core.scheduler.Scheduler;
  * write fails with an {@link IOException} if the disk fails. If that was a write of the log, all
  * later ones fail too, and the member must stop.
  */
-public final class DiskStorage implements FileBackedStorage {
+public final class DiskStorage implements FileBackedStorage, ManagedStorage {
 
   private static final Logger log = LoggerFactory.getLogger(DiskStorage.class);
 
@@ -73,39 +74,44 @@ public final class DiskStorage implements FileBackedStorage {
   private static final Set<String> FILES_WITHOUT_OWNER =
       Set.of("lost+found", "raft.lock", "log", IdentityFile.NAME + ".tmp");
 
-  private final DataDirectory directory;
-  private final GroupLog disk;
+  private final Path path;
+  private final Owner owner;
   private final DirectorySnapshotStore files;
   private final Scheduler workers;
+  private final Object lock = new Object();
+
+  // Guarded by the lock. The directory and its log are null until the storage opens.
+  private @Nullable DataDirectory directory;
+  private boolean closed;
+  private volatile @Nullable GroupLog disk;
+  private volatile boolean open;
 
   // The latest snapshot that is durable, with its data if it travels in its message.
-  private volatile Snapshot snapshot;
+  private volatile Snapshot snapshot = Snapshot.getDefaultInstance();
   // The size of the latest of this member's own snapshots.
   private volatile long snapshotBytes;
 
-  private DiskStorage(DataDirectory directory, DirectorySnapshotStore files, Scheduler workers)
-      throws IOException {
-    this.directory = directory;
-    this.files = files;
+  private DiskStorage(Path path, MemberId member, ClusterId cluster, Scheduler workers) {
+    this.path = requireNonNull(path, "directory");
     this.workers = workers;
-    disk = directory.log().group(DataDirectory.DEFAULT_GROUP);
-    snapshot = load(disk.snapshot().orElseThrow());
-    // A RawNode would otherwise replay the entries that were spared for other members.
-    compact(snapshotIndex());
+    requireNonNull(member, "member");
+    requireNonNull(cluster, "cluster");
+    long directoryId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    owner = new Owner(Owner.Kind.APPLICATION, member, cluster, directoryId);
+    files = DirectorySnapshotStore.of(path.resolve(SNAPSHOTS));
   }
 
   /**
-   * Locks a member's directory, verifies the latest snapshot, and reads the entries after it. A
-   * missing directory is created. A last write that a crash has left incomplete is erased.
-   *
-   * @return fails with an {@link IOException} that names the directory if it is damaged, in use, or
-   *     belongs to another member, cluster or program. The directory is then unchanged.
+   * Returns a storage that has not accessed its directory yet. {@code RaftDriver.run} opens it.
+   * Until then, a read throws an {@link IllegalStateException}.
    */
+  public static DiskStorage create(Path directory, MemberId member, ClusterId cluster) {
+    return new DiskStorage(directory, member, cluster, TransportThreads.WORKERS);
+  }
+
+  /** Creates a storage and {@linkplain #open() opens} it, for each subscription. */
   @CheckReturnValue
   public static Mono<DiskStorage> open(Path directory, MemberId member, ClusterId cluster) {
-    requireNonNull(directory, "directory");
-    requireNonNull(member, "member");
-    requireNonNull(cluster, "cluster");
     Mono<DiskStorage> opening =
         Mono.fromCallable(() -> recover(directory, member, cluster, TransportThreads.WORKERS))
             .subscribeOn(TransportThreads.WORKERS);
@@ -115,31 +121,80 @@ public final class DiskStorage implements FileBackedStorage {
   }
 
   /**
-   * Like {@link #open}, but blocks, and runs the later writes on the given scheduler.
+   * Locks the member's directory, verifies the latest snapshot, and reads the entries after it. A
+   * missing directory is created. A last write that a crash has left incomplete is erased.
+   *
+   * @return fails with an {@link IOException} that names the directory if it is damaged, in use, or
+   *     belongs to another member, cluster or program. The directory is then unchanged.
+   */
+  @CheckReturnValue
+  @Override
+  public Mono<Void> open() {
+    return onWorker(
+        () -> {
+          synchronized (lock) {
+            if (closed) {
+              throw new IOException("the storage in " + path + " is closed (expected: a new one)");
+            }
+            if (!open) {
+              recover();
+            }
+          }
+        });
+  }
+
+  @Override
+  public boolean isOpen() {
+    return open;
+  }
+
+  /**
+   * Like {@link #open(Path, MemberId, ClusterId)}, but blocks, and runs the later writes on the
+   * given scheduler.
    *
    * @hidden
    */
   @InternalApi
   public static DiskStorage recover(
       Path path, MemberId member, ClusterId cluster, Scheduler workers) throws IOException {
-    long directoryId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-    Owner owner = new Owner(Owner.Kind.APPLICATION, member, cluster, directoryId);
+    DiskStorage storage = new DiskStorage(path, member, cluster, workers);
+    storage.recover();
+    return storage;
+  }
+
+  private void recover() throws IOException {
     // Opening writes the lock file and repairs the log, so a refusal has to come first.
     if (Files.exists(path)) {
       verify(path, owner);
     }
-    DataDirectory directory = DataDirectory.open(path, SEGMENT_BYTES, CACHE_BYTES);
+    DataDirectory opened = DataDirectory.open(path, SEGMENT_BYTES, CACHE_BYTES);
     try {
-      directory.claim(owner);
-      if (directory.log().hadTornTail()) {
-        log.info("{}: erased an incomplete write at the end of the log in {}", member, path);
+      opened.claim(owner);
+      if (opened.log().hadTornTail()) {
+        log.info("{}: erased an incomplete write at the end of the log in {}", owner.id(), path);
       }
-      return new DiskStorage(
-          directory, DirectorySnapshotStore.open(path.resolve(SNAPSHOTS)), workers);
+      DirectorySnapshotStore.open(path.resolve(SNAPSHOTS));
+      directory = opened;
+      disk = opened.log().group(DataDirectory.DEFAULT_GROUP);
+      snapshot = load(disk().snapshot().orElseThrow());
+      // A RawNode would otherwise replay the entries that were spared for other members.
+      compact(snapshotIndex());
+      open = true;
     } catch (Throwable e) {
-      DurableFiles.closeAfter(e, () -> directory.close(false));
+      directory = null;
+      disk = null;
+      DurableFiles.closeAfter(e, () -> opened.close(false));
       throw e;
     }
+  }
+
+  private GroupLog disk() {
+    GroupLog opened = disk;
+    if (opened == null) {
+      throw new IllegalStateException(
+          "the storage in " + path + " is not open (expected: open(), or RaftDriver.run)");
+    }
+    return opened;
   }
 
   private static void verify(Path path, Owner expected) throws IOException {
@@ -212,18 +267,18 @@ public final class DiskStorage implements FileBackedStorage {
 
   private void write(LogWrite write, @Nullable Snapshot record, boolean mustSync)
       throws IOException {
-    synchronized (directory) {
+    synchronized (lock) {
       if (record != null) {
-        disk.install(record, write.hardState());
+        disk().install(record, write.hardState());
       }
-      disk.append(write.entries(), write.hardState());
+      disk().append(write.entries(), write.hardState());
       if (mustSync || record != null) {
-        directory.log().sync();
+        requireNonNull(directory).log().sync();
       } else {
-        directory.log().flush();
+        requireNonNull(directory).log().flush();
       }
       // The garbage collector would spend more time on small entries than the cache saves.
-      disk.evict(Math.max(0, lastIndex() - CACHE_ENTRIES));
+      disk().evict(Math.max(0, lastIndex() - CACHE_ENTRIES));
       if (write.snapshot() != null) {
         snapshot = write.snapshot();
       }
@@ -281,23 +336,23 @@ public final class DiskStorage implements FileBackedStorage {
   }
 
   private void compact(long index) throws IOException {
-    synchronized (directory) {
+    synchronized (lock) {
       long covered = compareUnsigned(index, snapshotIndex()) < 0 ? index : snapshotIndex();
       if (compareUnsigned(covered, firstIndex()) >= 0) {
-        disk.compact(disk.snapshot().orElseThrow(), covered + 1);
-        directory.log().sync();
+        disk().compact(disk().snapshot().orElseThrow(), covered + 1);
+        requireNonNull(directory).log().sync();
       }
     }
   }
 
   private void record(Snapshot created, Snapshot record) throws IOException {
     long index = created.getMetadata().getIndex();
-    synchronized (directory) {
+    synchronized (lock) {
       // The leader's snapshot may have overtaken this one while its file was written.
       if (isLater(index)) {
         snapshotBytes = Files.size(files.file(record.getMetadata()));
-        disk.compact(record, firstIndex());
-        directory.log().sync();
+        disk().compact(record, firstIndex());
+        requireNonNull(directory).log().sync();
         snapshot = created;
       }
     }
@@ -353,11 +408,15 @@ public final class DiskStorage implements FileBackedStorage {
 
   /** Makes the log durable, and unlocks the directory. Later writes fail. Idempotent. */
   @CheckReturnValue
+  @Override
   public Mono<Void> close() {
     return onWorker(
         () -> {
-          synchronized (directory) {
-            directory.close(true);
+          synchronized (lock) {
+            closed = true;
+            if (directory != null) {
+              directory.close(true);
+            }
           }
         });
   }
@@ -369,37 +428,37 @@ public final class DiskStorage implements FileBackedStorage {
 
   @Override
   public HardState hardState() {
-    return disk.hardState();
+    return disk().hardState();
   }
 
   @Override
   public ConfState confState() {
-    return disk.confState();
+    return disk().confState();
   }
 
   @Override
   public long firstIndex() {
-    return disk.firstIndex();
+    return disk().firstIndex();
   }
 
   @Override
   public long lastIndex() {
-    return disk.lastIndex();
+    return disk().lastIndex();
   }
 
   @Override
   public long term(long index) {
-    return disk.term(index);
+    return disk().term(index);
   }
 
   @Override
   public List<Entry> entries(long from, long to, long maxBytes) {
-    return disk.entries(from, to, maxBytes);
+    return disk().entries(from, to, maxBytes);
   }
 
   @Override
   public boolean isEvicted(long index) {
-    return disk.isEvicted(index);
+    return disk().isEvicted(index);
   }
 
   /**
@@ -408,7 +467,7 @@ public final class DiskStorage implements FileBackedStorage {
   @InternalApi
   @Override
   public boolean hasConfChange(long from, long to, long pageBytes) {
-    return disk.hasConfChange(from, to, pageBytes);
+    return disk().hasConfChange(from, to, pageBytes);
   }
 
   /** Returns the latest snapshot, or empty if there is none yet. One in a file has no data. */

@@ -7,6 +7,7 @@ import static io.raftwire.raftpb.MessageType.MsgAppResp;
 import static io.raftwire.raftpb.MessageType.MsgHeartbeat;
 import static io.raftwire.raftpb.MessageType.MsgHeartbeatResp;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -17,6 +18,7 @@ import io.raftwire.raft.Checkpoint;
 import io.raftwire.raft.LogStorage;
 import io.raftwire.raft.driver.ClusterChanges;
 import io.raftwire.raft.driver.Committed;
+import io.raftwire.raft.driver.DriverStoppedException;
 import io.raftwire.raft.driver.RaftDriver;
 import io.raftwire.raft.driver.SnapshotData;
 import io.raftwire.raftpb.ConfState;
@@ -131,6 +133,43 @@ class DriverOnDiskTest {
     run(RaftDriver.builder(MEMBER, storage), this::restore);
     lead();
     assertThat(restored).containsExactly("5 of size 1");
+  }
+
+  private RaftDriver.Builder withUnopenedStorage() {
+    storage.close().block();
+    storage = DiskStorage.create(directory, MEMBER, ClusterId.of(2));
+    running = CompletableFuture.completedFuture(null);
+    return RaftDriver.builder(MEMBER, storage);
+  }
+
+  @Test
+  void aRequestWaitsUntilTheStorageIsOpenAndSeesItsState() {
+    run(RaftDriver.builder(MEMBER, storage), work -> Mono.empty());
+    raft.bootstrap(List.of(MEMBER)).block();
+    close();
+
+    raft = withUnopenedStorage().build();
+    var foundedAgain = raft.bootstrap(List.of(MEMBER)).toFuture();
+    assertThat(foundedAgain).isNotDone();
+    running = storage.open().then(raft.saveWith(storage::save)).toFuture();
+    assertThatThrownBy(foundedAgain::join).hasMessageContaining("already belongs to a cluster");
+  }
+
+  @Test
+  void aDriverThatIsClosedBeforeItsStorageOpensWritesNothing() {
+    raft = withUnopenedStorage().build();
+    var founded = raft.bootstrap(List.of(MEMBER)).toFuture();
+    raft.close().block();
+    storage.open().then(raft.saveWith(storage::save)).block();
+    assertThatThrownBy(founded::join).hasCauseInstanceOf(DriverStoppedException.class);
+    assertThat(storage.lastIndex()).isZero();
+  }
+
+  @Test
+  void aStageFailsIfItsStorageIsNotOpen() {
+    raft = withUnopenedStorage().build();
+    assertThatThrownBy(raft.saveWith(storage::save)::block)
+        .hasMessageEndingWith("is not open (expected: open(), or RaftDriver.run)");
   }
 
   @Test

@@ -22,7 +22,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -35,31 +34,25 @@ final class Journal {
   private final DiskStorage storage;
   private final RaftTransport transport;
 
-  /** Emits a started member. Closes it when it stops or fails, or after a cancellation. */
-  static Flux<Journal> run(
+  Journal(
       MemberId id, PeerUrls url, Map<MemberId, PeerUrls> founders, Path dir, MeterRegistry meters) {
     ClusterId cluster = ClusterId.of("journal", founders);
-    RaftHttpConfig.Builder http =
-        RaftHttpConfig.builder(id, cluster)
-            .listenUrls(url)
-            .electionTimeout(Duration.ofSeconds(1))
-            .recorder(MicrometerRecorder.builder(meters).build());
-    return Flux.usingWhen(
-        DiskStorage.open(dir.resolve("raft"), id, cluster),
-        storage -> new Journal(id, storage, http, dir.resolve("lines"), meters).start(),
-        DiskStorage::close);
-  }
-
-  private Journal(
-      MemberId id, DiskStorage log, RaftHttpConfig.Builder http, Path file, MeterRegistry meters) {
-    storage = log;
-    lines = new LineFile(file);
-    transport = RaftHttpTransport.create(http.snapshotStore(storage.snapshotStore()).build());
+    lines = new LineFile(dir.resolve("lines"));
+    storage = DiskStorage.create(dir.resolve("raft"), id, cluster);
+    transport =
+        RaftHttpTransport.create(
+            RaftHttpConfig.builder(id, cluster)
+                .listenUrls(url)
+                .electionTimeout(Duration.ofSeconds(1))
+                .snapshotStore(storage.snapshotStore())
+                .recorder(MicrometerRecorder.builder(meters).build())
+                .build());
     raft = RaftDriver.builder(id, storage).recorder(new RaftDriverMetrics(meters)).build();
     commands = Commands.create(raft, Journal::decode);
   }
 
-  private Flux<Journal> start() {
+  /** Opens the parts, and closes them after {@code raft.close()}, a failure or a cancellation. */
+  Mono<Void> run() {
     Mono<Void> stages =
         Mono.when(
             raft.bind(transport).send(raft.messages()),
@@ -68,8 +61,9 @@ final class Journal {
             raft.snapshotWith(
                 count -> lines.length >= lines.snapshotDue,
                 at -> storage.createSnapshot(at, lines.capture())));
-    return Flux.using(lines::open, file -> raft.run(transport, stages).map(started -> this))
-        .subscribeOn(Schedulers.boundedElastic());
+    // The file is opened while the storage has its lock, so that no other process writes it.
+    Mono<Void> withFile = Mono.using(lines::open, file -> stages);
+    return raft.run(transport, withFile.subscribeOn(Schedulers.boundedElastic()));
   }
 
   /** Also runs before a line is proposed. If it throws, the line never reaches the log. */

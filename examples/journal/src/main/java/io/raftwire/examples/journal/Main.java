@@ -25,7 +25,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.netty.DisposableServer;
 import reactor.netty.http.server.HttpServer;
@@ -51,9 +50,8 @@ public final class Main {
     }
     MemberId id = MemberId.parse(args[0]);
     PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    Flux<Journal> running =
-        Journal.run(id, PeerUrls.of(args[1]), founders, Path.of("journal-" + id), meters).cache();
-    Journal journal = requireNonNull(running.blockFirst());
+    Journal journal =
+        new Journal(id, PeerUrls.of(args[1]), founders, Path.of("journal-" + id), meters);
 
     Mono<Long> length = journal.raft.query(() -> journal.lines.length).timeout(TIMEOUT);
     Path file = journal.lines.path;
@@ -74,9 +72,9 @@ public final class Main {
     // The requests in flight still need Raft, so the server shuts down first.
     Mono<?> drained = Mono.fromRunnable(() -> server.disposeNow(Duration.ofSeconds(15)));
     Mono<Void> stopped = drained.then(journal.raft.close());
-    Runtime.getRuntime().addShutdownHook(new Thread(stopped.and(running).onErrorComplete()::block));
+    Runtime.getRuntime().addShutdownHook(new Thread(stopped::block));
     // Any other failure is thrown here, so the process exits with status 1.
-    running.onErrorComplete(MemberRemovedException.class).blockLast();
+    journal.run().onErrorComplete(MemberRemovedException.class).block();
   }
 
   /** Adds or removes a voter, and returns the members once they show the change. */

@@ -37,7 +37,6 @@ class GrafanaInteropTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   private final List<Journal> journals = new ArrayList<>();
-  private final List<Flux<Journal>> running = new ArrayList<>();
   private final List<MetricsEndpoint> endpoints = new ArrayList<>();
   @TempDir private Path directory;
 
@@ -51,9 +50,9 @@ class GrafanaInteropTest {
     for (MemberId id : founders.keySet()) {
       PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
       Path data = directory.resolve("journal-" + id);
-      Flux<Journal> member = Journal.run(id, founders.get(id), founders, data, registry).cache();
-      running.add(member);
-      journals.add(member.blockFirst());
+      Journal member = new Journal(id, founders.get(id), founders, data, registry);
+      member.run().subscribe();
+      journals.add(member);
       endpoints.add(new MetricsEndpoint(registry::scrape));
     }
     journals.get(0).raft.found(founders).block();
@@ -62,7 +61,7 @@ class GrafanaInteropTest {
   @AfterEach
   void stop() {
     endpoints.forEach(MetricsEndpoint::close);
-    Flux.merge(running).flatMap(journal -> journal.raft.stop()).blockLast(PATIENCE);
+    Flux.fromIterable(journals).flatMap(journal -> journal.raft.close()).blockLast(PATIENCE);
   }
 
   @Test

@@ -53,8 +53,8 @@ class RestoreTest {
   }
 
   private void run(Function<Journal, Mono<?>> work) {
-    Journal.run(id, founders.get(id), founders, directory, new SimpleMeterRegistry())
-        .flatMap(journal -> work.apply(journal).then(journal.raft.stop()))
-        .blockLast();
+    Journal journal =
+        new Journal(id, founders.get(id), founders, directory, new SimpleMeterRegistry());
+    Mono.when(journal.run(), work.apply(journal).then(journal.raft.stop())).block();
   }
 }

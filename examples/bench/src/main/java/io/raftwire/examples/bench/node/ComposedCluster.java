@@ -24,7 +24,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A service that is composed as core/raft/README.md shows, with the default settings. */
@@ -39,11 +38,11 @@ final class ComposedCluster implements Cluster {
     for (int port : ports) {
       founders.put(MemberId.of(founders.size() + 1L), PeerUrls.of(RaftwireCluster.url(port)));
     }
-    Flux<Member> running =
-        Flux.fromIterable(founders.keySet())
-            .flatMap(id -> Member.run(id, founders, directory.resolve("member-" + id)))
-            .cache();
-    members = requireNonNull(running.take(founders.size()).collectList().block());
+    members =
+        founders.keySet().stream()
+            .map(id -> new Member(id, founders, directory.resolve("member-" + id)))
+            .toList();
+    members.forEach(member -> member.run().subscribe());
     members.get(0).raft.found(founders).block();
   }
 
@@ -78,21 +77,13 @@ final class ComposedCluster implements Cluster {
     private final Commands<ByteString, Long> commands;
     private long count;
 
-    static Flux<Member> run(MemberId id, Map<MemberId, PeerUrls> founders, Path directory) {
+    Member(MemberId id, Map<MemberId, PeerUrls> founders, Path directory) {
       ClusterId cluster = ClusterId.of("bench", founders);
-      PeerUrls url = requireNonNull(founders.get(id));
-      return Flux.usingWhen(
-          DiskStorage.open(directory, id, cluster),
-          storage -> new Member(id, url, cluster, storage).start(),
-          DiskStorage::close);
-    }
-
-    private Member(MemberId id, PeerUrls url, ClusterId cluster, DiskStorage storage) {
-      this.storage = storage;
+      storage = DiskStorage.create(directory, id, cluster);
       transport =
           RaftHttpTransport.create(
               RaftHttpConfig.builder(id, cluster)
-                  .listenUrls(url)
+                  .listenUrls(requireNonNull(founders.get(id)))
                   .electionTimeout(Duration.ofSeconds(1))
                   .snapshotStore(storage.snapshotStore())
                   .build());
@@ -100,14 +91,14 @@ final class ComposedCluster implements Cluster {
       commands = Commands.create(raft, bytes -> bytes);
     }
 
-    private Flux<Member> start() {
+    Mono<Void> run() {
       Mono<Void> stages =
           Mono.when(
               raft.bind(transport).send(raft.messages()),
               raft.saveWith(storage::save),
               raft.applyWith(work -> Mono.fromRunnable(() -> apply(work))),
               raft.snapshotWith(applied -> applied >= SNAPSHOT_INTERVAL, this::snapshot));
-      return raft.run(transport, stages).map(started -> this);
+      return raft.run(transport, stages);
     }
 
     private void apply(Committed work) {
