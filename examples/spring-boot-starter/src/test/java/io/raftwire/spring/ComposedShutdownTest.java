@@ -130,7 +130,7 @@ class ComposedShutdownTest {
             "RaftDriver.builder(id, storage)",
             "RaftDriver.builder(id, storage).config(config -> config.electionTicks(36_000))");
     listening = compile("listening", tally);
-    mounted = compile("mounted", replace(tally, ".listenUrls(url)", ""));
+    mounted = compile("mounted", replace(tally, ".listenUrls(url)", ".advertisedUrls(url)"));
   }
 
   @AfterAll

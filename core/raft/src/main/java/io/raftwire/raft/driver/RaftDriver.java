@@ -214,16 +214,18 @@ public final class RaftDriver implements Raft {
     }
   }
 
-  /** Lets the tasks of a driver that waits for its storage run, after an action of its own. */
-  private void resume(Runnable first) {
-    if (awaitsStorage.getAndSet(false)) {
-      try {
-        first.run();
-      } catch (Throwable e) {
-        terminate(e);
-      }
-      tasks.resume();
+  /** Runs an action and resumes the tasks if they wait for the storage. Returns whether it has. */
+  private boolean resume(Runnable first) {
+    if (!awaitsStorage.getAndSet(false)) {
+      return false;
     }
+    try {
+      first.run();
+    } catch (Throwable e) {
+      terminate(e);
+    }
+    tasks.resume();
+    return true;
   }
 
   // After each burst, the requests that the subscribers have made start; see submit.
@@ -270,6 +272,7 @@ public final class RaftDriver implements Raft {
    * @return the binding that sends the {@link #messages}
    * @throws IllegalArgumentException if the transport belongs to another member, or if it cannot
    *     carry a batch of entries
+   * @throws IllegalStateException if it is bound to this driver already
    */
   public RaftBinding bind(RaftTransport transport) {
     if (!requireNonNull(transport, "transport").id().equals(id)) {
@@ -281,6 +284,10 @@ public final class RaftDriver implements Raft {
       throw new IllegalArgumentException(
           "maxMessageBytes of the transport: %s (expected: more than twice maxAppendBytes, %s)"
               .formatted(transport.maxMessageBytes(), config.maxAppendBytes()));
+    }
+    // The failure of a second subscription to the inbound flux would terminate the driver.
+    if (transport.equals(this.transport) && !bindings.stream().allMatch(RaftBinding::isDisposed)) {
+      throw new IllegalStateException("the transport is bound already (expected: one binding)");
     }
     RaftBinding binding = RaftBinding.bind(this, transport, INBOUND_CONCURRENCY);
     bindings.add(binding);
@@ -301,7 +308,8 @@ public final class RaftDriver implements Raft {
    * and subscribes to the stages. After their termination, a failed start or a cancellation, it
    * closes this driver, the transport and that storage, in this order. Those cannot run again.
    *
-   * @param stages the pipeline, which has {@linkplain #bind bound} the transport
+   * @param stages the pipeline, which has {@linkplain #bind bound} the transport. It must terminate
+   *     with the driver, so put other work and error handlers outside of it.
    * @return terminates as the stages do, once all parts are closed. A second subscriber gets an
    *     {@link IllegalStateException}.
    */
@@ -321,7 +329,7 @@ public final class RaftDriver implements Raft {
               closed = finished.asMono();
               return this;
             }),
-        unused -> opened.then(transport.start()).then(stages),
+        unused -> opened.then(transport.start()).doOnError(this::reportError).then(stages),
         unused ->
             Flux.concatDelayError(stop(), idle.asMono(), transport.stop(), released)
                 .doOnTerminate(finished::tryEmitEmpty));
@@ -610,7 +618,10 @@ public final class RaftDriver implements Raft {
     return memberUpdates.asFlux().onBackpressureLatest();
   }
 
-  /** Returns the current status, without waiting for a stage. It succeeds after termination too. */
+  /**
+   * Returns the current status, without waiting for a stage. It succeeds after termination too, and
+   * shows an empty log if the storage was never opened.
+   */
   @CheckReturnValue
   public Mono<RaftStatus> status() {
     return Mono.create(
@@ -796,7 +807,9 @@ public final class RaftDriver implements Raft {
   @Override
   public void reportError(Throwable cause) {
     requireNonNull(cause, "cause");
-    tasks.execute(() -> terminate(cause));
+    if (!resume(() -> terminate(cause))) {
+      tasks.execute(() -> terminate(cause));
+    }
   }
 
   private void report(Runnable action) {
@@ -819,7 +832,7 @@ public final class RaftDriver implements Raft {
           });
       tasks.execute(
           () -> {
-            if (isBlank()) {
+            if (stopped == null && isBlank()) {
               log.info(
                   "{}: the storage is empty, so this member waits for a leader, or for a call of found",
                   id);
