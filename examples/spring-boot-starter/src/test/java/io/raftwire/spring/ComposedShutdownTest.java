@@ -234,6 +234,7 @@ class ComposedShutdownTest {
 
   private String[] arguments(int id) {
     return new String[] {
+      "--cluster=test",
       "--id=" + id,
       "--url=" + founders.get(MemberId.of(id)),
       "--founders=" + founders.entrySet().stream().map(Object::toString).collect(joining(",")),
@@ -260,7 +261,7 @@ class ComposedShutdownTest {
         application.member = new Member(context.getBean("member"));
         members.add(application.member);
       } else {
-        Object[] arguments = {id, founders.get(id), founders, data.resolve("member-" + id)};
+        Object[] arguments = {"test", id, founders.get(id), founders, data.resolve("member-" + id)};
         Constructor<?> constructor = listening.loadClass("Tally").getDeclaredConstructors()[0];
         Member other = new Member(BeanUtils.instantiateClass(constructor, arguments));
         ReflectionTestUtils.<Mono<Void>>invokeMethod(other.tally(), "run").subscribe();

@@ -155,6 +155,7 @@ final class CommandQueue<R> {
       for (Batch<R> batch : proposed.values()) {
         batch.mayBeInSnapshot |= batch.term <= work.term() && batch.commit < work.index();
       }
+      releaseCapacity();
     }
     if (work.term() > appliedTerm) {
       appliedTerm = work.term();

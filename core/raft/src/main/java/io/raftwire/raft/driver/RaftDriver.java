@@ -945,11 +945,12 @@ public final class RaftDriver implements Raft {
       return RaftDriver.this.snapshotFile(snapshot);
     }
 
+    // A result's subscriber may be in System.exit, whose shutdown hook waits for the snapshot.
     @Override
     public Mono<Long> compactable(long index, long maxSparedBytes) {
       return RaftDriver.this
           .<Long>request(
-              results,
+              signals(workers),
               requester ->
                   requester.success(
                       loop.followers.compactable(index, catchUpEntries, maxSparedBytes)))

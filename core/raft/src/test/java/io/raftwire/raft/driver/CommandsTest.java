@@ -287,6 +287,23 @@ class CommandsTest {
   }
 
   @Test
+  void commandsThatASnapshotMayIncludeHoldUpNoLaterOne() {
+    Member leader = cluster.elect(3);
+    Member follower = cluster.get(3);
+    cluster.lost = message -> message.getTo() == 3 && message.getType() == MsgApp;
+    for (int i = 0; i < 256; i++) {
+      propose(follower, "in the snapshot");
+    }
+    follower.partitioned = true;
+    cluster.pass(3_000);
+    leader.snapshot().block();
+    cluster.lost = message -> false;
+    follower.partitioned = false;
+    cluster.pass(2_000);
+    assertThat(propose(follower, "later")).isCompletedWithValue(257L);
+  }
+
+  @Test
   void aResultArrivesOnlyAfterItsCallHasCompleted() {
     RaftDriver raft = soleVoter();
     Commands<ByteString, String> commands = Commands.create(raft, bytes -> bytes);

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftwire.MemberId;
 import io.raftwire.MemberRemovedException;
 import io.raftwire.MemoryTransport;
+import io.raftwire.raft.Checkpoint;
 import io.raftwire.raft.MemoryStorage;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
 import reactor.test.StepVerifier;
 
@@ -58,13 +60,12 @@ class DriverThreadsTest {
   }
 
   @Test
-  @SuppressWarnings("ThreadPriorityCheck") // The yield only spares the processor.
   void theTicksGoOnWhileAResultAndReactorsThreadsAreBlocked() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
     Runnable block =
         () -> {
           while (released.getCount() > 0) {
-            Thread.yield(); // BlockHound forbids waiting on some of these threads.
+            // BlockHound would end a wait, a yield or a spin hint with an error.
           }
         };
     // With a second voter that never responds, the ticks show as repeated pre-votes.
@@ -134,6 +135,37 @@ class DriverThreadsTest {
     handled.get();
   }
 
+  /** That subscriber may be in {@code System.exit}, whose shutdown hook waits for the snapshot. */
+  @Test
+  void aSnapshotDoesNotWaitForTheSubscriberOfAResult() {
+    RaftDriver raft = builder.build();
+    Sinks.One<Checkpoint> due = Sinks.one();
+    var running =
+        Mono.when(
+                raft.saveWith(storage::save),
+                raft.applyWith(work -> Mono.empty()),
+                raft.snapshotWith(
+                    count -> true, at -> Mono.fromRunnable(() -> due.tryEmitValue(at))))
+            .toFuture();
+    awaitLeader(raft);
+    raft.propose(DATA).block();
+    Checkpoint at = due.asMono().block();
+    AtomicBoolean written = new AtomicBoolean();
+    raft.status()
+        .subscribe(
+            status -> {
+              while (!written.get()) {
+                // BlockHound would end a wait, a yield or a spin hint with an error.
+              }
+            });
+    try {
+      at.compactable(0).block(PATIENCE);
+    } finally {
+      written.set(true);
+    }
+    raft.stop().then(Mono.fromFuture(running)).block();
+  }
+
   @Test
   void theStopDoesNotWaitForTheSubscriberOfAnotherResult() {
     RaftDriver raft = builder.build();
@@ -143,7 +175,7 @@ class DriverThreadsTest {
             null,
             error -> {
               while (!stopped.get()) {
-                Thread.onSpinWait(); // BlockHound forbids waiting on this thread.
+                // BlockHound would end a wait, a yield or a spin hint with an error.
               }
             });
     raft.status().block();

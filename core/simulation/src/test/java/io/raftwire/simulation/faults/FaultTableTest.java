@@ -252,7 +252,8 @@ class FaultTableTest {
     slow.thread(Pool.LOG).slowDown(nanos(3));
     c.heal(fast, slow);
 
-    c.await("a leader", 15, () -> fast.leads() || slow.leads());
+    // If the slow member campaigns first, it writes the missing entry, and two votes of its own.
+    c.await("a leader", 12, () -> fast.leads() || slow.leads());
     assertCommits(c, 15);
   }
 

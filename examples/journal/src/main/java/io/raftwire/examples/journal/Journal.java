@@ -25,7 +25,10 @@ import java.util.Map;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** One member of a replicated journal. A command is a line, and its result is its log index. */
+/**
+ * One member of a replicated journal. A command is a line. Its result is the index of its entry,
+ * which concurrent lines may share.
+ */
 final class Journal {
 
   final LineFile lines;

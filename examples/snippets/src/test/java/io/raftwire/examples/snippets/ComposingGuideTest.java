@@ -105,6 +105,8 @@ class ComposingGuideTest {
         "keepsItsStateThroughSnapshotsChangesOfMembersAndRestarts",
         "aFounderWithoutItsDirectoryFoundsNothing",
         "aDeploymentWithOtherFoundersIsRefused",
+        "aDeploymentWithAnotherNameIsRefused",
+        "aQueryBesideWritesSeesOnlyWholeCommands",
         "eachCommandOfAFloodFromAFollowerIsAppliedOnce",
         "noWriteFailsWhenTheLeaderIsKilled",
         "anInvalidCommandStopsNoMember",
