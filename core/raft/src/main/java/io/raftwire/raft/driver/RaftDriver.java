@@ -381,6 +381,19 @@ public final class RaftDriver implements Raft {
         .doFirst(this::start);
   }
 
+  /** Like {@link #applyWith}, for a function that has applied the work when it returns. */
+  @CheckReturnValue
+  public Mono<Void> applyBlocking(BlockingApply apply) {
+    requireNonNull(apply, "apply");
+    return applyWith(
+        work ->
+            Mono.fromCallable(
+                () -> {
+                  apply.apply(work);
+                  return null;
+                }));
+  }
+
   /**
    * Runs the snapshot stage, without which the log grows for ever. Both functions are called
    * between two calls of the apply stage, on the thread that has completed the first, and never
@@ -956,6 +969,16 @@ public final class RaftDriver implements Raft {
                       loop.followers.compactable(index, catchUpEntries, maxSparedBytes)))
           .onErrorComplete(DriverStoppedException.class);
     }
+  }
+
+  /** The function of {@link #applyBlocking}. */
+  @FunctionalInterface
+  public interface BlockingApply {
+    /**
+     * Restores a snapshot or applies commands, on the apply stage's thread. An exception terminates
+     * the driver.
+     */
+    void apply(Committed work) throws Exception;
   }
 
   /** A builder of {@link RaftDriver}. */

@@ -60,7 +60,7 @@ final class Journal {
         Mono.when(
             raft.bind(transport).send(raft.messages()),
             raft.saveWith(storage::save),
-            raft.applyWith(work -> Mono.fromCallable(() -> apply(work)).then()),
+            raft.applyBlocking(this::apply),
             raft.snapshotWith(
                 count -> lines.length >= lines.snapshotDue,
                 at -> storage.createSnapshot(at, lines.capture())));
@@ -77,18 +77,19 @@ final class Journal {
     return line.concat(ByteString.copyFromUtf8("\n"));
   }
 
-  /** Applies what the file lacks, and returns its applied index. */
-  private long apply(Committed work) throws IOException {
+  /** Applies what the file lacks. */
+  private void apply(Committed work) throws IOException {
     if (work.index() <= lines.applied) {
-      return lines.applied;
+      return;
     }
     if (work.snapshot().isPresent()) {
-      return lines.restore(work.snapshot().get());
+      lines.restore(work.snapshot().get());
+      return;
     }
     List<Command<ByteString, Long>> added =
         commands.in(work).stream().filter(command -> command.index() > lines.applied).toList();
     added.forEach(command -> command.complete(command.index()));
     ByteString text = ByteString.copyFrom(added.stream().map(Command::value).toList());
-    return lines.append(text.newInput(), work.index(), lines.length + text.size());
+    lines.append(text.newInput(), work.index(), lines.length + text.size());
   }
 }

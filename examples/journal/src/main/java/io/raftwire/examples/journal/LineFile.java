@@ -48,21 +48,20 @@ final class LineFile {
   }
 
   /** After a crash, lines that the header does not count are applied and written again. */
-  long append(InputStream lines, long index, long newLength) throws IOException {
+  void append(InputStream lines, long index, long newLength) throws IOException {
     lines.transferTo(Channels.newOutputStream(file.position(HEADER_BYTES + length)));
     file.force(false);
     applied = index;
     length = newLength;
     file.write(header(), 0);
-    return applied;
   }
 
   /** A journal only grows, so a later snapshot starts with the lines that this file has. */
-  long restore(SnapshotData snapshot) throws IOException {
+  void restore(SnapshotData snapshot) throws IOException {
     try (InputStream in = snapshot.open()) {
       ByteBuffer header = ByteBuffer.wrap(in.readNBytes(HEADER_BYTES));
       in.skipNBytes(length);
-      return append(in, header.getLong(0), header.getLong(8));
+      append(in, header.getLong(0), header.getLong(8));
     }
   }
 

@@ -48,7 +48,7 @@ final class RaftLoop {
             Mono.when(
                 binding.send(raft.messages()),
                 raft.saveWith(storage::save),
-                raft.applyWith(work -> Mono.fromRunnable(() -> apply(work))),
+                raft.applyBlocking(this::apply),
                 raft.snapshotWith(this::isSnapshotDue, this::snapshot),
                 stopAfterRemoval()));
   }

@@ -96,7 +96,7 @@ final class ComposedCluster implements Cluster {
           Mono.when(
               raft.bind(transport).send(raft.messages()),
               raft.saveWith(storage::save),
-              raft.applyWith(work -> Mono.fromRunnable(() -> apply(work))),
+              raft.applyBlocking(this::apply),
               raft.snapshotWith(applied -> applied >= SNAPSHOT_INTERVAL, this::snapshot));
       return raft.run(transport, stages);
     }
