@@ -13,12 +13,23 @@ import java.util.List;
  * The data of an entry of {@link Commands}. All numbers are big-endian.
  *
  * <pre>
- * version (1 byte), term (8), id (8), count (4), and for each command: size (4), bytes
+ * version (1 byte), term (8), proposer (8), sequence (8), oldest (8), count (4),
+ * and for each command: size (4), bytes
  * </pre>
  */
 final class CommandEntry {
 
-  static final int HEADER_BYTES = 21;
+  /**
+   * What identifies an entry.
+   *
+   * @param term the only term in which the entry takes effect
+   * @param proposer a random number for each start of a member
+   * @param sequence counts the proposer's entries
+   * @param oldest the lowest sequence number for which the proposer still waits
+   */
+  record Header(long term, long proposer, long sequence, long oldest) {}
+
+  static final int HEADER_BYTES = 37;
   static final int BYTES_PER_COMMAND = 4;
 
   // No UTF-8 text starts with this byte.
@@ -26,31 +37,27 @@ final class CommandEntry {
 
   private CommandEntry() {}
 
-  /**
-   * Encodes commands.
-   *
-   * @param term the only term in which the entry takes effect
-   * @param id by which the proposer recognizes the entry
-   */
-  static ByteString encode(long term, long id, List<ByteString> commands) {
+  static ByteString encode(Header header, List<ByteString> commands) {
     int size = HEADER_BYTES;
     for (ByteString command : commands) {
       size += BYTES_PER_COMMAND + command.size();
     }
     ByteBuffer out = ByteBuffer.allocate(size);
-    out.put(VERSION).putLong(term).putLong(id).putInt(commands.size());
+    out.put(VERSION).putLong(header.term()).putLong(header.proposer());
+    out.putLong(header.sequence()).putLong(header.oldest()).putInt(commands.size());
     commands.forEach(command -> command.copyTo(out.putInt(command.size())));
     return UnsafeByteOperations.unsafeWrap(out.array());
   }
 
-  static long id(Entry entry) {
-    return header(entry).getLong(9);
+  static Header header(Entry entry) {
+    ByteBuffer in = headerBytes(entry);
+    return new Header(in.getLong(1), in.getLong(9), in.getLong(17), in.getLong(25));
   }
 
   /** Returns the number of commands that take effect, which is 0 in another term. */
   static int count(Entry entry) {
-    ByteBuffer header = header(entry);
-    return header.getLong(1) == entry.getTerm() ? header.getInt(17) : 0;
+    ByteBuffer header = headerBytes(entry);
+    return header.getLong(1) == entry.getTerm() ? header.getInt(33) : 0;
   }
 
   /** Returns the commands that take effect. */
@@ -65,7 +72,7 @@ final class CommandEntry {
     return commands;
   }
 
-  private static ByteBuffer header(Entry entry) {
+  private static ByteBuffer headerBytes(Entry entry) {
     ByteString data = entry.getData();
     if (data.size() < HEADER_BYTES || data.byteAt(0) != VERSION) {
       throw new IllegalStateException(

@@ -4,6 +4,7 @@ package io.raftwire.raft.driver;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.RawNode;
+import io.raftwire.raft.driver.CommandEntry.Header;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.HardState;
 import java.util.ArrayDeque;
@@ -64,6 +65,8 @@ final class CommandQueue<R> {
     // The commit index at the proposal, which precedes the entry.
     final long commit;
     long bytes = CommandEntry.HEADER_BYTES;
+    ByteString data = ByteString.EMPTY;
+    boolean mayBeLost;
     boolean mayBeInSnapshot;
 
     Batch(HardState state) {
@@ -77,8 +80,11 @@ final class CommandQueue<R> {
   private final TaskQueue results;
   // In the order of the deadlines.
   private final Deque<Call<R>> waiting = new ArrayDeque<>();
-  // With a counter for the id, an entry from before a restart could complete a new call.
+  // Without this number, an entry from before a restart could complete a new call.
+  private final long proposer = ThreadLocalRandom.current().nextLong();
+  // By their sequence numbers, in ascending order.
   private final Map<Long, Batch<R>> proposed = Collections.synchronizedMap(new LinkedHashMap<>());
+  private long sequence;
   private long inflightBytes;
   private long appliedTerm;
   private long now;
@@ -118,35 +124,60 @@ final class CommandQueue<R> {
       batch.calls.add(call);
       commands.add(call.command);
     }
-    long id = ThreadLocalRandom.current().nextLong();
-    if (node.propose(CommandEntry.encode(batch.term, id, commands)).isDropped()) {
+    long oldest = proposed.isEmpty() ? sequence : proposed.keySet().iterator().next();
+    batch.data = CommandEntry.encode(new Header(batch.term, proposer, sequence, oldest), commands);
+    if (node.propose(batch.data).isDropped()) {
       return false;
     }
     batch.calls.forEach(call -> waiting.removeFirst());
     batch.bytes = Math.max(batch.bytes, MIN_ENTRY_BYTES);
     inflightBytes += batch.bytes;
-    proposed.put(id, batch);
+    proposed.put(sequence++, batch);
     return true;
   }
 
-  /** Stops counting the entries in flight, which may be lost and would hold up all later ones. */
-  void releaseCapacity() {
-    proposed.values().forEach(batch -> batch.bytes = 0);
-    inflightBytes = 0;
+  /** Notes that the connection to the leader may have lost any entry in flight. */
+  void connectionLost() {
+    proposed.values().forEach(batch -> batch.mayBeLost = true);
+  }
+
+  /** Notes that the transport has refused an entry. */
+  void dropped(Entry entry) {
+    Batch<R> batch = batchOf(entry);
+    if (batch != null) {
+      batch.mayBeLost = true;
+    }
+  }
+
+  /**
+   * Forwards the entries of this term again that may be lost. A leader must not call this, because
+   * its own entries bypass the {@link DuplicateFilter}.
+   */
+  void resend(RawNode node, long term) {
+    for (Batch<R> batch : proposed.values()) {
+      if (batch.mayBeLost && batch.term == term) {
+        batch.mayBeLost = node.propose(batch.data).isDropped();
+      }
+    }
+  }
+
+  private @Nullable Batch<R> batchOf(Entry entry) {
+    Header header = CommandEntry.header(entry);
+    return header.proposer() == proposer ? proposed.get(header.sequence()) : null;
   }
 
   /** Returns the calls of an entry, or none if they are not this member's. From any thread. */
   List<Call<R>> callsOf(Entry entry) {
-    Batch<R> batch = proposed.get(CommandEntry.id(entry));
+    Batch<R> batch = batchOf(entry);
     return batch == null ? List.of() : batch.calls;
   }
 
   /** Signals the results of a call of the apply stage, and repeats what it proves to be lost. */
   void applied(Committed work) {
     for (Entry entry : work.commands()) {
-      Batch<R> batch =
-          CommandEntry.count(entry) > 0 ? proposed.remove(CommandEntry.id(entry)) : null;
+      Batch<R> batch = CommandEntry.count(entry) > 0 ? batchOf(entry) : null;
       if (batch != null) {
+        proposed.remove(CommandEntry.header(entry).sequence());
         inflightBytes -= batch.bytes;
         batch.calls.forEach(this::signal);
       }
@@ -154,8 +185,10 @@ final class CommandQueue<R> {
     if (work.isSnapshot()) {
       for (Batch<R> batch : proposed.values()) {
         batch.mayBeInSnapshot |= batch.term <= work.term() && batch.commit < work.index();
+        // An entry in the snapshot never completes, and would hold up the later ones.
+        batch.bytes = 0;
       }
-      releaseCapacity();
+      inflightBytes = 0;
     }
     if (work.term() > appliedTerm) {
       appliedTerm = work.term();

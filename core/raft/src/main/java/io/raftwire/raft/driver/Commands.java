@@ -28,12 +28,12 @@ import reactor.core.publisher.Mono;
  *
  * <p>A change of the leader fails no command, and applies none twice. An entry names the term for
  * which it was proposed, and all members skip it in any other. So a member that has applied a later
- * term proposes the commands that it has not seen again. Commands that wait together share an
- * entry. Those that are pending at the same time may be applied in any order.
+ * term proposes the commands that it has not seen again. Within a term, a follower sends an entry
+ * again if its transport reports a loss, and the leader ignores a copy. Commands that wait together
+ * share an entry. Those that are pending at the same time may be applied in any order.
  *
  * <p>The entries have a format of their own, so all members of a cluster must use this class, from
- * its founding on. The transport must not duplicate a proposal, as {@code RaftTransport}
- * guarantees. Thread-safe.
+ * its founding on. Thread-safe.
  *
  * @param <C> a decoded command
  * @param <R> a result
@@ -88,7 +88,7 @@ public final class Commands<C, R> {
    * still waits. So a {@code retry} may apply the command twice, unless it is limited to a {@link
    * CommandFailedException} that is not indeterminate.
    *
-   * @param command at least 281 bytes below the transport's {@code maxMessageBytes}
+   * @param command at least 297 bytes below the transport's {@code maxMessageBytes}
    * @return a cold {@code Mono}, for which each subscription is one command. It emits the result on
    *     the driver's thread for results, once this member has applied the command. It fails with an
    *     {@link IllegalArgumentException} if the command is too large or cannot be decoded. It fails

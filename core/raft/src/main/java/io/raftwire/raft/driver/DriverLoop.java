@@ -96,6 +96,7 @@ final class DriverLoop {
   void use(CommandQueue<?> queue) {
     commands = queue;
     commits.use(queue);
+    proposals.useCommands();
   }
 
   /** Starts the replay with the storage's snapshot. */
@@ -164,6 +165,9 @@ final class DriverLoop {
     queries.tick();
     if (commands != null) {
       commands.tick();
+      if (!leadership.isLeader()) {
+        commands.resend(node, state.getTerm());
+      }
     }
     logSize.trim(config.storage().firstIndex() - 1, commits.applied());
     // The algorithm repeats this proposal only after an apply, which an idle cluster never has.
@@ -222,8 +226,17 @@ final class DriverLoop {
   void reportUnreachable(long member) {
     followers.unreachable(member);
     node.reportUnreachable(member);
-    if (commands != null && member == leadership.leader()) {
-      commands.releaseCapacity();
+    if (commands != null && (member == leadership.leader() || !leadership.hasLeader())) {
+      commands.connectionLost();
+    }
+  }
+
+  void reportDropped(Message message) {
+    node.reportUnreachable(message.getTo());
+    if (commands != null && message.getType() == MessageType.MsgProp) {
+      message.getEntriesList().stream()
+          .filter(entry -> entry.getType() == EntryType.EntryNormal)
+          .forEach(commands::dropped);
     }
   }
 

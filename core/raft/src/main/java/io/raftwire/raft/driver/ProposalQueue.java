@@ -5,6 +5,7 @@ package io.raftwire.raft.driver;
 import com.google.protobuf.ByteString;
 import io.raftwire.raft.ConfChanges;
 import io.raftwire.raft.RawNode;
+import io.raftwire.raft.driver.CommandEntry.Header;
 import io.raftwire.raftpb.Entry;
 import io.raftwire.raftpb.EntryType;
 import io.raftwire.raftpb.Message;
@@ -24,10 +25,17 @@ final class ProposalQueue {
   private final Map<Requester<Void>, ByteString> commands = new LinkedHashMap<>();
   // The configuration changes of this member, which have no sender, and forwarded proposals.
   private final Map<Requester<Void>, Message> messages = new LinkedHashMap<>();
+  private final DuplicateFilter appended = new DuplicateFilter();
+  private boolean hasCommands;
 
   ProposalQueue(RawNode node, long maxBatchBytes) {
     this.node = node;
     this.maxBatchBytes = maxBatchBytes;
+  }
+
+  /** Takes the forwarded entries for those of {@link Commands}, and ignores their copies. */
+  void useCommands() {
+    hasCommands = true;
   }
 
   void add(Requester<Void> requester, ByteString command) {
@@ -103,8 +111,16 @@ final class ProposalQueue {
         }
       }
     }
-    if (node.step(proposal).isDropped()) {
-      return false;
+    List<Header> headers =
+        proposal.getEntriesList().stream()
+            .filter(entry -> hasCommands && entry.getType() == EntryType.EntryNormal)
+            .map(CommandEntry::header)
+            .toList();
+    if (headers.stream().noneMatch(appended::contains)) {
+      if (node.step(proposal).isDropped()) {
+        return false;
+      }
+      headers.forEach(appended::add);
     }
     requester.success(null);
     return true;

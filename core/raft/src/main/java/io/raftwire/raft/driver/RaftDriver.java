@@ -803,7 +803,7 @@ public final class RaftDriver implements Raft {
           id,
           MemberId.of(message.getTo()));
     }
-    report(() -> loop.node.reportUnreachable(message.getTo()));
+    report(() -> loop.reportDropped(message));
   }
 
   @Override

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftwire.MemberId;
+import io.raftwire.SendOutcome;
 import io.raftwire.raft.MemoryStorage;
 import io.raftwire.raft.driver.VirtualCluster.Member;
 import io.raftwire.raftpb.Entry;
@@ -66,10 +67,11 @@ class CommandsTest {
 
   @Test
   void anEntryHasItsTermItsIdAndItsCommands() {
-    ByteString data = CommandEntry.encode(2, -2, List.of(DATA, ByteString.EMPTY));
+    ByteString data =
+        CommandEntry.encode(new CommandEntry.Header(2, -2, 7, 5), List.of(DATA, ByteString.EMPTY));
     assertThat(HexFormat.of().formatHex(data.toByteArray()))
         .isEqualTo(
-            "c1 0000000000000002 fffffffffffffffe 00000002 00000004 64617461 00000000"
+            "c1 0000000000000002 fffffffffffffffe 0000000000000007 0000000000000005 00000002 00000004 64617461 00000000"
                 .replace(" ", ""));
     Entry.Builder entry = Entry.newBuilder().setData(data);
     assertThat(CommandEntry.commands(entry.setTerm(2).build()))
@@ -120,11 +122,11 @@ class CommandsTest {
     List<Message> late = new ArrayList<>();
     cluster.lost = message -> message.getType() == MsgProp && late.isEmpty() && late.add(message);
     var result = propose(cluster.get(3), "once");
-    leader.raft.transferLeadership(MemberId.of(2)).block();
-    long before = cluster.get(2).storage.lastIndex();
+    leader.raft.transferLeadership(MemberId.of(3)).block();
+    long before = cluster.get(3).storage.lastIndex();
     leader.raft.process(late.get(0)).block();
     cluster.pass(1_000);
-    assertThat(cluster.get(2).storage.lastIndex()).isEqualTo(before + 1);
+    assertThat(cluster.get(3).storage.lastIndex()).isEqualTo(before + 1);
     assertThat(result).isCompletedWithValue(1L);
     assertThat(cluster.all())
         .allSatisfy(member -> assertThat(member.values).containsExactly("once"));
@@ -262,16 +264,43 @@ class CommandsTest {
   }
 
   @Test
-  void commandsThatAreLostWithAConnectionHoldUpNoLaterOne() {
+  void commandsThatAreLostWithAConnectionAreSentAgain() {
     Member leader = cluster.elect(3);
     Member follower = cluster.get(2);
     cluster.lost = message -> message.getType() == MsgProp;
-    for (int i = 0; i < 256; i++) {
-      propose(follower, "lost");
-    }
+    var results = IntStream.range(0, 300).mapToObj(i -> propose(follower, "lost")).toList();
     follower.raft.reportUnreachable(leader.id);
     cluster.lost = message -> false;
-    assertThat(propose(follower, "later")).isCompletedWithValue(1L);
+    cluster.pass(200);
+    assertThat(results).allMatch(result -> result.getNow(0L) > 0);
+    assertThat(leader.count).isEqualTo(300);
+  }
+
+  @Test
+  void onlyTheProposalThatTheTransportHasRefusedIsSentAgain() {
+    cluster.elect(3);
+    Member follower = cluster.get(2);
+    List<Message> sent = new ArrayList<>();
+    cluster.lost = message -> message.getType() == MsgProp && sent.add(message);
+    var inTransit = propose(follower, "in transit");
+    var refused = propose(follower, "refused");
+    follower.raft.reportDropped(sent.get(1), SendOutcome.FULL);
+    cluster.lost = message -> false;
+    cluster.pass(200);
+    assertThat(refused).isCompletedWithValue(1L);
+    assertThat(inTransit).isNotDone();
+  }
+
+  @Test
+  void aProposalThatArrivesAgainInItsTermIsAppliedOnce() {
+    Member leader = cluster.elect(3);
+    List<Message> sent = new ArrayList<>();
+    cluster.lost = message -> message.getType() == MsgProp && !sent.add(message);
+    propose(cluster.get(2), "first");
+    propose(cluster.get(2), "second");
+    propose(cluster.get(3), "of another member");
+    assertThat(sent).hasSize(3).allSatisfy(message -> leader.raft.process(message).block());
+    assertThat(leader.count).isEqualTo(3);
   }
 
   private RaftDriver soleVoter() {

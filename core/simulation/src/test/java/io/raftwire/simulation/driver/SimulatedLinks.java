@@ -14,6 +14,7 @@ import io.raftwire.SendOutcome;
 import io.raftwire.TransportEvent;
 import io.raftwire.TransportFactory;
 import io.raftwire.TransportRecorder;
+import io.raftwire.raftpb.EntryType;
 import io.raftwire.raftpb.Message;
 import io.raftwire.raftpb.MessageType;
 import io.raftwire.simulation.driver.DriverSimulation.Probe;
@@ -87,6 +88,13 @@ final class SimulatedLinks extends InProcessTransport {
     return SendOutcome.QUEUED;
   }
 
+  // The leader recognizes only the copy of an entry of Commands.
+  private boolean mayDuplicate(Message message) {
+    return message.getType() != MessageType.MsgProp
+        || (cluster.writers.useCommands
+            && message.getEntries(0).getType() == EntryType.EntryNormal);
+  }
+
   // A duplicate may arrive at any time, even after a restart. This is the worst time for it.
   private void repeatResponse(Message request) {
     Message earlier = member.readResponses.get(request.getEntries(0).getData());
@@ -136,7 +144,7 @@ final class SimulatedLinks extends InProcessTransport {
       delay = lastArrivals.merge(message.getTo(), cluster.now + delay, Math::max) - cluster.now;
     }
     cluster.after(delay, arrival);
-    if (faulty && message.getType() != MessageType.MsgProp && cluster.oneIn(50)) {
+    if (faulty && mayDuplicate(message) && cluster.oneIn(50)) {
       cluster.after(cluster.random.nextInt(cluster.oneOf(cluster.maxDelayMillis, 3_000)), arrival);
     }
   }

@@ -89,6 +89,7 @@ class FaultTableTest {
 
     // Links
     rows.add(new Row("one MsgReadIndex is lost", 3, FaultTableTest::lostRead));
+    rows.add(new Row("a follower's link breaks briefly", 3, FaultTableTest::briefCut));
     for (Cut cut : Cut.values()) {
       rows.add(new Row("the leader is cut off, " + cut, 3, c -> leaderIsCutOff(c, cut)));
       rows.add(new Row("a follower is cut off, " + cut, 3, c -> followerIsCutOff(c, cut)));
@@ -313,6 +314,22 @@ class FaultTableTest {
     via.loses = m -> m.getType() == MessageType.MsgReadIndex && requests.incrementAndGet() == 1;
     c.await("the read", 2, c.read(via));
     assertThat(requests).hasValueGreaterThan(1);
+  }
+
+  /** The term stays, so only a repetition can save the commands that the follower has forwarded. */
+  private static void briefCut(FaultCluster c) {
+    Member via = c.follower(0);
+    CompletableFuture<Void> writers =
+        Flux.range(0, 16).flatMap(i -> c.write(via, 0).repeat(3)).then().toFuture();
+    c.run(0.0005);
+    c.cut(via, c.leader, Cut.BOTH_WAYS);
+    c.run(0.3);
+    assertThat(writers).isNotDone();
+    c.heal(via, c.leader);
+
+    c.await("the writes", 3, Mono.fromFuture(writers));
+    c.assertEachWriteAppliedOnce(via);
+    c.assertNoElection();
   }
 
   /** With LARGE_OUTBOUND, the heartbeats arrive and the entries do not, as with a wrong MTU. */
