@@ -119,8 +119,20 @@ public interface PeerRecorder {
   @InternalApi
   default void reachableAt(Supplier<PeerUrls> urls, Mono<String> report) {}
 
-  /** Signals that the peer was removed. Only the last bytes of its connections may follow. */
+  /**
+   * Signals that the application has added the peer, which may have been a {@linkplain
+   * TransportRecorder#caller caller} until now. It may be called more than once.
+   */
+  default void added() {}
+
+  /**
+   * Signals that the peer was removed, or that the transport has stopped. Only the last bytes of
+   * its connections may follow.
+   */
   default void close() {}
+
+  /** Follows {@link #close} if the peer was removed while the transport goes on. */
+  default void removed() {}
 
   /** An in-flight request. */
   interface Request {

@@ -38,6 +38,14 @@ public interface TransportRecorder {
   PeerRecorder peer(MemberId local, MemberId peer);
 
   /**
+   * Returns the recorder for a remote or host that the transport knows only from its requests. Any
+   * client can invent such ids, so it should get no time series until {@link PeerRecorder#added}.
+   */
+  default PeerRecorder caller(MemberId local, MemberId peer) {
+    return peer(local, peer);
+  }
+
+  /**
    * Returns the recorder for requests from members that are neither peers nor remotes. They share
    * one recorder, so that unknown senders cannot create new time series. A host, its transport and
    * its client port each call this method, and use the results at the same time.

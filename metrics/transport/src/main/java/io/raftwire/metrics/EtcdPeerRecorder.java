@@ -47,20 +47,20 @@ final class EtcdPeerRecorder implements PeerRecorder {
   /** Lanes are reported first. They distinguish a peer, which has streams, from a remote. */
   @Override
   public void lane(PeerChannel channel, Lane lane) {
-    meters.counter(EtcdMeter.SENT_BYTES);
-    meters.counter(EtcdMeter.RECEIVED_BYTES);
-    meters.counter(EtcdMeter.SENT_FAILURES);
-    meters.counter(EtcdMeter.RECEIVED_FAILURES);
+    meters.declare(EtcdMeter.SENT_BYTES);
+    meters.declare(EtcdMeter.RECEIVED_BYTES);
+    meters.declare(EtcdMeter.SENT_FAILURES);
+    meters.declare(EtcdMeter.RECEIVED_FAILURES);
     for (Snapshots snapshots : Snapshots.values()) {
       meters.gaugeValue(snapshots.inflight);
-      meters.count(snapshots.success);
-      meters.count(snapshots.failures);
-      meters.timer(snapshots.duration);
+      meters.declare(snapshots.success);
+      meters.declare(snapshots.failures);
+      meters.declare(snapshots.duration);
     }
     if (channel == PeerChannel.MSGAPP || channel == PeerChannel.MESSAGE) {
       meters.gaugeValue(EtcdMeter.ACTIVE_PEERS);
-      meters.counter(EtcdMeter.DISCONNECTED_PEERS);
-      meters.timer(EtcdMeter.ROUND_TRIP);
+      meters.declare(EtcdMeter.DISCONNECTED_PEERS);
+      meters.declare(EtcdMeter.ROUND_TRIP);
     }
   }
 

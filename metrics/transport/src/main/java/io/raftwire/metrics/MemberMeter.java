@@ -5,6 +5,7 @@ package io.raftwire.metrics;
 import static io.micrometer.core.instrument.Meter.Type.COUNTER;
 import static io.micrometer.core.instrument.Meter.Type.GAUGE;
 import static io.micrometer.core.instrument.Meter.Type.TIMER;
+import static io.raftwire.metrics.RaftwireTag.LOCAL_ID;
 import static io.raftwire.metrics.RaftwireTag.PEER;
 import static io.raftwire.metrics.RaftwireTag.STAGE;
 
@@ -45,23 +46,25 @@ public enum MemberMeter implements DocumentedMeter {
   IS_LEADER("etcd.server.is.leader", GAUGE, "", "Whether this member is the leader"),
   /** The elections that had a winner. */
   LEADER_CHANGES(
-      "etcd.server.leader.changes.seen", COUNTER, "", "Leader changes seen by this member"),
+      "etcd.server.leader.changes.seen", COUNTER, "", "Elected leaders seen by this member"),
   /** The commit index. */
   COMMITTED("etcd.server.proposals.committed", COUNTER, "", "Commit index of the log"),
   /** The applied index. */
   APPLIED("etcd.server.proposals.applied", COUNTER, "", "Index of the last applied entry"),
   /** Which member this is. */
-  LOCAL("raftwire.member.local", GAUGE, "", "1 for this member, otherwise 0", PEER),
+  LOCAL("raftwire.member.local", GAUGE, "", "1 for this member, otherwise 0", LOCAL_ID, PEER),
   /** Which member leads. */
-  LEADER("raftwire.member.leader", GAUGE, "", "1 for the known leader, otherwise 0", PEER),
+  LEADER(
+      "raftwire.member.leader", GAUGE, "", "1 for the known leader, otherwise 0", LOCAL_ID, PEER),
   /** Which members vote. */
-  VOTER("raftwire.member.voter", GAUGE, "", "1 for a voter, 0 for a learner", PEER),
+  VOTER("raftwire.member.voter", GAUGE, "", "1 for a voter, 0 for a learner", LOCAL_ID, PEER),
   /** The lag of each member. */
   LAG(
       "raftwire.member.lag",
       GAUGE,
       "entries",
       "Committed entries that the member lacks; absent unless this member leads and knows them",
+      LOCAL_ID,
       PEER),
   /** The time since each member's last message. */
   LAST_CONTACT(
@@ -69,6 +72,7 @@ public enum MemberMeter implements DocumentedMeter {
       GAUGE,
       "seconds",
       "Time since the member's last message; absent if there was none. Followers exchange none",
+      LOCAL_ID,
       PEER),
   /** The durations of a driver's stages. */
   STAGE_DURATION(

@@ -7,7 +7,6 @@ import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
-import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import io.raftwire.InternalApi;
 import io.raftwire.MemberId;
@@ -15,6 +14,7 @@ import io.raftwire.PeerRecorder;
 import io.raftwire.PeerRecorder.Direction;
 import io.raftwire.TransportRecorder;
 import io.raftwire.internal.TransportThreads;
+import io.raftwire.metrics.RaftwirePeerRecorder.Lifecycle;
 import io.raftwire.metrics.internal.MeterSet;
 import io.raftwire.metrics.internal.SharedMeters;
 import io.raftwire.metrics.internal.report.Link;
@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
@@ -41,12 +42,17 @@ import reactor.core.publisher.Mono;
  * RaftHttpConfig.builder(id, clusterId).recorder(recorder)...
  * }</pre>
  *
- * A peer's meters are registered when the peer is added and removed with it. Transports that share
- * a registry each need their own recorder, distinguished by {@link Builder#tags}.
+ * <p>A peer's meters are registered at zero when the peer is added. They stay after the transport
+ * has stopped, until {@link #close}. The removal of a peer removes its gauges at once, and its
+ * counters after 30 seconds, or after a push registry has published their last step. All callers
+ * that the application has not added share the series of the peer {@code unknown}.
+ *
+ * <p>Transports that share a registry each need their own recorder, distinguished by {@link
+ * Builder#tags}.
  */
 public final class MicrometerRecorder implements TransportRecorder, AutoCloseable {
 
-  /** The tag value for all senders that are neither a peer nor a remote. */
+  /** The tag value for all callers that the application has not added. */
   static final String UNKNOWN = "unknown";
 
   // Limits the work that remote clients can cause, since a host's gauges visit all its groups.
@@ -62,7 +68,9 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
   private final Mono<String> report;
   private volatile @Nullable MemberId member;
   private volatile BiPredicate<MemberId, Direction> partitioned = (peer, direction) -> false;
-  private final ConcurrentMap<Object, MeterSet> peers = new ConcurrentHashMap<>();
+  private final ConcurrentMap<MemberId, MeterSet> peers = new ConcurrentHashMap<>();
+  // By the local id. A host, its transport and its client port record into the same set.
+  private final ConcurrentMap<MemberId, MeterSet> unknown = new ConcurrentHashMap<>();
 
   private MicrometerRecorder(Builder builder) {
     this.registry = new SharedMeters(builder.registry);
@@ -99,10 +107,40 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
 
   @Override
   public PeerRecorder peer(MemberId local, MemberId peer) {
+    PeerRecorder recorder = caller(local, peer);
+    recorder.added();
+    return recorder;
+  }
+
+  @Override
+  public PeerRecorder caller(MemberId local, MemberId peer) {
     // rafthttp reserves ID 0 for "none". etcd exposes a series for it, which is a bug.
-    return peer.value() == 0
-        ? TransportRecorder.noop().peer(local, peer)
-        : recorder(local, peer.toString(), peer);
+    if (peer.value() == 0) {
+      return TransportRecorder.noop().peer(local, peer);
+    }
+    MeterSet meters = new MeterSet(registry, tags, ends(local, peer.toString()), unknown(local));
+    Link link = link(local, peer.toString(), way -> partitioned.test(peer, way));
+    Disposable snapshots = reports.addSnapshots(local, link);
+    Runnable removed =
+        () -> {
+          peers.remove(peer, meters);
+          meters.retire();
+        };
+    return recorder(
+        local,
+        peer.toString(),
+        meters,
+        link,
+        new Lifecycle(() -> publish(peer, meters), removed, snapshots::dispose));
+  }
+
+  // The counters of a peer that is added again, or whose transport is replaced, continue.
+  private void publish(MemberId peer, MeterSet meters) {
+    MeterSet before = peers.put(peer, meters);
+    if (before != null && !before.equals(meters)) {
+      before.retire();
+    }
+    meters.publish();
   }
 
   @Override
@@ -112,8 +150,20 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
       member = local;
       reports.show(local);
     }
-    // A host and its transport each have such a recorder, so one must not replace the other.
-    return recorder(local, UNKNOWN, new Object());
+    Lifecycle none = new Lifecycle(() -> {}, () -> {}, () -> {});
+    return recorder(local, UNKNOWN, unknown(local), link(local, UNKNOWN, way -> false), none);
+  }
+
+  private MeterSet unknown(MemberId local) {
+    return unknown.computeIfAbsent(
+        local,
+        id -> {
+          MeterSet meters = new MeterSet(registry, tags, ends(local, UNKNOWN));
+          if (names.contains(MeterNames.RAFTWIRE)) {
+            ZeroSeries.ofUnknownPeers(meters, local.value() == 0);
+          }
+          return meters;
+        });
   }
 
   /**
@@ -134,40 +184,32 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
     return report;
   }
 
-  private PeerRecorder recorder(MemberId local, String peer, Object key) {
-    Map<KeyName, String> members =
-        Map.of(
-            RaftwireTag.PEER, peer,
-            EtcdTag.LOCAL, local.toString(),
-            EtcdTag.REMOTE, peer,
-            EtcdTag.TO, peer,
-            EtcdTag.FROM, peer);
-    MeterSet meters = new MeterSet(registry, tags, members);
-    MeterSet unpublished =
-        new MeterSet(new SharedMeters(new CompositeMeterRegistry()), tags, members);
-    // A peer may be added again before its previous recorder is closed; its meters restart at 0.
-    MeterSet before = peers.put(key, meters);
-    if (before != null) {
-      before.close();
-    }
-    Link link =
-        new Link(
-            peer,
-            event -> reports.record(local, event),
-            clock::monotonicTime,
-            way -> key instanceof MemberId id && partitioned.test(id, way));
-    Disposable snapshots = key instanceof MemberId ? reports.addSnapshots(local, link) : () -> {};
+  private static Map<KeyName, String> ends(MemberId local, String peer) {
+    return Map.of(
+        RaftwireTag.LOCAL_ID, local.toString(),
+        RaftwireTag.PEER, peer,
+        EtcdTag.LOCAL, local.toString(),
+        EtcdTag.REMOTE, peer,
+        EtcdTag.TO, peer,
+        EtcdTag.FROM, peer);
+  }
+
+  private Link link(MemberId local, String peer, Predicate<Direction> isPartitioned) {
+    return new Link(
+        peer, event -> reports.record(local, event), clock::monotonicTime, isPartitioned);
+  }
+
+  private PeerRecorder recorder(
+      MemberId local, String peer, MeterSet meters, Link link, Lifecycle lifecycle) {
     return new RaftwirePeerRecorder(
-        names.contains(MeterNames.RAFTWIRE) ? meters : unpublished,
+        names.contains(MeterNames.RAFTWIRE)
+            ? meters
+            : new MeterSet(registry, tags, ends(local, peer), null),
         names.contains(MeterNames.ETCD) ? new EtcdPeerRecorder(meters) : new PeerRecorder() {},
         new RequestObserver(observations, peer),
         link,
         (urls, remote) -> reports.add(local, link, urls, remote),
-        () -> {
-          snapshots.dispose();
-          peers.remove(key, meters);
-          meters.close();
-        });
+        lifecycle);
   }
 
   @Override
@@ -202,12 +244,17 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
         "peer");
   }
 
-  /** Removes all meters of this recorder. Call it after the transport has stopped. Idempotent. */
+  /**
+   * Removes all meters of this recorder at once. Call it after the transport has stopped. A push
+   * registry loses the last step of these meters unless it is closed first. Idempotent.
+   */
   @Override
   public void close() {
     transport.close();
     peers.values().forEach(MeterSet::close);
     peers.clear();
+    unknown.values().forEach(MeterSet::close);
+    registry.close();
   }
 
   /** Builder for a {@link MicrometerRecorder}. */

@@ -10,6 +10,7 @@ import static io.raftwire.metrics.RaftwireTag.CHANNEL;
 import static io.raftwire.metrics.RaftwireTag.CLASS;
 import static io.raftwire.metrics.RaftwireTag.DIRECTION;
 import static io.raftwire.metrics.RaftwireTag.KIND;
+import static io.raftwire.metrics.RaftwireTag.LOCAL_ID;
 import static io.raftwire.metrics.RaftwireTag.MEMORY;
 import static io.raftwire.metrics.RaftwireTag.OUTCOME;
 import static io.raftwire.metrics.RaftwireTag.PEER;
@@ -37,18 +38,27 @@ public enum RaftwireMeter implements DocumentedMeter {
       COUNTER,
       "messages",
       "Messages written to the socket, or posted successfully",
+      LOCAL_ID,
       PEER,
       CHANNEL,
       CLASS),
   /** Bytes of messages sent. */
   SENT_BYTES(
-      "raftwire.sent.bytes", COUNTER, "bytes", "Size of the messages sent", PEER, CHANNEL, CLASS),
+      "raftwire.sent.bytes",
+      COUNTER,
+      "bytes",
+      "Size of the messages sent",
+      LOCAL_ID,
+      PEER,
+      CHANNEL,
+      CLASS),
   /** Wire bytes sent. */
   SENT_WIRE_BYTES(
       "raftwire.sent.wire.bytes",
       COUNTER,
       "bytes",
       "Bytes written to the sockets of peers and clients, including HTTP framing and TLS",
+      LOCAL_ID,
       PEER,
       CHANNEL),
   /** Messages received. */
@@ -57,6 +67,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       COUNTER,
       "messages",
       "Messages received, excluding link heartbeats",
+      LOCAL_ID,
       PEER,
       CHANNEL,
       CLASS),
@@ -66,6 +77,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       COUNTER,
       "bytes",
       "Size of the messages received",
+      LOCAL_ID,
       PEER,
       CHANNEL,
       CLASS),
@@ -75,6 +87,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       COUNTER,
       "bytes",
       "Bytes read from the sockets of peers and clients, including HTTP framing and TLS",
+      LOCAL_ID,
       PEER,
       CHANNEL),
   /** Bytes that compression has saved. */
@@ -83,6 +96,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       COUNTER,
       "bytes",
       "Bytes by which compression has shortened the data sent",
+      LOCAL_ID,
       PEER,
       CHANNEL),
   /** Send failures. */
@@ -91,6 +105,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       COUNTER,
       "failures",
       "Messages not sent because the lane was full or the channel failed",
+      LOCAL_ID,
       PEER,
       CHANNEL),
   /** Receive failures. */
@@ -99,6 +114,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       COUNTER,
       "failures",
       "Inbound data rejected because of a protocol violation or a full queue",
+      LOCAL_ID,
       PEER,
       CHANNEL),
   /** Messages dropped. */
@@ -107,8 +123,8 @@ public enum RaftwireMeter implements DocumentedMeter {
       COUNTER,
       "messages",
       "Outbound and inbound messages dropped by the transport",
+      LOCAL_ID,
       PEER,
-      CHANNEL,
       CLASS,
       REASON),
   /** Bytes of messages dropped. */
@@ -117,9 +133,8 @@ public enum RaftwireMeter implements DocumentedMeter {
       COUNTER,
       "bytes",
       "Size of the messages dropped",
+      LOCAL_ID,
       PEER,
-      CHANNEL,
-      CLASS,
       REASON),
   /** Depth of a lane in messages. */
   QUEUE_MESSAGES(
@@ -127,6 +142,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       GAUGE,
       "messages",
       "Messages queued in the lane of a channel",
+      LOCAL_ID,
       PEER,
       CHANNEL),
   /** Depth of a lane in bytes. */
@@ -135,6 +151,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       GAUGE,
       "bytes",
       "Size of the messages queued in the lane of a channel",
+      LOCAL_ID,
       PEER,
       CHANNEL),
   /** Time in a lane. */
@@ -143,7 +160,8 @@ public enum RaftwireMeter implements DocumentedMeter {
       TIMER,
       "seconds",
       "Time for which the oldest message of each batch was queued",
-      Buckets.exponential(Duration.ofNanos(100_000), 4, 10),
+      Buckets.millis(1, 10, 100, 500, 2500),
+      LOCAL_ID,
       PEER,
       CHANNEL),
   /** Whether the peer is active. */
@@ -152,6 +170,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       GAUGE,
       "",
       "1 if the peer is active, otherwise 0; the sum is the number of active peers",
+      LOCAL_ID,
       PEER),
   /** Whether this member injects a partition from the peer. */
   PEER_PARTITIONED(
@@ -159,15 +178,16 @@ public enum RaftwireMeter implements DocumentedMeter {
       GAUGE,
       "",
       "1 while this member's FaultyTransport cuts either direction of the link, otherwise 0",
+      LOCAL_ID,
       PEER),
   /** Peer disconnects. */
   PEER_DISCONNECTS(
       "raftwire.peer.disconnects",
       COUNTER,
       "disconnects",
-      "Transitions of a peer from active to inactive, by channel and reason",
+      "Transitions of a peer from active to inactive, by reason",
+      LOCAL_ID,
       PEER,
-      CHANNEL,
       REASON),
   /** Streams opened. */
   OPENED_STREAMS(
@@ -175,6 +195,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       COUNTER,
       "streams",
       "Streams opened; each after the first on a channel is a reconnect",
+      LOCAL_ID,
       PEER,
       CHANNEL,
       DIRECTION),
@@ -184,9 +205,8 @@ public enum RaftwireMeter implements DocumentedMeter {
       COUNTER,
       "streams",
       "Streams closed, by reason",
+      LOCAL_ID,
       PEER,
-      CHANNEL,
-      DIRECTION,
       REASON),
   /** Age of a stream. */
   STREAM_AGE(
@@ -194,24 +214,20 @@ public enum RaftwireMeter implements DocumentedMeter {
       GAUGE,
       "seconds",
       "Age of the open stream; absent if none is open",
+      LOCAL_ID,
       PEER,
       CHANNEL,
       DIRECTION),
   /** Lifetime of streams. */
   STREAM_LIFETIME(
-      "raftwire.stream.lifetime",
-      TIMER,
-      "seconds",
-      "Lifetime of closed streams",
-      PEER,
-      CHANNEL,
-      DIRECTION),
+      "raftwire.stream.lifetime", TIMER, "seconds", "Lifetime of closed streams", LOCAL_ID, PEER),
   /** Snapshots in flight. */
   SNAPSHOT_INFLIGHT(
       "raftwire.snapshot.inflight",
       GAUGE,
       "transfers",
       "Snapshot transfers in flight",
+      LOCAL_ID,
       PEER,
       DIRECTION),
   /** Progress of snapshots. */
@@ -220,6 +236,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       GAUGE,
       "bytes",
       "Bytes transferred so far by the snapshots in flight, or 0 if there are none",
+      LOCAL_ID,
       PEER,
       DIRECTION),
   /** Bytes of snapshots. */
@@ -228,6 +245,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       COUNTER,
       "bytes",
       "Bytes transferred by all snapshots; its rate is the transfer throughput",
+      LOCAL_ID,
       PEER,
       DIRECTION),
   /** Duration of snapshots. */
@@ -236,7 +254,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       TIMER,
       "seconds",
       "Duration of successful snapshot transfers",
-      Buckets.exponential(Duration.ofMillis(100), 2, 14),
+      LOCAL_ID,
       PEER,
       DIRECTION),
   /** Snapshots that failed. */
@@ -245,6 +263,7 @@ public enum RaftwireMeter implements DocumentedMeter {
       COUNTER,
       "failures",
       "Failed snapshot transfers, by reason",
+      LOCAL_ID,
       PEER,
       DIRECTION,
       REASON),
@@ -254,7 +273,8 @@ public enum RaftwireMeter implements DocumentedMeter {
       TIMER,
       "seconds",
       "Round-trip time of probes on the connections of a channel",
-      Buckets.exponential(Duration.ofNanos(100_000), 2, 16),
+      Buckets.millis(0.5, 2, 10, 50, 150, 500, 2000),
+      LOCAL_ID,
       PEER,
       CHANNEL),
   /** The current round-trip time. */
@@ -263,16 +283,24 @@ public enum RaftwireMeter implements DocumentedMeter {
       GAUGE,
       "seconds",
       "Round-trip time of the last probe; absent if it has failed, or the peer is inactive",
+      LOCAL_ID,
       PEER),
   /** Probes that failed. */
   PROBE_FAILURES(
-      "raftwire.probe.failures", COUNTER, "failures", "Probes that failed", PEER, CHANNEL),
+      "raftwire.probe.failures",
+      COUNTER,
+      "failures",
+      "Probes that failed",
+      LOCAL_ID,
+      PEER,
+      CHANNEL),
   /** Clock difference. */
   CLOCK_DIFFERENCE(
       "raftwire.clock.difference",
       GAUGE,
       "seconds",
       "The peer's clock minus this member's; absent without a round-trip time",
+      LOCAL_ID,
       PEER),
   /** Requests at the client port. */
   CLIENT_REQUESTS(

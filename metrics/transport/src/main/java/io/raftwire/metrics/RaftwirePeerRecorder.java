@@ -25,27 +25,26 @@ import reactor.core.publisher.Mono;
 
 /**
  * Records one peer in the {@link MeterNames#RAFTWIRE} naming scheme, and passes the events that
- * etcd also has meters for to the recorder of that scheme. Meters are registered at zero in
- * advance, because Prometheus misses the first increment of a series that starts above zero. Meters
- * with a {@code class} or {@code reason} tag are registered on first use.
+ * etcd also has meters for to the recorder of that scheme. {@link ZeroSeries} lists the counters
+ * that start at zero.
  */
 final class RaftwirePeerRecorder implements PeerRecorder {
 
-  private static final List<PeerChannel> STREAMS = List.of(PeerChannel.MSGAPP, PeerChannel.MESSAGE);
-  private static final List<PeerChannel> POSTS =
-      List.of(PeerChannel.PIPELINE, PeerChannel.SNAPSHOT);
+  /** What the recorder does when the application adds or removes the peer, and when it closes. */
+  record Lifecycle(Runnable added, Runnable removed, Runnable closed) {}
 
   private final MeterSet meters;
   private final PeerRecorder etcd;
   private final RequestObserver requests;
   private final Link link;
   private final BiFunction<Supplier<PeerUrls>, Mono<String>, Disposable> show;
-  private final Runnable onClose;
+  private final Lifecycle lifecycle;
   private final Disposable.Swap shown = Disposables.swap();
   // The number of open streams by channel and direction. Guarded by this.
   private final Map<List<?>, Integer> streams = new HashMap<>();
   // Guarded by this.
   private boolean active;
+  private volatile boolean hasPipeline;
 
   RaftwirePeerRecorder(
       MeterSet meters,
@@ -53,13 +52,13 @@ final class RaftwirePeerRecorder implements PeerRecorder {
       RequestObserver requests,
       Link link,
       BiFunction<Supplier<PeerUrls>, Mono<String>, Disposable> show,
-      Runnable onClose) {
+      Lifecycle lifecycle) {
     this.link = link;
     this.show = show;
     this.meters = meters;
     this.etcd = etcd;
     this.requests = requests;
-    this.onClose = onClose;
+    this.lifecycle = lifecycle;
   }
 
   @Override
@@ -73,9 +72,24 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   }
 
   @Override
-  public void close() {
+  public void added() {
+    requests.added();
+    lifecycle.added.run();
+  }
+
+  @Override
+  public void removed() {
+    lifecycle.removed.run();
+  }
+
+  @Override
+  public synchronized void close() {
+    // The gauges stay, so they must not show a peer that only its last POST has made active.
+    if (active) {
+      inactive(LinkFailure.of(PeerChannel.PIPELINE, "stop", LinkFailure.Reason.LOCAL, "closed"));
+    }
     shown.dispose();
-    onClose.run();
+    lifecycle.closed.run();
   }
 
   // ---- messages --------------------------------------------------------------------------------
@@ -136,9 +150,8 @@ final class RaftwirePeerRecorder implements PeerRecorder {
       DropReason reason,
       long messages,
       long bytes) {
-    String[] tags = {channel.label(), messageClass.label(), reason.label()};
-    count(RaftwireMeter.DROPPED_MESSAGES, messages, tags);
-    count(RaftwireMeter.DROPPED_BYTES, bytes, tags);
+    count(RaftwireMeter.DROPPED_MESSAGES, messages, messageClass.label(), reason.label());
+    count(RaftwireMeter.DROPPED_BYTES, bytes, reason.label());
   }
 
   @Override
@@ -149,41 +162,26 @@ final class RaftwirePeerRecorder implements PeerRecorder {
 
   // ---- links -----------------------------------------------------------------------------------
 
-  /** Lanes are reported first. They distinguish a peer, which has streams, from a remote. */
+  /**
+   * Lanes are reported first. A remote has only a pipeline, a host only streams, and a peer reports
+   * its pipeline before its streams.
+   */
   @Override
   public void lane(PeerChannel channel, Lane lane) {
     etcd.lane(channel, lane);
     link.lane(channel, lane);
     meters.gauge(RaftwireMeter.QUEUE_MESSAGES, lane::messages, channel.label());
     meters.gauge(RaftwireMeter.QUEUE_BYTES, lane::bytes, channel.label());
-    meters.timer(RaftwireMeter.QUEUE_TIME, channel.label());
-    if (STREAMS.contains(channel)) {
-      registerTrafficMeters(channel);
-      for (Direction direction : Direction.values()) {
-        meters.counter(RaftwireMeter.OPENED_STREAMS, channel.label(), direction.label());
-        meters.timer(RaftwireMeter.STREAM_LIFETIME, channel.label(), direction.label());
-      }
-      meters.gaugeValue(RaftwireMeter.PEER_ACTIVE);
-      meters.gaugeIfKnown(RaftwireMeter.PEER_PARTITIONED, () -> link.isPartitioned() ? 1 : 0);
-      meters.timer(RaftwireMeter.PROBE_ROUND_TRIP, PeerChannel.PIPELINE.label());
-      meters.counter(RaftwireMeter.PROBE_FAILURES, PeerChannel.PIPELINE.label());
+    ZeroSeries.ofLane(meters, channel);
+    if (channel == PeerChannel.PIPELINE) {
+      hasPipeline = true;
     } else {
-      POSTS.forEach(this::registerTrafficMeters);
+      meters.gaugeValue(RaftwireMeter.PEER_ACTIVE);
+      meters.gauge(RaftwireMeter.PEER_PARTITIONED, () -> link.isPartitioned() ? 1 : 0);
     }
-    // Every peer gets the snapshot gauges, also a host's peer, which has no pipeline lane.
-    for (Direction direction : Direction.values()) {
-      meters.gaugeValue(RaftwireMeter.SNAPSHOT_INFLIGHT, direction.label());
-      meters.gaugeValue(RaftwireMeter.SNAPSHOT_PROGRESS, direction.label());
-      meters.counter(RaftwireMeter.SNAPSHOT_BYTES, direction.label());
-      meters.timer(RaftwireMeter.SNAPSHOT_DURATION, direction.label());
+    if (!hasPipeline) {
+      ZeroSeries.ofHost(meters);
     }
-  }
-
-  private void registerTrafficMeters(PeerChannel channel) {
-    meters.counter(RaftwireMeter.SENT_WIRE_BYTES, channel.label());
-    meters.counter(RaftwireMeter.RECEIVED_WIRE_BYTES, channel.label());
-    meters.counter(RaftwireMeter.SEND_FAILURES, channel.label());
-    meters.counter(RaftwireMeter.RECEIVE_FAILURES, channel.label());
   }
 
   @Override
@@ -199,7 +197,7 @@ final class RaftwirePeerRecorder implements PeerRecorder {
     etcd.inactive(cause);
     meters.gaugeValue(RaftwireMeter.PEER_ACTIVE).set(0);
     forgetProbe();
-    count(RaftwireMeter.PEER_DISCONNECTS, 1, cause.channel().label(), cause.reason().label());
+    count(RaftwireMeter.PEER_DISCONNECTS, 1, cause.reason().label());
   }
 
   @Override
@@ -212,8 +210,8 @@ final class RaftwirePeerRecorder implements PeerRecorder {
   public void streamClosed(
       PeerChannel channel, Direction direction, LinkFailure.Reason reason, Duration age) {
     countStream(channel, direction, -1);
-    count(RaftwireMeter.CLOSED_STREAMS, 1, channel.label(), direction.label(), reason.label());
-    meters.timer(RaftwireMeter.STREAM_LIFETIME, channel.label(), direction.label()).record(age);
+    count(RaftwireMeter.CLOSED_STREAMS, 1, reason.label());
+    meters.timer(RaftwireMeter.STREAM_LIFETIME).record(age);
   }
 
   // A stream may open before its predecessor closes.

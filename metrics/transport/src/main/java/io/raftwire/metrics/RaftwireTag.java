@@ -6,7 +6,9 @@ import io.micrometer.common.docs.KeyName;
 
 /** The tags of Raftwire's own meters and observations. Each has a bounded set of values. */
 public enum RaftwireTag implements KeyName {
-  /** The peer's ID in hexadecimal, or {@code unknown} if it is neither a peer nor a remote. */
+  /** This member's ID in hexadecimal, or {@code 0} for a client. */
+  LOCAL_ID("local"),
+  /** The peer's ID in hexadecimal, or {@code unknown} if the application has not added it. */
   PEER("peer"),
   /** The channel that carried the message. See {@link io.raftwire.PeerChannel}. */
   CHANNEL("channel"),

@@ -17,10 +17,16 @@ final class RequestObserver {
 
   private final ObservationRegistry registry;
   private final String peer;
+  private volatile boolean added;
 
   RequestObserver(ObservationRegistry registry, String peer) {
     this.registry = registry;
     this.peer = peer;
+  }
+
+  /** Names the peer from now on. Each name can create series of the observations' timers. */
+  void added() {
+    added = true;
   }
 
   Request begin(PeerChannel channel, BiConsumer<String, String> header) {
@@ -34,7 +40,8 @@ final class RequestObserver {
         RaftwireObservation.REQUEST
             .observation(registry, () -> context)
             .contextualName("post " + channel.label())
-            .lowCardinalityKeyValue(RaftwireTag.PEER.withValue(peer))
+            .lowCardinalityKeyValue(
+                RaftwireTag.PEER.withValue(added ? peer : MicrometerRecorder.UNKNOWN))
             .lowCardinalityKeyValue(RaftwireTag.CHANNEL.withValue(channel.label()))
             .start();
     return failure -> {

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
 
-/** The meters of one run of a client port. None is registered before its use. Thread-safe. */
+/** The meters of a client port. None is registered before the port is bound. Thread-safe. */
 final class ClientMeters {
 
   private static final int STATUSES = Status.values().length;
@@ -53,9 +53,12 @@ final class ClientMeters {
     }
   }
 
-  /** Removes the meters. Later requests are not published. */
-  void close() {
-    meters.close();
+  /** Removes the gauges. The counters stay, or a push registry would lose their last step. */
+  void stop() {
+    for (Resource resource : Resource.values()) {
+      meters.gaugeIfKnown(RaftwireMeter.CLIENT_USED, null, label(resource));
+      meters.gaugeIfKnown(RaftwireMeter.CLIENT_LIMIT, null, label(resource));
+    }
   }
 
   private static String label(Enum<?> value) {

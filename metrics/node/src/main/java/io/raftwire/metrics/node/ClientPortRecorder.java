@@ -19,13 +19,10 @@ import reactor.util.context.ContextView;
  */
 final class ClientPortRecorder implements ClientRecorder {
 
-  private final SharedMeters registry;
   private final ClientTracer tracer;
-  private volatile ClientMeters meters;
-  private boolean stopped; // Guarded by this.
+  private final ClientMeters meters;
 
   ClientPortRecorder(SharedMeters registry, ObservationRegistry observations) {
-    this.registry = registry;
     this.tracer = ClientTracer.of(observations);
     this.meters = new ClientMeters(registry);
   }
@@ -42,17 +39,12 @@ final class ClientPortRecorder implements ClientRecorder {
   }
 
   @Override
-  public synchronized void limit(ClientPort.Resource resource, LongSupplier used, long limit) {
-    if (stopped) {
-      meters = new ClientMeters(registry);
-      stopped = false;
-    }
+  public void limit(ClientPort.Resource resource, LongSupplier used, long limit) {
     meters.limit(resource, used, limit);
   }
 
-  /** Removes the meters of the client port, until the port of another node or host is bound. */
-  synchronized void stop() {
-    meters.close();
-    stopped = true;
+  /** Removes the gauges of the client port, until the port of another node or host is bound. */
+  void stop() {
+    meters.stop();
   }
 }

@@ -118,7 +118,7 @@ final class GroupRecorder extends ReplicaHealth implements TransportRecorder, Pe
     setLeader(0, leadingPeer());
     setLeading(false);
     if (meters != null) {
-      meters.close();
+      meters.retire();
     }
   }
 

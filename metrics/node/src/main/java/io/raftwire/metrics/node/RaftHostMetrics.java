@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -107,8 +108,10 @@ public final class RaftHostMetrics implements HostRecorder {
             new NodeEventMeters(registry),
             new PeerLeaders(meters),
             reports,
-            meters.count(HostMeter.COMMITTED),
-            meters.count(HostMeter.APPLIED));
+            new LongAdder(),
+            new LongAdder());
+    meters.gauge(HostMeter.COMMITTED, host.committed()::sum);
+    meters.gauge(HostMeter.APPLIED, host.applied()::sum);
     meters.gauge(HostMeter.GROUPS, groups::size);
     meters.gauge(HostMeter.FAILED_GROUPS, failed::size);
     meters.gauge(HostMeter.LEADERS, () -> count(GroupRecorder::isLeader));

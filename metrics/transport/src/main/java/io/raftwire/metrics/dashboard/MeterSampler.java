@@ -3,6 +3,7 @@
 package io.raftwire.metrics.dashboard;
 
 import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toSet;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -11,8 +12,8 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
-import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.core.instrument.step.StepCounter;
+import io.raftwire.metrics.internal.Registries;
 import io.raftwire.metrics.internal.report.JsonText;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -111,6 +112,7 @@ final class MeterSampler {
 
   // Rebuilt only when meters are added or removed, so that the readings share their series.
   private List<Meter> meters = List.of();
+  private Set<Meter.Id> used = Set.of();
   private List<Source> sources = List.of();
   private List<Series> series = List.of();
   private int omitted;
@@ -120,11 +122,11 @@ final class MeterSampler {
   }
 
   Reading read() {
-    // A composite's meter reads an arbitrary child. The best child is one that never resets.
+    // A composite's meter reads an arbitrary child. The best child has values, and never resets.
     List<Meter> found =
-        leaves(registry)
-            .map(MeterSampler::shownMeters)
-            .filter(list -> !list.isEmpty())
+        Registries.leaves(registry)
+            .map(this::shownMeters)
+            .filter(MeterSampler::hasValues)
             .max(
                 Comparator.<List<Meter>, Boolean>comparing(list -> !isStepwise(list))
                     .thenComparing(List::size))
@@ -132,6 +134,7 @@ final class MeterSampler {
     if (!isSame(found, meters)) {
       List<Source> all = found.stream().flatMap(MeterSampler::sources).toList();
       meters = found;
+      used = found.stream().map(Meter::getId).collect(toSet());
       sources = List.copyOf(all.subList(0, Math.min(all.size(), MAX_SERIES)));
       // The history would otherwise hold a copy of all keys for each sample with a new meter.
       Map<Series, Series> known = new HashMap<>();
@@ -160,22 +163,31 @@ final class MeterSampler {
     return values;
   }
 
-  private static Stream<MeterRegistry> leaves(MeterRegistry registry) {
-    return registry instanceof CompositeMeterRegistry composite
-        ? composite.getRegistries().stream().flatMap(MeterSampler::leaves)
-        : Stream.of(registry);
-  }
-
-  private static List<Meter> shownMeters(MeterRegistry registry) {
+  private List<Meter> shownMeters(MeterRegistry leaf) {
     List<Meter> shown = new ArrayList<>();
-    registry.forEachMeter(
+    leaf.forEachMeter(
         meter -> {
           String name = meter.getId().getName();
-          if (OTHERS.contains(name) || TIMELINE.contains(name)) {
+          if ((OTHERS.contains(name) || TIMELINE.contains(name)) && !isUnused(meter)) {
             shown.add(meter);
           }
         });
     return shown;
+  }
+
+  // Most counters by class stay at zero, and would triple the series. A step registry resets them.
+  private boolean isUnused(Meter meter) {
+    return meter instanceof Counter counter
+        && meter.getId().getTag("class") != null
+        && !used.contains(meter.getId())
+        && counter.count() == 0;
+  }
+
+  // A registry that only exports, as OpenTelemetry's bridge, returns NaN.
+  private static boolean hasValues(List<Meter> meters) {
+    return meters.stream()
+        .flatMap(MeterSampler::sources)
+        .anyMatch(source -> !Double.isNaN(source.value().getAsDouble()));
   }
 
   private static boolean isStepwise(List<Meter> meters) {

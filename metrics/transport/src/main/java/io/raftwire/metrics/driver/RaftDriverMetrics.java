@@ -58,6 +58,7 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
   private volatile long statusTime;
   private volatile @Nullable DriverStatus last;
   private boolean closed; // Guarded by this.
+  private long knownTerm = -1; // That of the first status or of the last leader. Guarded by this.
 
   /** Registers the driver's meters in the given registry. */
   public RaftDriverMetrics(MeterRegistry registry) {
@@ -122,9 +123,8 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
     MemberId local = MemberId.of(raft.id());
     State state =
         new State(raft.term(), leader, local.equals(leader), raft.commit(), raft.applied());
-    if (gauges.update(state)) {
-      meters.counter(MemberMeter.LEADER_CHANGES).increment();
-    }
+    gauges.update(state);
+    countLeaderChange(state);
     contacts.put(local, clock.monotonicTime());
     status.senders().forEach(sender -> contacts.put(sender, clock.monotonicTime()));
     Map<MemberId, Member> members = members(status);
@@ -139,6 +139,17 @@ public final class RaftDriverMetrics implements DriverRecorder, AutoCloseable {
     meters.gaugeIfKnown(MemberMeter.BACKLOG, stopped ? null : status::backlogBytes);
     if (stopped) {
       callStarts.clear(); // The driver cancels a call that hangs, which then never ends.
+    }
+  }
+
+  // A member that reconnects or restarts finds the leader of a term that it knows already.
+  private void countLeaderChange(State state) {
+    if (knownTerm < 0) {
+      knownTerm = state.leads() ? 0 : state.term();
+    }
+    if (state.leader() != null && state.term() > knownTerm) {
+      knownTerm = state.term();
+      meters.counter(MemberMeter.LEADER_CHANGES).increment();
     }
   }
 

@@ -3,6 +3,7 @@
 package io.raftwire.metrics.internal;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -10,6 +11,11 @@ import java.util.stream.Stream;
 public final class Buckets {
 
   private Buckets() {}
+
+  /** Returns boundaries that are given in milliseconds. */
+  public static List<Duration> millis(double... bounds) {
+    return Arrays.stream(bounds).mapToObj(ms -> Duration.ofNanos((long) (ms * 1e6))).toList();
+  }
 
   /** Returns {@code count} boundaries that start at {@code first} and grow by {@code factor}. */
   public static List<Duration> exponential(Duration first, int factor, int count) {

@@ -11,151 +11,238 @@ import io.raftwire.metrics.docs.DocumentedMeter;
 import io.raftwire.metrics.internal.SharedMeters.Shared;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters of one peer, or of the transport itself. Each meter is registered on first use, and
- * {@link #close} releases them all; meters requested after that are no-ops. Thread-safe.
+ * The meters of one peer, or of the transport itself. Each meter is registered when it is declared
+ * or first used, and {@link #close} releases them all. Thread-safe.
+ *
+ * <p>A set that is not published has no series: its gauges are absent, and its counters and timers
+ * are those of its fallback.
  *
  * <p>Callers pass the values of the meter's documented tags in declaration order, omitting those
  * that are fixed for the whole set.
  */
 public final class MeterSet implements AutoCloseable {
 
+  private record Key(DocumentedMeter meter, List<String> values) {}
+
+  private static final class Gauge implements LongSupplier {
+    volatile LongSupplier value;
+    @Nullable Shared registered;
+
+    Gauge(LongSupplier value) {
+      this.value = value;
+    }
+
+    @Override
+    public long getAsLong() {
+      return value.getAsLong();
+    }
+  }
+
+  private final SharedMeters registry;
   private final Tags common;
   private final Map<KeyName, String> fixed;
-  private final Map<Key, Object> cached = new ConcurrentHashMap<>();
+  private final @Nullable MeterSet fallback;
+  // The counters and timers.
+  private final Map<Key, Shared> cached = new ConcurrentHashMap<>();
+  private final Map<Key, AtomicLong> gaugeValues = new ConcurrentHashMap<>();
 
   // Guarded by this.
-  private SharedMeters registry;
-  private final List<Runnable> releaseActions = new ArrayList<>();
-  private final Map<Key, Known> optional = new HashMap<>();
+  private final Set<Key> declared = new HashSet<>();
+  private final List<Shared> acquired = new ArrayList<>();
+  private final Map<Key, Gauge> gauges = new HashMap<>();
+  private boolean published;
+  private boolean retired;
 
   /**
-   * Creates an empty set.
+   * Creates an empty set that is published.
    *
    * @param common the tags added to every meter besides its documented tags
    * @param fixed the values of the documented tags that are the same for the whole set
    */
   public MeterSet(SharedMeters registry, Tags common, Map<KeyName, String> fixed) {
+    this(registry, common, fixed, null);
+    published = true;
+  }
+
+  /** Creates an empty set that is not published yet. Without a fallback, nothing counts. */
+  public MeterSet(
+      SharedMeters registry, Tags common, Map<KeyName, String> fixed, @Nullable MeterSet fallback) {
     this.registry = registry;
     this.common = common;
     this.fixed = fixed;
+    this.fallback = fallback;
+  }
+
+  /**
+   * Registers a counter or timer at zero, once the set is published. Prometheus's {@code rate}
+   * misses what a series has counted before its first scrape.
+   */
+  public synchronized void declare(DocumentedMeter meter, String... values) {
+    Key key = new Key(meter, List.of(values));
+    if (published) {
+      find(key);
+    } else {
+      declared.add(key);
+    }
   }
 
   public Counter counter(DocumentedMeter meter, String... values) {
-    return cached(meter, values, tags -> (Counter) track(registry.counter(meter, tags)).meter);
+    return (Counter) find(new Key(meter, List.of(values))).meter;
   }
 
   public Timer timer(DocumentedMeter meter, String... values) {
-    return cached(meter, values, tags -> (Timer) track(registry.timer(meter, tags)).meter);
+    return (Timer) find(new Key(meter, List.of(values))).meter;
   }
 
   /** Returns the value of a counter that must be registered as a gauge. */
   public LongAdder count(DocumentedMeter meter, String... values) {
-    return cached(meter, values, tags -> track(registry.gauge(meter, tags)).gaugeValues.counted);
+    return find(new Key(meter, List.of(values))).gaugeValues.counted;
+  }
+
+  private Shared find(Key key) {
+    Shared found = cached.get(key);
+    return found == null ? register(key) : found;
+  }
+
+  private synchronized Shared register(Key key) {
+    return cached.computeIfAbsent(key, this::acquire);
+  }
+
+  private Shared acquire(Key key) {
+    if (!published && fallback != null) {
+      return fallback.find(key);
+    }
+    SharedMeters from = published ? registry : new SharedMeters(new CompositeMeterRegistry());
+    Shared shared =
+        switch (key.meter.getType()) {
+          case TIMER -> from.timer(key.meter, tags(key));
+          case COUNTER -> from.counter(key.meter, tags(key));
+          default -> from.gauge(key.meter, tags(key));
+        };
+    if (published) {
+      acquired.add(shared);
+    }
+    return shared;
   }
 
   /** Returns the value of a gauge, initially 0. Times are in nanoseconds. */
   public AtomicLong gaugeValue(DocumentedMeter meter, String... values) {
-    return cached(
-        meter,
-        values,
-        tags -> {
-          AtomicLong gaugeValue = new AtomicLong();
-          releaseActions.add(bind(gaugeValue::get, registry.gauge(meter, tags)));
-          return gaugeValue;
-        });
+    Key key = new Key(meter, List.of(values));
+    AtomicLong found = gaugeValues.get(key);
+    return found == null ? newGaugeValue(key) : found;
+  }
+
+  private synchronized AtomicLong newGaugeValue(Key key) {
+    AtomicLong value = gaugeValues.computeIfAbsent(key, missing -> new AtomicLong());
+    setGauge(key, value::get);
+    return value;
   }
 
   /** Registers a gauge that calls the supplier on each read. Times are in nanoseconds. */
-  public synchronized void gauge(DocumentedMeter meter, LongSupplier gaugeValue, String... values) {
-    releaseActions.add(bind(gaugeValue, registry.gauge(meter, tags(meter, List.of(values)))));
+  public void gauge(DocumentedMeter meter, LongSupplier gaugeValue, String... values) {
+    setGauge(new Key(meter, List.of(values)), gaugeValue);
   }
 
   /**
    * Registers or replaces a gauge, or removes it if its value is unknown, so that it is absent
    * instead of stale. Times are in nanoseconds.
    */
-  public synchronized void gaugeIfKnown(
+  public void gaugeIfKnown(
       DocumentedMeter meter, @Nullable LongSupplier gaugeValue, String... values) {
-    Key key = new Key(meter, List.of(values));
-    Known known = optional.get(key);
-    if (gaugeValue == null) {
+    setGauge(new Key(meter, List.of(values)), gaugeValue);
+  }
+
+  private synchronized void setGauge(Key key, @Nullable LongSupplier value) {
+    Gauge known = gauges.get(key);
+    if (value == null) {
       if (known != null) {
-        optional.remove(key, known);
-        known.release.run();
+        gauges.remove(key, known);
+        unbind(known);
       }
     } else if (known != null) {
       // Micrometer would log a warning if the gauge were registered again.
-      known.value.set(gaugeValue);
+      known.value = value;
     } else {
-      AtomicReference<LongSupplier> value = new AtomicReference<>(gaugeValue);
-      Shared gauge = registry.gauge(meter, tags(meter, key.values));
-      LongSupplier current = () -> Objects.requireNonNull(value.get()).getAsLong();
-      optional.put(key, new Known(value, bind(current, gauge)));
+      Gauge gauge = new Gauge(value);
+      gauges.put(key, gauge);
+      bind(key, gauge);
     }
   }
 
-  /** Releases all meters. Later updates through retained references are not published. */
+  private void bind(Key key, Gauge gauge) {
+    if (published) {
+      Shared shared = registry.gauge(key.meter, tags(key));
+      shared.gaugeValues.current.add(gauge);
+      gauge.registered = shared;
+    }
+  }
+
+  private void unbind(Gauge gauge) {
+    Shared shared = gauge.registered;
+    if (shared != null) {
+      registry.release(shared);
+      shared.gaugeValues.current.remove(gauge);
+      gauge.registered = null;
+    }
+  }
+
+  /** Registers the gauges and the declared meters, unless the set is retired. Idempotent. */
+  public synchronized void publish() {
+    if (!published && !retired) {
+      published = true;
+      cached.clear();
+      declared.forEach(this::find);
+      declared.clear();
+      gauges.forEach(this::bind);
+    }
+  }
+
+  /**
+   * Removes the gauges at once. The counters and timers stay until each backend has had the time to
+   * get their last values. Idempotent.
+   */
+  public synchronized void retire() {
+    unpublish();
+    if (!acquired.isEmpty()) {
+      registry.releaseAfterLastStep(List.copyOf(acquired));
+      acquired.clear();
+    }
+  }
+
+  /** Releases all meters at once. Later updates through retained references are not published. */
   @Override
   public synchronized void close() {
-    releaseActions.forEach(Runnable::run);
-    releaseActions.clear();
-    optional.values().forEach(known -> known.release.run());
-    optional.clear();
+    unpublish();
+    acquired.forEach(registry::release);
+    acquired.clear();
+  }
+
+  private void unpublish() {
+    published = false;
+    retired = true;
     cached.clear();
-    registry = new SharedMeters(new CompositeMeterRegistry());
+    gauges.values().forEach(this::unbind);
   }
 
-  @SuppressWarnings("unchecked") // each meter is always requested through the same accessor
-  private <T> T cached(DocumentedMeter meter, String[] values, Function<Tags, T> register) {
-    Key key = new Key(meter, List.of(values));
-    Object found = cached.get(key);
-    return (T) (found == null ? register(key, register) : found);
-  }
-
-  private synchronized Object register(Key key, Function<Tags, ?> register) {
-    return cached.computeIfAbsent(key, missing -> register.apply(tags(key.meter, key.values)));
-  }
-
-  private Tags tags(DocumentedMeter meter, List<String> values) {
-    Iterator<String> next = values.iterator();
+  private Tags tags(Key key) {
+    Iterator<String> next = key.values.iterator();
     Tags tags = common;
-    for (KeyName key : meter.getKeyNames()) {
-      String same = fixed.get(key);
-      tags = tags.and(key.asString(), same == null ? next.next() : same);
+    for (KeyName name : key.meter.getKeyNames()) {
+      String same = fixed.get(name);
+      tags = tags.and(name.asString(), same == null ? next.next() : same);
     }
     return tags;
   }
-
-  private Shared track(Shared shared) {
-    SharedMeters from = registry;
-    releaseActions.add(() -> from.release(shared));
-    return shared;
-  }
-
-  /** Returns what releases the gauge. */
-  private Runnable bind(LongSupplier gaugeValue, Shared gauge) {
-    SharedMeters from = registry;
-    gauge.gaugeValues.current.add(gaugeValue);
-    return () -> {
-      from.release(gauge);
-      gauge.gaugeValues.current.remove(gaugeValue);
-    };
-  }
-
-  private record Known(AtomicReference<LongSupplier> value, Runnable release) {}
-
-  private record Key(DocumentedMeter meter, List<String> values) {}
 }

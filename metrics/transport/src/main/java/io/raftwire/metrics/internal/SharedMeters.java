@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.Timer;
+import io.raftwire.internal.TransportThreads;
 import io.raftwire.metrics.docs.DocumentedMeter;
 import java.time.Duration;
 import java.util.HashMap;
@@ -20,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Sinks;
 
 /**
  * The reference-counted meters of one recorder in a registry. A {@code MeterFilter} may drop the
@@ -33,6 +36,7 @@ public final class SharedMeters {
   // Keyed by the ID after filtering. Guarded by this, as are registration and removal, so that
   // no caller acquires a meter that is being removed.
   private final Map<Meter.Id, Shared> meters = new HashMap<>();
+  private final Sinks.Empty<Void> closed = Sinks.empty();
 
   public SharedMeters(MeterRegistry registry) {
     this.registry = registry;
@@ -110,6 +114,22 @@ public final class SharedMeters {
     if (shared.references == 0 && meters.remove(shared.meter.getId(), shared)) {
       registry.remove(shared.meter);
     }
+  }
+
+  /** Releases meters that no longer change, once the backends have their last values. */
+  void releaseAfterLastStep(List<Shared> retired) {
+    List<Meter.Id> ids = retired.stream().map(shared -> shared.meter.getId()).toList();
+    LastStep step = new LastStep(registry, ids);
+    Flux.interval(Duration.ofSeconds(1), TransportThreads.TIMER)
+        .takeUntil(tick -> step.isOver())
+        .takeUntilOther(closed.asMono())
+        .doOnTerminate(() -> retired.forEach(this::release))
+        .subscribe();
+  }
+
+  /** Releases the meters that wait for their last step. */
+  public void close() {
+    closed.tryEmitEmpty();
   }
 
   /** A meter that several peers may share. */

@@ -44,7 +44,7 @@ public interface NodeRecorder {
    */
   default void status(NodeStatus status) {}
 
-  /** Records that the node has learned of a new leader. */
+  /** Records that the node has learned of the leader of a later term. */
   default void leaderChanged() {}
 
   /** Records the number of this node's proposals that are not committed yet. */

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.raftwire.metrics.internal.member;
 
+import io.micrometer.common.docs.KeyName;
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -70,13 +71,13 @@ public final class MemberGauges implements AutoCloseable {
     return expired.getAsBoolean() ? null : state.leader();
   }
 
-  /** Records the state, and returns whether the leader has changed to a known one. */
-  public synchronized boolean update(State now) {
+  /** Records the state. */
+  public synchronized void update(State now) {
     State before = state;
     state = now;
     own.gaugeIfKnown(MemberMeter.TERM, now::term);
     if (now.term() == before.term() && Objects.equals(now.leader(), before.leader())) {
-      return false;
+      return;
     }
     // A node that has stopped records a last state, but no further members.
     members.values().forEach(meters -> meters.gaugeIfKnown(MemberMeter.LAG, null));
@@ -91,7 +92,6 @@ public final class MemberGauges implements AutoCloseable {
     } else if (before.leader() != null) {
       reports.record(TimelineEvent.leaderLost(before.leader()));
     }
-    return now.leader() != null;
   }
 
   /** Records the members, and removes the gauges of former ones. */
@@ -100,11 +100,12 @@ public final class MemberGauges implements AutoCloseable {
     Set<MemberId> removed = new HashSet<>(members.keySet());
     removed.removeAll(all.keySet());
     removed.forEach(id -> Objects.requireNonNull(members.remove(id)).close());
-    all.forEach((id, member) -> update(id, id.equals(self), member));
+    all.forEach((id, member) -> update(self, id, member));
   }
 
-  private void update(MemberId id, boolean isLocal, Member member) {
-    MeterSet meters = members.computeIfAbsent(id, this::register);
+  private void update(MemberId self, MemberId id, Member member) {
+    boolean isLocal = id.equals(self);
+    MeterSet meters = members.computeIfAbsent(id, added -> register(self, added));
     OptionalLong lag = member.lag();
     long contact = clock.monotonicTime() - member.lastContact().orElse(Duration.ZERO).toNanos();
     LongSupplier age = () -> isLocal ? 0 : clock.monotonicTime() - contact;
@@ -114,8 +115,10 @@ public final class MemberGauges implements AutoCloseable {
     meters.gaugeIfKnown(MemberMeter.LAST_CONTACT, member.lastContact().isEmpty() ? null : age);
   }
 
-  private MeterSet register(MemberId id) {
-    MeterSet meters = new MeterSet(registry, Tags.empty(), Map.of(RaftwireTag.PEER, id.toString()));
+  private MeterSet register(MemberId self, MemberId id) {
+    Map<KeyName, String> ends =
+        Map.of(RaftwireTag.LOCAL_ID, self.toString(), RaftwireTag.PEER, id.toString());
+    MeterSet meters = new MeterSet(registry, Tags.empty(), ends);
     meters.gauge(MemberMeter.LEADER, () -> id.equals(leader()) ? 1 : 0);
     return meters;
   }

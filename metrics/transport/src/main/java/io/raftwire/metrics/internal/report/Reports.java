@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.raftwire.MemberId;
 import io.raftwire.PeerUrls;
 import io.raftwire.internal.TransportThreads;
+import io.raftwire.metrics.internal.Registries;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -233,9 +234,19 @@ public final class Reports {
     return peers.stream().filter(peer -> peer.local.equals(local)).toList();
   }
 
+  // A composite reads an arbitrary child, which may have no values, as OpenTelemetry's bridge.
   private Map<String, Double> gauges() {
+    return Stream.concat(Stream.of(registry), Registries.leaves(registry))
+        .distinct()
+        .map(Reports::gauges)
+        .filter(values -> !values.isEmpty())
+        .findFirst()
+        .orElse(Map.of());
+  }
+
+  private static Map<String, Double> gauges(MeterRegistry source) {
     Map<String, Double> values = new TreeMap<>();
-    registry.forEachMeter(
+    source.forEachMeter(
         meter -> {
           String name = meter.getId().getName();
           if (meter instanceof Gauge gauge

@@ -422,6 +422,7 @@ final class HostLink implements LinkPeer.Link {
   /** Adds the host as a peer, or replaces its URLs. Called on any thread. */
   void configure(PeerUrls urls) {
     wanted = true;
+    member.recorder().added();
     idle = false;
     configured = urls;
     control.setWanted();

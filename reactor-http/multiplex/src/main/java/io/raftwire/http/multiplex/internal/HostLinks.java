@@ -159,6 +159,9 @@ public final class HostLinks implements Callers {
         if (all || host.hasExpired()) {
           hosts.remove(host.member().id());
           host.close();
+          if (!all) {
+            host.member().recorder().removed();
+          }
           expired.add(host.peer());
         } else {
           host.checkDialled(config);

@@ -105,6 +105,7 @@ public final class PeerRegistry implements Callers {
       remote.member().urls().update(urls);
       remote.clients().configuredUrls(url -> true);
     }
+    remote.member().recorder().added();
     add(id, new HttpPeer(remote, loops, inbox));
     events.logLimiter().info(log, "{}: added peer {} at {}", config.id(), id, urls);
     return true;
@@ -121,6 +122,9 @@ public final class PeerRegistry implements Callers {
     }
     Remote remote = newRemote(id, urls);
     remote.clients().configuredUrls(url -> configured);
+    if (configured) {
+      remote.member().recorder().added();
+    }
     add(id, remote);
     events.logLimiter().info(log, "{}: added remote {} at {}", config.id(), id, urls);
     return true;
@@ -157,6 +161,7 @@ public final class PeerRegistry implements Callers {
     member.sink().markRemoved();
     member
         .stop(Duration.ZERO)
+        .doOnTerminate(member.member().recorder()::removed)
         .subscribe(
             ignored -> {}, cause -> log.warn("{}: failed to stop peer {}", config.id(), id, cause));
     events.logLimiter().info(log, "{}: removed peer {}", config.id(), id);

@@ -48,12 +48,12 @@ public final class RemoteMember implements Callers.KnownCaller {
   private volatile long receiveProgress;
   private volatile long lastSeenNanos = System.nanoTime();
 
-  /** Creates the state of a newly added member. */
+  /** Creates the state of a member, which counts as a caller until its recorder is notified. */
   public RemoteMember(RaftHttpConfig config, MemberId id, PeerUrls urls, EventBus events) {
     this.config = config;
     this.id = id;
     this.urls = new UrlPicker(urls);
-    this.recorder = config.recorder().peer(config.id(), id);
+    this.recorder = config.recorder().caller(config.id(), id);
     this.events = events;
     this.status = new MemberStatus(config.id(), id, recorder, events);
     this.terms = new StreamTerms(config.maxMessageBytes(), config.linkTimeout(), null, false);

@@ -28,6 +28,7 @@ final class LeaderChange {
   private final Runnable publishStatus;
   private final ProposalGate proposals;
   private final Reads reads;
+  private long knownTerm;
 
   LeaderChange(
       NodeContext node,
@@ -46,13 +47,18 @@ final class LeaderChange {
     this.publishStatus = publishStatus;
     this.proposals = proposals;
     this.reads = reads;
+    this.knownTerm = state.term;
   }
 
   void announce() {
     if (state.leader != 0) {
       log.atLevel(node.routine())
           .log("{}: the leader is {} in term {}", node, MemberId.of(state.leader), state.term);
-      node.recorder().leaderChanged();
+      // A member that reconnects or restarts finds the leader of a term that it knows already.
+      if (state.term > knownTerm) {
+        knownTerm = state.term;
+        node.recorder().leaderChanged();
+      }
       elections.leaderElected();
     }
     contact.leaderChanged();
