@@ -9,10 +9,12 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Measurement;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MockClock;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.config.MeterFilter;
+import io.micrometer.core.instrument.simple.SimpleConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -45,7 +47,8 @@ class MicrometerRecorderTest {
   private static final MemberId LOCAL = MemberId.of(0xa1);
   private static final MemberId PEER = MemberId.of(0x8e9e05c52164694dL);
 
-  private final MeterRegistry registry = new SimpleMeterRegistry();
+  private final MockClock clock = new MockClock();
+  private final MeterRegistry registry = new SimpleMeterRegistry(SimpleConfig.DEFAULT, clock);
 
   @ParameterizedTest
   @EnumSource(MeterNames.class)
@@ -95,8 +98,6 @@ class MicrometerRecorderTest {
     PrometheusMeterRegistry prometheus = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     MicrometerRecorder recorder = MicrometerRecorder.builder(prometheus).names(names).build();
     Traffic.reportLanes(recorder.peer(LOCAL, PEER));
-    Traffic.reportAllEvents(recorder.peer(LOCAL, PEER));
-    Traffic.reportLanes(recorder.peer(LOCAL, PEER));
     PrometheusText text = PrometheusText.parse(prometheus.scrape());
     for (DocumentedMeter meter : Documented.meters(names)) {
       boolean lazy =
@@ -107,18 +108,8 @@ class MicrometerRecorderTest {
               || meter == RaftwireMeter.CLIENT_REQUESTS
               || meter == RaftwireMeter.CLIENT_USED
               || meter == RaftwireMeter.CLOCK_DIFFERENCE
-              || meter == RaftwireMeter.COMPRESSION_SAVED_BYTES
               || meter == RaftwireMeter.PEER_ROUND_TRIP
-              || meter == RaftwireMeter.SENT_BYTES
-              || meter == RaftwireMeter.SENT_MESSAGES
-              || meter == RaftwireMeter.RECEIVED_BYTES
-              || meter == RaftwireMeter.RECEIVED_MESSAGES
-              || meter == RaftwireMeter.STREAM_AGE
-              || meter == RaftwireMeter.DROPPED_BYTES
-              || meter == RaftwireMeter.DROPPED_MESSAGES
-              || meter == RaftwireMeter.PEER_DISCONNECTS
-              || meter == RaftwireMeter.SNAPSHOT_FAILURES
-              || meter == RaftwireMeter.CLOSED_STREAMS;
+              || meter == RaftwireMeter.STREAM_AGE;
       assertThat(text.families().containsKey(Documented.prometheusName(meter)))
           .as("%s is there from the start", Documented.prometheusName(meter))
           .isEqualTo(!lazy);
@@ -178,29 +169,16 @@ class MicrometerRecorderTest {
   @Test
   void everyClassAndReasonHasItsOwnMeter() {
     PeerRecorder peer = MicrometerRecorder.builder(registry).build().peer(LOCAL, PEER);
-    Map<List<String>, Integer> expected = new HashMap<>();
-    for (PeerChannel channel : PeerChannel.values()) {
-      for (MessageClass messageClass : MessageClass.values()) {
-        for (DropReason reason : DropReason.values()) {
-          int bytes = expected.size() + 1;
-          expected.put(List.of(channel.label(), messageClass.label(), reason.label()), bytes);
-          peer.dropped(channel, messageClass, reason, 1, bytes);
-        }
+    int messages = 0;
+    for (MessageClass messageClass : MessageClass.values()) {
+      for (DropReason reason : DropReason.values()) {
+        peer.dropped(PeerChannel.MESSAGE, messageClass, reason, ++messages, 0);
+        String[] tags = {
+          "peer", PEER.toString(), "class", messageClass.label(), "reason", reason.label()
+        };
+        assertThat(counter("raftwire.dropped.messages", tags)).isEqualTo(messages);
       }
     }
-    expected.forEach(
-        (labels, bytes) ->
-            assertThat(
-                    counter(
-                        "raftwire.dropped.bytes",
-                        "channel",
-                        labels.get(0),
-                        "class",
-                        labels.get(1),
-                        "reason",
-                        labels.get(2)))
-                .as("%s", labels)
-                .isEqualTo(bytes.doubleValue()));
   }
 
   @Test
@@ -275,29 +253,17 @@ class MicrometerRecorderTest {
     Traffic.reportAllEvents(peer);
     assertThat(ids()).hasSizeGreaterThan(before.size());
 
-    peer.close();
-    assertThat(ids()).isEqualTo(before);
+    remove(peer);
+    clock.addSeconds(30);
+    Readings.eventually(() -> assertThat(ids()).isEqualTo(before));
     Traffic.reportAllEvents(peer);
     Traffic.reportLanes(peer);
-    assertThat(ids()).as("no meter is registered after close").isEqualTo(before);
+    assertThat(ids().toString()).doesNotContain(PEER.toString());
   }
 
   @ParameterizedTest
   @EnumSource(MeterNames.class)
-  void prometheusTextOmitsARemovedPeer(MeterNames names) {
-    PrometheusMeterRegistry prometheus = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    PeerRecorder peer =
-        MicrometerRecorder.builder(prometheus).names(names).build().peer(LOCAL, PEER);
-    Traffic.reportLanes(peer);
-    Traffic.reportAllEvents(peer);
-    assertThat(prometheus.scrape()).contains(PEER.toString());
-    peer.close();
-    assertThat(prometheus.scrape()).doesNotContain(PEER.toString());
-  }
-
-  @ParameterizedTest
-  @EnumSource(MeterNames.class)
-  void readdedPeerStartsAtZeroEvenIfTheOldRecorderIsClosedLate(MeterNames names) {
+  void aPeerThatIsAddedAgainGoesOnCountingEvenIfTheOldRecorderIsClosedLate(MeterNames names) {
     MicrometerRecorder recorder = MicrometerRecorder.builder(registry).names(names).build();
     String sent =
         names == MeterNames.ETCD ? "etcd_network_peer_sent_bytes_total" : "raftwire.sent.bytes";
@@ -308,12 +274,9 @@ class MicrometerRecorderTest {
     Traffic.reportLanes(second);
     second.sent(PeerChannel.MESSAGE, MessageClass.APPEND, 1, 3);
     Set<Meter.Id> present = ids();
-    first.sent(PeerChannel.MESSAGE, MessageClass.APPEND, 1, 10);
-    first.close();
+    remove(first);
     assertThat(ids()).isEqualTo(present);
-    assertThat(
-            registry.find(sent).counters().stream().mapToDouble(counter -> counter.count()).sum())
-        .isEqualTo(3);
+    assertThat(counter(sent)).isEqualTo(13);
   }
 
   @ParameterizedTest
@@ -329,16 +292,25 @@ class MicrometerRecorderTest {
 
   @ParameterizedTest
   @EnumSource(MeterNames.class)
-  void unknownSendersShareOneLazilyRegisteredSetOfSeries(MeterNames names) {
+  void callersCountAsUnknownSenders(MeterNames names) {
     MicrometerRecorder recorder = MicrometerRecorder.builder(registry).names(names).build();
+    recorder.unknownPeers(LOCAL).received(PeerChannel.PIPELINE, MessageClass.APPEND, 1, 10);
     Set<Meter.Id> before = ids();
-    PeerRecorder unknownSenders = recorder.unknownPeers(LOCAL);
+    PeerRecorder caller = recorder.caller(LOCAL, PEER);
+    Traffic.reportLanes(caller);
+    caller.active();
+    caller.received(PeerChannel.PIPELINE, MessageClass.APPEND, 1, 5);
+
     assertThat(ids()).isEqualTo(before);
-    unknownSenders.received(PeerChannel.PIPELINE, MessageClass.APPEND, 1, 10);
-    String key = names == MeterNames.ETCD ? "From" : "peer";
-    assertThat(ids())
-        .filteredOn(id -> !before.contains(id))
-        .allSatisfy(id -> assertThat(id.getTag(key)).isEqualTo("unknown"));
+    assertThat(
+            names == MeterNames.ETCD
+                ? counter("etcd_network_peer_received_bytes_total", "From", "unknown")
+                : counter("raftwire.received.bytes", "peer", "unknown"))
+        .isEqualTo(15);
+    caller.added();
+    assertThat(
+            gauge(names == MeterNames.ETCD ? "etcd_network_active_peers" : "raftwire.peer.active"))
+        .isOne();
   }
 
   @ParameterizedTest
@@ -355,10 +327,9 @@ class MicrometerRecorderTest {
 
   @ParameterizedTest
   @EnumSource(MeterNames.class)
-  void sharedMetersStayUntilTheLastPeerIsRemoved(MeterNames names) {
+  void sharedMetersSurviveTheRemovalOfAPeer(MeterNames names) {
     registry.config().meterFilter(MeterFilter.ignoreTags("peer", "Remote", "To", "From"));
     MicrometerRecorder recorder = MicrometerRecorder.builder(registry).names(names).build();
-    Set<Meter.Id> before = ids();
     PeerRecorder one = recorder.peer(LOCAL, MemberId.of(2));
     PeerRecorder other = recorder.peer(LOCAL, MemberId.of(3));
     for (PeerRecorder peer : List.of(one, other)) {
@@ -368,15 +339,15 @@ class MicrometerRecorderTest {
     Set<Meter.Id> shared = ids();
     Map<Meter.Id, Double> counts = counts();
 
-    one.close();
+    one.removed();
     assertThat(ids()).isEqualTo(shared);
     assertThat(counts()).as("counts of the removed peer are kept").isEqualTo(counts);
     Traffic.reportAllEvents(other);
     assertThat(counts())
         .allSatisfy((id, count) -> assertThat(count).isEqualTo(1.5 * counts.get(id)));
 
-    other.close();
-    assertThat(ids()).isEqualTo(before);
+    recorder.close();
+    assertThat(ids()).isEmpty();
   }
 
   @Test
@@ -400,7 +371,7 @@ class MicrometerRecorderTest {
     assertThat(gauge("raftwire.snapshot.progress", "direction", "send")).isEqualTo(2000);
     assertThat(gauge("raftwire.clock.difference")).as("the largest magnitude").isEqualTo(-2);
 
-    other.close();
+    remove(other);
     assertThat(gauge("raftwire.peer.active")).isEqualTo(1);
     assertThat(gauge("raftwire.queue.messages", "channel", "msgapp")).isEqualTo(3);
     assertThat(gauge("raftwire.snapshot.inflight", "direction", "send")).isEqualTo(1);
@@ -449,7 +420,12 @@ class MicrometerRecorderTest {
   }
 
   private double counter(String name, String... tags) {
-    return registry.get(name).tags(tags).counter().count();
+    return registry.get(name).tags(tags).counters().stream().mapToDouble(Counter::count).sum();
+  }
+
+  private static void remove(PeerRecorder peer) {
+    peer.close();
+    peer.removed();
   }
 
   private double gauge(String name, String... tags) {

@@ -4,12 +4,15 @@ package io.raftwire.metrics;
 
 import static org.awaitility.Awaitility.await;
 
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.AbstractDoubleAssert;
 import org.assertj.core.api.Assertions;
@@ -22,6 +25,25 @@ public final class Readings {
   public static final Duration WAIT = Duration.ofMinutes(1);
 
   public final MeterRegistry registry = new SimpleMeterRegistry();
+  private final List<Meter.Id> withoutZero = new CopyOnWriteArrayList<>();
+
+  /** Each reading fails once a peer's counter or timer was registered by its first event. */
+  public Readings() {
+    registry
+        .config()
+        .onMeterAdded(
+            meter -> {
+              Meter.Id id = meter.getId();
+              if (id.getTag("peer") != null && !(meter instanceof Gauge) && !isDeclaration()) {
+                withoutZero.add(id);
+              }
+            });
+  }
+
+  private static boolean isDeclaration() {
+    return StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().matches("declare|publish")));
+  }
 
   public static void eventually(ThrowingRunnable assertion) {
     await()
@@ -37,6 +59,7 @@ public final class Readings {
 
   /** Returns the sum of the matching meters, or NaN if there are none. A timer gives its count. */
   public double value(String name, String... tags) {
+    Assertions.assertThat(withoutZero).as("series without a zero").isEmpty();
     Collection<Meter> meters = registry.find(name).tags(tags).meters();
     return meters.isEmpty()
         ? Double.NaN

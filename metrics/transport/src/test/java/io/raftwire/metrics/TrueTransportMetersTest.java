@@ -331,7 +331,7 @@ class TrueTransportMetersTest {
         });
     one.secondsOf("raftwire.queue.time").isBetween(held, 10 * secondsSince(began));
     one.of("raftwire.queue.messages").isZero();
-    one.assertAbsent("raftwire.sent.messages");
+    one.of("raftwire.sent.messages").isZero();
   }
 
   @Test

@@ -104,11 +104,11 @@ class ClientMetersTest {
     meters.of(USED, "resource", "connections").isEqualTo(3);
     meters.of(LIMIT, "resource", "connections").isEqualTo(4);
     recorder.stop();
-    assertThat(meters.registry.getMeters()).isEmpty();
+    meters.assertAbsent(USED, LIMIT);
   }
 
   @Test
-  void aNodeHasTheMetersWhileItRuns() {
+  void aNodeHasTheGaugesWhileItRunsAndKeepsTheCounters() {
     NodeRecorder recorder = RaftwireMetrics.of(meters.registry);
     for (int run = 0; run < 2; run++) {
       var node =
@@ -124,7 +124,7 @@ class ClientMetersTest {
   }
 
   @Test
-  void aHostHasTheMetersWhileItRuns() {
+  void aHostHasTheGaugesWhileItRunsAndKeepsTheCounters() {
     HostRecorder recorder = RaftwireMetrics.ofHost(meters.registry);
     for (int run = 0; run < 2; run++) {
       var host =
@@ -142,18 +142,20 @@ class ClientMetersTest {
   }
 
   private void assertMetersBetween(Mono<?> start, Mono<?> stop) {
-    meters.assertAbsent(REQUESTS, USED, LIMIT);
+    meters.assertAbsent(USED, LIMIT);
+    double before;
     try {
       start.block(Readings.WAIT);
+      before = meters.value(REQUESTS, "status", "ok");
       received.get().request(Kind.COMMAND, Status.OK);
-      meters.of(REQUESTS).isOne();
       meters.of(REQUESTS, "kind", "watch", "status", "no_leader").isZero();
       meters.of(USED, "resource", "watches").isEqualTo(3);
       meters.of(LIMIT, "resource", "watches").isEqualTo(8);
     } finally {
       stop.block(Readings.WAIT);
     }
-    meters.assertAbsent(REQUESTS, USED, LIMIT);
+    meters.assertAbsent(USED, LIMIT);
+    meters.of(REQUESTS, "status", "ok").isEqualTo(before + 1);
   }
 
   private static String label(Enum<?> value) {

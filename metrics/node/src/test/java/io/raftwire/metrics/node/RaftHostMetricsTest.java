@@ -15,6 +15,7 @@ import io.raftwire.MessageClass;
 import io.raftwire.PeerChannel;
 import io.raftwire.PeerRecorder;
 import io.raftwire.metrics.Documented;
+import io.raftwire.metrics.Readings;
 import io.raftwire.metrics.internal.report.Reports;
 import io.raftwire.raft.RaftRole;
 import io.raftwire.raft.catalog.Move;
@@ -251,7 +252,12 @@ class RaftHostMetricsTest {
 
     host.groupStopped(SELECTED);
     reportEverything(group, 300); // too late
-    assertThat(series()).isEqualTo(before);
+    assertThat(registry.scrape().lines().filter(line -> line.startsWith("raftwire_group_")))
+        .as("only the counters, for their last step")
+        .hasSize(4)
+        .allMatch(line -> line.contains("_total{"));
+    clock.addSeconds(30);
+    Readings.eventually(() -> assertThat(series()).isEqualTo(before));
 
     host.group(SELECTED);
     assertThat(registry.scrape())

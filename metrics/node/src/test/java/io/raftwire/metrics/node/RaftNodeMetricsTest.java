@@ -135,12 +135,12 @@ class RaftNodeMetricsTest {
         .contains(
             "raftwire_node_term 2.0",
             "raftwire_node_proposal_duration_seconds_count 1",
-            "raftwire_member_local{peer=\"1\"} 1.0",
-            "raftwire_member_leader{peer=\"1\"} 1.0",
-            "raftwire_member_leader{peer=\"a\"} 0.0",
-            "raftwire_member_voter{peer=\"a\"} 0.0",
-            "raftwire_member_lag_entries{peer=\"a\"} 4.0",
-            "raftwire_member_last_contact_seconds{peer=\"a\"} 36");
+            "raftwire_member_local{local=\"1\",peer=\"1\"} 1.0",
+            "raftwire_member_leader{local=\"1\",peer=\"1\"} 1.0",
+            "raftwire_member_leader{local=\"1\",peer=\"a\"} 0.0",
+            "raftwire_member_voter{local=\"1\",peer=\"a\"} 0.0",
+            "raftwire_member_lag_entries{local=\"1\",peer=\"a\"} 4.0",
+            "raftwire_member_last_contact_seconds{local=\"1\",peer=\"a\"} 36");
 
     MemberStatus silent =
         new MemberStatus(MemberRole.FOLLOWER, OptionalLong.empty(), Optional.empty());
@@ -160,7 +160,7 @@ class RaftNodeMetricsTest {
             false,
             Members.NONE));
     assertThat(registry.scrape())
-        .contains("raftwire_member_leader{peer=\"1\"} 0.0")
+        .contains("raftwire_member_leader{local=\"1\",peer=\"1\"} 0.0")
         .doesNotContain("peer=\"a\"", "raftwire_member_lag_entries{");
   }
 

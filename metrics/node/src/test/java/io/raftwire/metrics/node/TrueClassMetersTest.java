@@ -147,6 +147,24 @@ class TrueClassMetersTest {
     assertSnapshot(snapshot().build().getSerializedSize(), BODY_BYTES, -1, -1);
   }
 
+  @Test
+  void aHostThatDialsHasSeriesOnlyOnceItIsAdded() {
+    MultiplexTransport callee = host(TWO, two);
+    List<Meter> before = two.meters.registry.getMeters();
+    host(ONE, one).addPeer(TWO, url(TWO));
+    eventually(() -> two.meters.of("raftwire.opened.streams", "peer", "unknown").isEqualTo(4));
+    // etcd's scheme registers the unknown senders on first use.
+    assertThat(two.meters.registry.getMeters())
+        .filteredOn(meter -> meter.getId().getName().startsWith("raftwire."))
+        .hasSameElementsAs(before);
+
+    callee.addPeer(ONE, url(ONE));
+    eventually(() -> two.meters.of("raftwire.peer.active", "peer", "1").isOne());
+    two.meters.of("raftwire.sent.wire.bytes", "peer", "1", "channel", "forward").isZero();
+    callee.stop().block(WAIT);
+    two.meters.of("raftwire.peer.active", "peer", "1").isZero();
+  }
+
   @ParameterizedTest(name = "compressed: {0}")
   @ValueSource(booleans = {false, true})
   void aSnapshotInAFile(boolean compressed) throws IOException {
@@ -221,7 +239,7 @@ class TrueClassMetersTest {
     }
   }
 
-  /** Compares whole maps, so a series of an unused class fails too. */
+  /** Compares whole maps, so a count in an unused class fails too. */
   private void assertMeters() {
     eventually(
         () -> {
@@ -234,8 +252,8 @@ class TrueClassMetersTest {
       one.meters.of("etcd_network_peer_sent_bytes_total", "To", "2").isEqualTo(sum(bytes));
       two.meters.of("etcd_network_peer_received_bytes_total", "From", "1").isEqualTo(sum(bytes));
     }
-    one.meters.assertAbsent("raftwire.received.messages", "raftwire.received.bytes");
-    two.meters.assertAbsent("raftwire.sent.messages", "raftwire.sent.bytes");
+    assertThat(one.series("raftwire.received.bytes")).isEmpty();
+    assertThat(two.series("raftwire.sent.bytes")).isEmpty();
   }
 
   private static double sum(Map<String, Double> series) {
@@ -354,6 +372,7 @@ class TrueClassMetersTest {
 
     Map<String, Double> series(String name) {
       return meters.registry.find(name).counters().stream()
+          .filter(counter -> counter.count() > 0)
           .collect(toMap(counter -> key(counter.getId()), Counter::count));
     }
 
@@ -364,6 +383,11 @@ class TrueClassMetersTest {
     @Override
     public PeerRecorder peer(MemberId local, MemberId peer) {
       return observed(recorder.peer(local, peer));
+    }
+
+    @Override
+    public PeerRecorder caller(MemberId local, MemberId peer) {
+      return observed(recorder.caller(local, peer));
     }
 
     @Override

@@ -117,7 +117,7 @@ class TrueClientMetersTest {
         });
 
     cluster.hosts.get(4).kill().block(WAIT);
-    meters.assertAbsent(REQUESTS, USED, LIMIT);
+    meters.assertAbsent(USED, LIMIT);
   }
 
   private Map<String, Integer> recorded() {

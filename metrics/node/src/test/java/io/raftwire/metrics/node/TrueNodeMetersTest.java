@@ -121,6 +121,23 @@ class TrueNodeMetersTest {
     eventually(() -> own.of("etcd.server.proposals.failed").isEqualTo(3));
   }
 
+  @Test
+  void aNodeThatRestartsWithinATermCountsNoChangeOfTheLeader() {
+    List<RaftNode<String, String, Discard>> nodes = Stream.of(0, 1, 2).map(this::node).toList();
+    Flux.fromIterable(nodes).flatMap(RaftNode::start).then(nodes.get(0).found()).block(WAIT);
+    nodes.get(2).propose("").block(WAIT);
+    nodes.get(2).stop().block(WAIT);
+
+    Readings restarted = new Readings();
+    var again = builder(2).recorder(RaftwireMetrics.of(restarted.registry)).build();
+    kills.add(again.kill());
+    again.start().then(again.propose("")).block(WAIT);
+
+    meters.get(2).of("etcd.server.leader.changes.seen").isOne();
+    restarted.of("etcd.server.has.leader").isOne();
+    restarted.of("etcd.server.leader.changes.seen").isZero();
+  }
+
   private void assertNode(int member, NodeStatus status, long index) {
     Readings own = meters.get(member);
     own.of("raftwire.node.ready").isOne();

@@ -126,9 +126,10 @@ final class MeterSampler {
     List<Meter> found =
         Registries.leaves(registry)
             .map(this::shownMeters)
-            .filter(MeterSampler::hasValues)
+            .filter(list -> !list.isEmpty())
             .max(
-                Comparator.<List<Meter>, Boolean>comparing(list -> !isStepwise(list))
+                Comparator.comparing(MeterSampler::unknownValues, Comparator.reverseOrder())
+                    .thenComparing(list -> !isStepwise(list))
                     .thenComparing(List::size))
             .orElse(List.of());
     if (!isSame(found, meters)) {
@@ -184,10 +185,11 @@ final class MeterSampler {
   }
 
   // A registry that only exports, as OpenTelemetry's bridge, returns NaN.
-  private static boolean hasValues(List<Meter> meters) {
+  private static long unknownValues(List<Meter> meters) {
     return meters.stream()
         .flatMap(MeterSampler::sources)
-        .anyMatch(source -> !Double.isNaN(source.value().getAsDouble()));
+        .filter(source -> Double.isNaN(source.value().getAsDouble()))
+        .count();
   }
 
   private static boolean isStepwise(List<Meter> meters) {

@@ -4,6 +4,7 @@ package io.raftwire.metrics.internal;
 
 import io.micrometer.common.docs.KeyName;
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
@@ -214,6 +215,13 @@ public final class MeterSet implements AutoCloseable {
    * get their last values. Idempotent.
    */
   public synchronized void retire() {
+    for (Gauge gauge : gauges.values()) {
+      // A counter that reads a supplier goes on reading it.
+      if (gauge.registered != null && gauge.registered.meter instanceof FunctionCounter) {
+        acquired.add(gauge.registered);
+        gauge.registered = null;
+      }
+    }
     unpublish();
     if (!acquired.isEmpty()) {
       registry.releaseAfterLastStep(List.copyOf(acquired));

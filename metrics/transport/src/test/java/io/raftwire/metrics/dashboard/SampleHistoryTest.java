@@ -7,16 +7,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MockClock;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.core.instrument.simple.CountingMode;
 import io.micrometer.core.instrument.simple.SimpleConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.raftwire.MemberId;
+import io.raftwire.metrics.internal.report.Reports;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 /** From the meters of a registry to the JSON that the page reads. */
@@ -45,6 +51,41 @@ class SampleHistoryTest {
     assertThat(json.path("series")).hasSize(1);
     assertThat(json.at("/series/0/tags/a\"b").asText()).isEqualTo("\\\n</script>é");
     assertThat(json.at("/series/0/values")).hasToString("[null,1125899906842624,null]");
+  }
+
+  @Test
+  void aCounterByClassIsServedFromItsFirstIncrementOn() throws IOException {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    MeterSampler sampler = new MeterSampler(registry);
+    registry.counter("raftwire.sent.bytes", "class", "vote");
+    Counter appends = registry.counter("raftwire.sent.bytes", "class", "append");
+    sample(sampler);
+    appends.increment(5);
+    sample(sampler);
+
+    JsonNode json = json(SampleHistory.SAMPLES);
+    assertThat(json.path("series")).hasSize(1);
+    assertThat(json.at("/series/0/values")).hasToString("[null,5]");
+  }
+
+  /** The order of a composite's children is that of their identity hash codes. */
+  @RepeatedTest(20)
+  void thePageAndTheReportReadTheChildThatHasValues() throws IOException {
+    MeterRegistry exportOnly =
+        new SimpleMeterRegistry() {
+          @Override
+          protected <T> Gauge newGauge(Meter.Id id, T state, ToDoubleFunction<T> value) {
+            return super.newGauge(id, state, ignored -> Double.NaN);
+          }
+        };
+    MeterRegistry registry =
+        new CompositeMeterRegistry().add(new SimpleMeterRegistry()).add(exportOnly);
+    Gauge.builder("raftwire.node.term", () -> 7).register(registry);
+    registry.timer("raftwire.queue.time");
+    sample(new MeterSampler(registry));
+
+    assertThat(json(1).findValuesAsText("values")).contains("7");
+    assertThat(Reports.of(registry).report(MemberId.of(1))).contains("\"node.term\":7");
   }
 
   @Test

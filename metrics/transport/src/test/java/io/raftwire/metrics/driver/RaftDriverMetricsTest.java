@@ -123,6 +123,18 @@ class RaftDriverMetricsTest {
   }
 
   @Test
+  void aMemberThatReconnectsCountsNoChangeOfTheLeader() {
+    isolate(3);
+    pass(4500);
+    assertThat(three.value(MemberMeter.HAS_LEADER)).isZero();
+    lost = message -> false;
+    pass(1000);
+
+    assertThat(three.value(MemberMeter.HAS_LEADER)).isOne();
+    assertThat(three.value(MemberMeter.LEADER_CHANGES)).isOne();
+  }
+
+  @Test
   void aNewLeaderKnowsALagOnlyOnceThatMemberResponds() throws IOException {
     isolate(3);
     propose(one, 25, 100);
