@@ -43,9 +43,10 @@ import reactor.core.publisher.Mono;
  * }</pre>
  *
  * <p>A peer's meters are registered at zero when the peer is added. They stay after the transport
- * has stopped, until {@link #close}. The removal of a peer removes its gauges at once, and its
- * counters after 30 seconds, or after a push registry has published their last step. All callers
- * that the application has not added share the series of the peer {@code unknown}.
+ * has stopped, until {@link #close}. The gauges of a removed peer go when its connections are
+ * closed. Its counters go after 30 seconds, but not before a push registry has published their last
+ * step, for which they wait up to 10 minutes. All callers that the application has not added share
+ * the series of the peer {@code unknown}.
  *
  * <p>Transports that share a registry each need their own recorder, distinguished by {@link
  * Builder#tags}.
@@ -69,6 +70,7 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
   private volatile @Nullable MemberId member;
   private volatile BiPredicate<MemberId, Direction> partitioned = (peer, direction) -> false;
   private final ConcurrentMap<MemberId, MeterSet> peers = new ConcurrentHashMap<>();
+  private final Set<MeterSet> stopped = ConcurrentHashMap.newKeySet();
   // By the local id. A host, its transport and its client port record into the same set.
   private final ConcurrentMap<MemberId, MeterSet> unknown = new ConcurrentHashMap<>();
 
@@ -121,17 +123,19 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
     MeterSet meters = new MeterSet(registry, tags, ends(local, peer.toString()), unknown(local));
     Link link = link(local, peer.toString(), way -> partitioned.test(peer, way));
     Disposable snapshots = reports.addSnapshots(local, link);
-    Runnable removed =
+    Runnable closed =
         () -> {
-          peers.remove(peer, meters);
-          meters.retire();
+          snapshots.dispose();
+          stopped.add(meters);
         };
-    return recorder(
-        local,
-        peer.toString(),
-        meters,
-        link,
-        new Lifecycle(() -> publish(peer, meters), removed, snapshots::dispose));
+    Lifecycle lifecycle = new Lifecycle(() -> publish(peer, meters), () -> retire(meters), closed);
+    return recorder(local, peer.toString(), meters, link, lifecycle);
+  }
+
+  private void retire(MeterSet meters) {
+    stopped.remove(meters);
+    peers.values().remove(meters);
+    meters.retire();
   }
 
   // The counters of a peer that is added again, or whose transport is replaced, continue.
@@ -147,6 +151,13 @@ public final class MicrometerRecorder implements TransportRecorder, AutoCloseabl
   public PeerRecorder unknownPeers(MemberId local) {
     // A client has the ID 0, and must not displace a member that shares its registry.
     if (local.value() != 0) {
+      // A transport that replaces a stopped one may lack some of its peers, or have another id.
+      stopped.forEach(this::retire);
+      MemberId before = member;
+      MeterSet former = before == null || before.equals(local) ? null : unknown.remove(before);
+      if (former != null) {
+        former.retire();
+      }
       member = local;
       reports.show(local);
     }

@@ -30,6 +30,7 @@ final class ZeroSeries {
 
   private static final Set<Reason> STREAM_ENDS =
       EnumSet.of(
+          Reason.CONNECT,
           Reason.CLOSED_BY_PEER,
           Reason.BROKEN,
           Reason.READ_IDLE,
@@ -87,6 +88,8 @@ final class ZeroSeries {
     drops(meters, DropReason.REMOVED, QUEUED);
     drops(meters, DropReason.WRONG_ADDRESS, EnumSet.complementOf(EnumSet.of(LOCAL)));
     drops(meters, DropReason.LOCAL_TYPE, Set.of(LOCAL));
+    meters.declare(RaftwireMeter.RECEIVED_MESSAGES, PeerChannel.PIPELINE.label(), LOCAL.label());
+    meters.declare(RaftwireMeter.RECEIVED_BYTES, PeerChannel.PIPELINE.label(), LOCAL.label());
     drops(meters, DropReason.PAYLOAD_FOR_ETCD, Set.of(BULK, URGENT));
   }
 

@@ -168,6 +168,32 @@ class MeterLifetimeTest {
   }
 
   @Test
+  void aCallerThatIsAddedAsARemoteGetsItsSeries() {
+    RaftTransport one = start(ONE, recorder(registry));
+    start(TWO, recorder(new SimpleMeterRegistry())).addPeer(ONE, urls.get(0));
+    eventually(() -> assertThat(one.offer(APPEND)).isEqualTo(SendOutcome.QUEUED));
+
+    one.addRemote(TWO, urls.get(1));
+    assertThat(ofTwo(registry)).isNotEmpty();
+  }
+
+  @Test
+  void theNextTransportOfARecorderRetiresWhatItDoesNotContinue() {
+    MicrometerRecorder recorder = recorder(registry);
+    RaftTransport first = start(ONE, recorder);
+    first.addPeer(MemberId.of(3), PeerUrls.of(Ports.freeUrl()));
+    first.stop().block(WAIT);
+    assertThat(registry.find("raftwire.peer.active").meters()).hasSize(1);
+
+    start(TWO, recorder);
+    assertThat(registry.find("raftwire.peer.active").meters()).isEmpty();
+    clock.addSeconds(30);
+    eventually(
+        () ->
+            assertThat(registry.getMeters()).noneMatch(m -> "1".equals(m.getId().getTag("local"))));
+  }
+
+  @Test
   void refusedRequestsCreateNoSeries() {
     start(ONE, recorder(registry));
     List<Meter> before = registry.getMeters();

@@ -32,6 +32,7 @@ final class CommandQueue<R> {
   // number counts for a small entry, so that at most 256 are in flight.
   private static final long MAX_INFLIGHT_BYTES = 4 << 20;
   private static final long MIN_ENTRY_BYTES = 16 << 10;
+  private static final long MAX_BACKOFF_TICKS = 10;
 
   /** One subscription. It is disposed when it no longer waits for a result. */
   static final class Call<R> implements Disposable {
@@ -67,6 +68,8 @@ final class CommandQueue<R> {
     long bytes = CommandEntry.HEADER_BYTES;
     ByteString data = ByteString.EMPTY;
     boolean mayBeLost;
+    long resendAt;
+    long backoff = 1;
     boolean mayBeInSnapshot;
 
     Batch(HardState state) {
@@ -155,8 +158,14 @@ final class CommandQueue<R> {
    */
   void resend(RawNode node, long term) {
     for (Batch<R> batch : proposed.values()) {
-      if (batch.mayBeLost && batch.term == term) {
-        batch.mayBeLost = node.propose(batch.data).isDropped();
+      if (batch.mayBeLost
+          && batch.term == term
+          && now >= batch.resendAt
+          && !node.propose(batch.data).isDropped()) {
+        batch.mayBeLost = false;
+        // Each failed POST to an overloaded leader would otherwise repeat all entries in flight.
+        batch.resendAt = now + batch.backoff;
+        batch.backoff = Math.min(2 * batch.backoff, MAX_BACKOFF_TICKS);
       }
     }
   }

@@ -43,7 +43,19 @@ final class ProposalQueue {
   }
 
   void add(Requester<Void> requester, Message proposal) {
-    messages.put(requester, proposal);
+    // A copy that waited here would take the capacity of the follower's new proposals.
+    if (headers(proposal).stream().anyMatch(appended::contains)) {
+      requester.success(null);
+    } else {
+      messages.put(requester, proposal);
+    }
+  }
+
+  private List<Header> headers(Message proposal) {
+    return proposal.getEntriesList().stream()
+        .filter(entry -> hasCommands && entry.getType() == EntryType.EntryNormal)
+        .map(CommandEntry::header)
+        .toList();
   }
 
   void remove(Requester<Void> requester) {
@@ -111,11 +123,7 @@ final class ProposalQueue {
         }
       }
     }
-    List<Header> headers =
-        proposal.getEntriesList().stream()
-            .filter(entry -> hasCommands && entry.getType() == EntryType.EntryNormal)
-            .map(CommandEntry::header)
-            .toList();
+    List<Header> headers = headers(proposal);
     if (headers.stream().noneMatch(appended::contains)) {
       if (node.step(proposal).isDropped()) {
         return false;

@@ -292,6 +292,19 @@ class CommandsTest {
   }
 
   @Test
+  void theRepetitionsOfAProposalBackOff() {
+    Member leader = cluster.elect(3);
+    List<Message> sent = new ArrayList<>();
+    cluster.lost = message -> message.getType() == MsgProp && sent.add(message);
+    propose(cluster.get(2), "lost");
+    for (int tick = 0; tick < 30; tick++) {
+      cluster.get(2).raft.reportUnreachable(leader.id);
+      cluster.pass(100);
+    }
+    assertThat(sent).hasSizeBetween(5, 8);
+  }
+
+  @Test
   void aProposalThatArrivesAgainInItsTermIsAppliedOnce() {
     Member leader = cluster.elect(3);
     List<Message> sent = new ArrayList<>();

@@ -8,7 +8,6 @@ import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.push.PushMeterRegistry;
-import io.micrometer.core.instrument.step.StepCounter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,31 +28,34 @@ final class LastStep {
   private final Clock clock;
   private final long startNanos;
   private final boolean pushes;
-  private final List<StepCounter> counters = new ArrayList<>();
+  private final List<Meter> counters = new ArrayList<>();
   private boolean counted;
 
   /** Starts to watch these meters of a registry. */
   LastStep(MeterRegistry registry, List<Meter.Id> ids) {
     clock = registry.config().clock();
     startNanos = clock.monotonicTime();
-    pushes = Registries.leaves(registry).anyMatch(PushMeterRegistry.class::isInstance);
+    List<MeterRegistry> pushing =
+        Registries.leaves(registry).filter(PushMeterRegistry.class::isInstance).toList();
+    pushes = !pushing.isEmpty();
     Map<String, List<Meter.Id>> byName = ids.stream().collect(groupingBy(Meter.Id::getName));
-    Registries.leaves(registry)
+    pushing.stream()
         .flatMap(leaf -> leaf.getMeters().stream())
         .forEach(
             meter -> {
               // The child of a composite may have added tags.
-              if (meter instanceof StepCounter counter
+              if (meter.getId().getType() == Meter.Type.COUNTER
                   && byName.getOrDefault(meter.getId().getName(), List.of()).stream()
                       .anyMatch(id -> meter.getId().getTags().containsAll(id.getTags()))) {
-                counters.add(counter);
+                counters.add(meter);
               }
             });
   }
 
   /** Returns whether the meters may go. Call it at least once in each step. */
   boolean isOver() {
-    boolean counts = counters.stream().anyMatch(counter -> counter.count() > 0);
+    boolean counts =
+        counters.stream().anyMatch(counter -> counter.measure().iterator().next().getValue() > 0);
     counted |= counts;
     Duration wait = !pushes || (counted && !counts) ? SCRAPED : PUSHED;
     return clock.monotonicTime() - startNanos >= wait.toNanos();

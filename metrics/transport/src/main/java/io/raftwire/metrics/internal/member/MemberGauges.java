@@ -47,6 +47,7 @@ public final class MemberGauges implements AutoCloseable {
 
   // Guarded by this.
   private final Map<MemberId, MeterSet> members = new HashMap<>();
+  private @Nullable MemberId local;
   private long leaderTerm; // The last term whose leader was known, or 0.
 
   /**
@@ -98,7 +99,11 @@ public final class MemberGauges implements AutoCloseable {
   public synchronized void update(MemberId self, Map<MemberId, Member> all) {
     reports.showIfAbsent(self);
     Set<MemberId> removed = new HashSet<>(members.keySet());
-    removed.removeAll(all.keySet());
+    // The series name this member, which may have been replaced by one with another id.
+    if (self.equals(local)) {
+      removed.removeAll(all.keySet());
+    }
+    local = self;
     removed.forEach(id -> Objects.requireNonNull(members.remove(id)).close());
     all.forEach((id, member) -> update(self, id, member));
   }

@@ -117,14 +117,18 @@ public final class PeerRegistry implements Callers {
 
   private synchronized boolean addRemote(MemberId id, PeerUrls urls, boolean configured) {
     Admission.checkPeerId(id, config.id());
-    if (stopped || members.containsKey(id)) {
+    if (stopped) {
       return false;
     }
-    Remote remote = newRemote(id, urls);
-    remote.clients().configuredUrls(url -> configured);
+    Remote known = members.get(id);
+    Remote remote = known == null ? newRemote(id, urls) : known;
     if (configured) {
       remote.member().recorder().added();
     }
+    if (known != null) {
+      return false;
+    }
+    remote.clients().configuredUrls(url -> configured);
     add(id, remote);
     events.logLimiter().info(log, "{}: added remote {} at {}", config.id(), id, urls);
     return true;
