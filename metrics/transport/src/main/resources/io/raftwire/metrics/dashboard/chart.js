@@ -30,8 +30,19 @@ export class Chart {
     this.#format = format;
     this.#height = height;
     this.#sparse = sparse;
-    this.#box = make('div', {class: 'plot', tabindex: 0, role: 'img', 'aria-label': `${title}. The arrow keys select a time.`});
-    this.element = make('figure', {class: 'card'}, make('figcaption', {}, make('h3', {}, title), this.#time), this.#box, this.#legend);
+    this.#box = make('div', {
+      class: 'plot',
+      tabindex: 0,
+      role: 'img',
+      'aria-label': `${title}. The arrow keys select a time.`,
+    });
+    this.element = make(
+      'figure',
+      {class: 'card'},
+      make('figcaption', {}, make('h3', {}, title), this.#time),
+      this.#box,
+      this.#legend,
+    );
     new ResizeObserver(() => this.#plot?.setSize(this.#size())).observe(this.#box);
     this.#box.addEventListener('keydown', event => this.#move(event));
     this.#box.addEventListener('blur', () => this.#plot?.setCursor({left: -10, top: -10}));
@@ -41,15 +52,30 @@ export class Chart {
   show(times, span, lines) {
     // If there are more lines than colors, the largest are drawn.
     const weight = line => line.values.reduce((sum, value) => sum + value, 0);
-    const largest = lines.length <= COLORS ? lines : lines.map(line => [weight(line), line]).sort((a, b) => b[0] - a[0]).slice(0, COLORS).map(pair => pair[1]);
-    this.#lines = lines.filter(line => largest.includes(line)).map((line, i) => ({...line, color: `--line-${lines.length > COLORS ? i : (line.color ?? i) % COLORS}`}));
+    const largest =
+      lines.length <= COLORS
+        ? lines
+        : lines
+            .map(line => [weight(line), line])
+            .sort((a, b) => b[0] - a[0])
+            .slice(0, COLORS)
+            .map(pair => pair[1]);
+    this.#lines = lines
+      .filter(line => largest.includes(line))
+      .map((line, i) => ({
+        ...line,
+        color: `--line-${lines.length > COLORS ? i : (line.color ?? i) % COLORS}`,
+      }));
     this.omitted = lines.length - largest.length;
     this.#range = [times.at(-1) - span, times.at(-1)];
     const sums = times.map(() => 0);
     // An unknown value stays a gap; at the height of the line below, it would look like 0.
-    const stack = values => values.map((value, i) => value === null ? null : sums[i] += value);
+    const stack = values => values.map((value, i) => (value === null ? null : (sums[i] += value)));
     // The first line is drawn last, so that a line of zeros does not cover it.
-    const data = [times, ...this.#lines.map(line => this.#stacked ? stack(line.values) : line.values).reverse()];
+    const data = [
+      times,
+      ...this.#lines.map(line => (this.#stacked ? stack(line.values) : line.values)).reverse(),
+    ];
     const shape = this.#lines.map(line => line.label + css(line.color)).join() + css('--muted');
     if (shape === this.#shape) {
       this.#plot.setData(data);
@@ -66,7 +92,12 @@ export class Chart {
   }
 
   #options() {
-    const axis = {stroke: css('--muted'), font: FONT, ticks: {show: false}, grid: {stroke: css('--grid'), width: 1}};
+    const axis = {
+      stroke: css('--muted'),
+      font: FONT,
+      ticks: {show: false},
+      grid: {stroke: css('--grid'), width: 1},
+    };
     const binary = this.#format === bytes || this.#format === bytesPerSecond;
     const time = seconds => clock(1000 * seconds);
     return {
@@ -77,31 +108,83 @@ export class Chart {
       hooks: {setCursor: [() => this.#describe()]},
       scales: {
         x: {range: () => this.#range},
-        y: {range: (plot, min, max) => [0, Math.max(binary || this.#format === count ? 8 : 0, max * 1.1) || 1]},
+        y: {
+          range: (plot, min, max) => [
+            0,
+            Math.max(binary || this.#format === count ? 8 : 0, max * 1.1) || 1,
+          ],
+        },
       },
       axes: [
-        {...axis, size: 24, space: 90, grid: {show: false}, values: (plot, ticks) => ticks.map(tick => tick > this.#range[1] - 25 * (this.#range[1] - this.#range[0]) / plot.width ? '' : time(tick))},
-        {...axis, size: 70, space: 28, ...binary && {incrs: BINARY_STEPS}, values: (plot, ticks) => ticks.map(tick => this.#format(tick))},
+        {
+          ...axis,
+          size: 24,
+          space: 90,
+          grid: {show: false},
+          values: (plot, ticks) =>
+            ticks.map(tick =>
+              tick > this.#range[1] - (25 * (this.#range[1] - this.#range[0])) / plot.width
+                ? ''
+                : time(tick),
+            ),
+        },
+        {
+          ...axis,
+          size: 70,
+          space: 28,
+          ...(binary && {incrs: BINARY_STEPS}),
+          values: (plot, ticks) => ticks.map(tick => this.#format(tick)),
+        },
       ],
       bands: this.#stacked ? this.#lines.slice(1).map((line, i) => ({series: [i + 1, i + 2]})) : [],
-      series: [{}, ...[...this.#lines].reverse().map(line => ({
-        stroke: css(line.color),
-        width: 1.75,
-        ...this.#sparse ? {points: {show: true, size: 3, width: 0, fill: css(line.color)}} : {fill: css(line.color) + (this.#stacked ? '30' : '10'), points: {show: false}},
-      }))],
+      series: [
+        {},
+        ...[...this.#lines].reverse().map(line => ({
+          stroke: css(line.color),
+          width: 1.75,
+          ...(this.#sparse
+            ? {points: {show: true, size: 3, width: 0, fill: css(line.color)}}
+            : {fill: css(line.color) + (this.#stacked ? '30' : '10'), points: {show: false}}),
+        })),
+      ],
     };
   }
 
   #describe() {
     const index = this.#plot?.cursor.idx ?? null;
-    set(this.#time, index !== null ? clock(1000 * this.#plot.data[0][index]) : this.omitted ? `the largest ${COLORS} of ${COLORS + this.omitted}` : this.#stacked && this.#lines.length > 1 ? 'stacked' : '');
-    const items = this.#lines.length ? this.#lines : [{label: 'Nothing was recorded in this period.'}];
-    rows(this.#legend, items, line => line.label, line => make('li', {title: line.title ?? ''}, line.label + (line.values ? ': ' : ''), make('b')), (item, {color, values}) => {
-      if (!values) return;
-      item.className = 'key';
-      item.style.setProperty('--color', `var(${color})`);
-      set(item.lastChild, this.#format(index === null ? values.slice(-RECENT_SAMPLES).findLast(value => value !== null) : values[index]));
-    });
+    set(
+      this.#time,
+      index !== null
+        ? clock(1000 * this.#plot.data[0][index])
+        : this.omitted
+          ? `the largest ${COLORS} of ${COLORS + this.omitted}`
+          : this.#stacked && this.#lines.length > 1
+            ? 'stacked'
+            : '',
+    );
+    const items = this.#lines.length
+      ? this.#lines
+      : [{label: 'Nothing was recorded in this period.'}];
+    rows(
+      this.#legend,
+      items,
+      line => line.label,
+      line =>
+        make('li', {title: line.title ?? ''}, line.label + (line.values ? ': ' : ''), make('b')),
+      (item, {color, values}) => {
+        if (!values) return;
+        item.className = 'key';
+        item.style.setProperty('--color', `var(${color})`);
+        set(
+          item.lastChild,
+          this.#format(
+            index === null
+              ? values.slice(-RECENT_SAMPLES).findLast(value => value !== null)
+              : values[index],
+          ),
+        );
+      },
+    );
   }
 
   #move(event) {
@@ -110,7 +193,13 @@ export class Chart {
     event.preventDefault();
     const times = this.#plot.data[0];
     const first = times.findIndex(time => time >= this.#range[0]);
-    const index = Math.max(first, Math.min(times.length - 1, (this.#plot.cursor.idx ?? times.length) + step * (event.shiftKey ? 10 : 1)));
+    const index = Math.max(
+      first,
+      Math.min(
+        times.length - 1,
+        (this.#plot.cursor.idx ?? times.length) + step * (event.shiftKey ? 10 : 1),
+      ),
+    );
     this.#plot.setCursor({left: this.#plot.valToPos(times[index], 'x'), top: 1});
   }
 }

@@ -15,13 +15,15 @@ const MAX_CLASSES = 3;
 const MIN_COLUMN_PIXELS = 76;
 const FLOWING = ['connected', 'saturated'];
 const EXPLANATIONS = {
-  'connected': 'The sender is connected to the receiver.',
-  'saturated': 'The load delays messages by 100 ms or more.',
-  'one-way': 'The sender cannot connect to the receiver, but the receiver can connect to the sender.',
-  'blocked': 'The sender can connect, but hosts exchange messages only while each is connected to the other.',
-  'cut': 'Neither member can connect to the other.',
-  'down': 'No member that reports can connect to this one.',
-  'unknown': 'Neither member has reported recently.',
+  connected: 'The sender is connected to the receiver.',
+  saturated: 'The load delays messages by 100 ms or more.',
+  'one-way':
+    'The sender cannot connect to the receiver, but the receiver can connect to the sender.',
+  blocked:
+    'The sender can connect, but hosts exchange messages only while each is connected to the other.',
+  cut: 'Neither member can connect to the other.',
+  down: 'No member that reports can connect to this one.',
+  unknown: 'Neither member has reported recently.',
 };
 
 /** The latest reports of all members. */
@@ -37,15 +39,19 @@ export class Cluster {
     for (const {id, age, arrival, report} of list) {
       const parsed = parse(report);
       // Another member, or a host of another cluster with the same id, may have taken over the URL.
-      if (parsed?.id !== id || own && (clusterOf(parsed) ?? own) !== own) continue;
-      const kept = (this.#recent.get(id) ?? []).filter(old => old.time < parsed.time && parsed.time - old.time <= RATE_SAMPLES * 1000);
+      if (parsed?.id !== id || (own && (clusterOf(parsed) ?? own) !== own)) continue;
+      const kept = (this.#recent.get(id) ?? []).filter(
+        old => old.time < parsed.time && parsed.time - old.time <= RATE_SAMPLES * 1000,
+      );
       this.#recent.set(id, [...kept.slice(-2 * RATE_SAMPLES), parsed]);
       this.#ages.set(id, age);
       this.#noteEvents(parsed, arrival);
     }
     this.local = list[0]?.id;
     this.reports = [...this.#ages.keys()].map(id => this.report(id)).filter(Boolean);
-    this.ids = [...new Set(this.reports.flatMap(report => [report.id, ...Object.keys(report.links)]))];
+    this.ids = [
+      ...new Set(this.reports.flatMap(report => [report.id, ...Object.keys(report.links)])),
+    ];
   }
 
   /** Keeps each member's events, also beyond its restart. A peer's events are untrusted, and it cannot displace those of others. */
@@ -53,12 +59,30 @@ export class Cluster {
     const known = this.#events.get(report.id) ?? new Map();
     for (const {name, peer, time, until, count, amount} of listOf(report.events, MAX_EVENTS)) {
       const age = report.time - time;
-      if (!matches(name, /^[a-z-]{1,32}$/) || !matches(peer, /^([0-9a-f]{0,16}|unknown)$/) || ![time, until].every(Number.isSafeInteger) || ![count, amount].every(isCount) || !(age >= 0 && age < arrival)) continue;
+      if (
+        !matches(name, /^[a-z-]{1,32}$/) ||
+        !matches(peer, /^([0-9a-f]{0,16}|unknown)$/) ||
+        ![time, until].every(Number.isSafeInteger) ||
+        ![count, amount].every(isCount) ||
+        !(age >= 0 && age < arrival)
+      )
+        continue;
       // The members' clocks may differ, so the age counts. The first result stays, or the row would jitter.
       const key = `${name} ${peer} ${time}`;
-      known.set(key, {name, peer, count, amount, reporter: report.id, duration: until - time, time: known.get(key)?.time ?? arrival - age});
+      known.set(key, {
+        name,
+        peer,
+        count,
+        amount,
+        reporter: report.id,
+        duration: until - time,
+        time: known.get(key)?.time ?? arrival - age,
+      });
     }
-    this.#events.set(report.id, new Map([...known].sort((a, b) => a[1].time - b[1].time).slice(-MAX_EVENTS)));
+    this.#events.set(
+      report.id,
+      new Map([...known].sort((a, b) => a[1].time - b[1].time).slice(-MAX_EVENTS)),
+    );
   }
 
   /** Returns the {name, reporter, peer, time, duration, count, amount} events of all members, with this member's wall time. */
@@ -69,7 +93,12 @@ export class Cluster {
   /** Remembers the reported lags at the latest samples, since only a leader has their history. A poll may skip one sample. */
   noteLags({times}) {
     const now = new Map(this.ids.map(id => [id, this.lag(id)]));
-    this.#lags = new Map(times.map((time, i) => [time, this.#lags.get(time) ?? (i < times.length - 2 ? undefined : now)]));
+    this.#lags = new Map(
+      times.map((time, i) => [
+        time,
+        this.#lags.get(time) ?? (i < times.length - 2 ? undefined : now),
+      ]),
+    );
   }
 
   lagAt(id, time) {
@@ -87,22 +116,36 @@ export class Cluster {
 
   /** A member's own report decides. Without it, a member that is cut off from the leader must not make that a follower. */
   role(id) {
-    const values = name => (this.report(id)?.gauges[`${name}/${id}`] === undefined ? this.reports : [this.report(id)]).map(report => report.gauges[`${name}/${id}`]);
-    return (this.#leader() ? this.#leader().id === id : values('member.leader').includes(1)) ? 'leader' : {0: 'learner', 1: 'follower'}[values('member.voter').find(value => value !== undefined)];
+    const values = name =>
+      (this.report(id)?.gauges[`${name}/${id}`] === undefined
+        ? this.reports
+        : [this.report(id)]
+      ).map(report => report.gauges[`${name}/${id}`]);
+    return (this.#leader() ? this.#leader().id === id : values('member.leader').includes(1))
+      ? 'leader'
+      : {0: 'learner', 1: 'follower'}[values('member.voter').find(value => value !== undefined)];
   }
 
   /** Returns the report of the leader. That of a dead one is still fresh when its successor is elected. */
   #leader() {
-    return this.reports.filter(({id, gauges}) => gauges[`member.leader/${id}`] === 1).sort((a, b) => b.gauges['node.term'] - a.gauges['node.term'])[0];
+    return this.reports
+      .filter(({id, gauges}) => gauges[`member.leader/${id}`] === 1)
+      .sort((a, b) => b.gauges['node.term'] - a.gauges['node.term'])[0];
   }
 
   /** Returns the largest lag that a leader reports for a member, or for the replicas of a host. */
   lag(id) {
-    const all = (this.report(this.local)?.lags ? this.reports.map(report => report.lags?.[id]) : [this.#leader()?.gauges[`member.lag/${id}`]]).filter(Number.isFinite);
+    const all = (
+      this.report(this.local)?.lags
+        ? this.reports.map(report => report.lags?.[id])
+        : [this.#leader()?.gauges[`member.lag/${id}`]]
+    ).filter(Number.isFinite);
     if (all.length) return all.includes(-1) ? null : Math.max(...all);
     // A new leader does not know the log of a member that needs a snapshot, but that member reports its commit index.
     const missing = this.#leader()?.committed - this.report(id)?.committed;
-    return Number.isFinite(missing) && this.report(id).condition !== 'ready' ? Math.max(0, missing) : null;
+    return Number.isFinite(missing) && this.report(id).condition !== 'ready'
+      ? Math.max(0, missing)
+      : null;
   }
 
   /** The other hosts remember the zone of one that is down. */
@@ -116,25 +159,49 @@ export class Cluster {
 
   /** A single report cannot show whether a peer is down or this member is cut off. */
   isDown(id) {
-    return !this.report(id) && this.reports.length > 1 && this.reports.every(report => (report.links[id]?.state ?? 'cut') === 'cut');
+    return (
+      !this.report(id) &&
+      this.reports.length > 1 &&
+      this.reports.every(report => (report.links[id]?.state ?? 'cut') === 'cut')
+    );
   }
 
   /** Returns {state, rate, rtt, saved, classes} of what one member sends to another, as reported by either. */
   link(from, to) {
     const [own, other] = [this.report(from)?.links[to], this.report(to)?.links[from]];
     if (this.isDown(from) || this.isDown(to)) return {state: 'down'};
-    if (own?.dropsSent || other?.dropsReceived) return {state: own?.dropsReceived || other?.dropsSent ? 'cut' : 'one-way'};
-    if (own ? own.blocked && FLOWING.includes(own.state) : other?.blocked && other.state !== 'cut') return {state: 'blocked'};
+    if (own?.dropsSent || other?.dropsReceived)
+      return {state: own?.dropsReceived || other?.dropsSent ? 'cut' : 'one-way'};
+    if (own ? own.blocked && FLOWING.includes(own.state) : other?.blocked && other.state !== 'cut')
+      return {state: 'blocked'};
     if (own) {
-      const state = own.state === 'cut' && other && other.state !== 'cut' && other.state !== 'one-way' ? 'one-way' : own.state;
-      return {state, rate: this.#rate(from, to, 'sent'), rtt: own.rtt, saved: own.saved, classes: this.#classes(from, to, 'send')};
+      const state =
+        own.state === 'cut' && other && other.state !== 'cut' && other.state !== 'one-way'
+          ? 'one-way'
+          : own.state;
+      return {
+        state,
+        rate: this.#rate(from, to, 'sent'),
+        rtt: own.rtt,
+        saved: own.saved,
+        classes: this.#classes(from, to, 'send'),
+      };
     }
-    return other ? {state: other.state === 'cut' ? 'cut' : 'connected', rate: this.#rate(to, from, 'received'), rtt: other.rtt, classes: this.#classes(to, from, 'receive')} : {state: 'unknown'};
+    return other
+      ? {
+          state: other.state === 'cut' ? 'cut' : 'connected',
+          rate: this.#rate(to, from, 'received'),
+          rtt: other.rtt,
+          classes: this.#classes(to, from, 'receive'),
+        }
+      : {state: 'unknown'};
   }
 
   /** Returns the state of a direction in which no messages flow between this member and a peer, if there is one. */
   fault(peer) {
-    return [this.link(this.local, peer), this.link(peer, this.local)].map(link => link.state).find(state => state !== 'unknown' && !FLOWING.includes(state));
+    return [this.link(this.local, peer), this.link(peer, this.local)]
+      .map(link => link.state)
+      .find(state => state !== 'unknown' && !FLOWING.includes(state));
   }
 
   /** Returns the {from, to, progress, size} snapshots in transit. The size is undefined if neither end knows it. */
@@ -143,10 +210,17 @@ export class Cluster {
     // The receiver's progress comes first, because the sender's includes what is still in its buffers.
     for (const direction of ['receive', 'send']) {
       for (const {id, snapshots} of this.reports) {
-        for (const {peer, progress, size} of listOf(snapshots, MAX_LINKS).filter(one => one.direction === direction && matches(one.peer, ID) && isCount(one.progress))) {
+        for (const {peer, progress, size} of listOf(snapshots, MAX_LINKS).filter(
+          one => one.direction === direction && matches(one.peer, ID) && isCount(one.progress),
+        )) {
           const [from, to] = direction === 'send' ? [id, peer] : [peer, id];
           const known = found.get(`${from} ${to}`);
-          found.set(`${from} ${to}`, {from, to, progress: known?.progress ?? progress, size: isCount(size) ? size : known?.size});
+          found.set(`${from} ${to}`, {
+            from,
+            to,
+            progress: known?.progress ?? progress,
+            size: isCount(size) ? size : known?.size,
+          });
         }
       }
     }
@@ -154,7 +228,9 @@ export class Cluster {
   }
 
   #classes(id, peer, direction) {
-    return [...CLASSES.keys()].map(name => ({name, total: this.report(id).links[peer][`${direction}.${name}`]})).filter(({total}) => total > 0)
+    return [...CLASSES.keys()]
+      .map(name => ({name, total: this.report(id).links[peer][`${direction}.${name}`]}))
+      .filter(({total}) => total > 0)
       .map(one => ({...one, rate: this.#rate(id, peer, `${direction}.${one.name}`)}));
   }
 
@@ -162,14 +238,16 @@ export class Cluster {
     const known = this.#recent.get(id).filter(report => report.links[peer]);
     const [first, last] = [known[0], known.at(-1)];
     const increase = last.links[peer][name] - (first.links[peer][name] ?? 0);
-    return last.time > first.time && increase >= 0 ? 1000 * increase / (last.time - first.time) : null;
+    return last.time > first.time && increase >= 0
+      ? (1000 * increase) / (last.time - first.time)
+      : null;
   }
 }
 
 /** Only a host names its cluster, and it names 0 while it waits for one. */
-const clusterOf = report => report?.cluster === '0' ? undefined : report?.cluster;
+const clusterOf = report => (report?.cluster === '0' ? undefined : report?.cluster);
 
-const listOf = (value, max) => Array.isArray(value) ? value.slice(0, max).filter(Boolean) : [];
+const listOf = (value, max) => (Array.isArray(value) ? value.slice(0, max).filter(Boolean) : []);
 const isCount = value => Number.isSafeInteger(value) && value >= 0;
 const matches = (text, pattern) => typeof text === 'string' && pattern.test(text);
 
@@ -179,8 +257,19 @@ function parse(text) {
     // A peer's report must neither break the page nor make the matrix huge.
     const plain = value => Object.values(value).every(field => typeof field !== 'object');
     const links = Object.values(report.links);
-    const texts = [report.condition ?? '', report.committed ?? 0, ...[report.stopped, report.atRisk].flatMap(groups => groups ? [groups.count, ...groups.first.slice(), ...(groups.failures ?? []).slice()] : [])];
-    return Number.isFinite(report.time) && links.length <= MAX_LINKS && Object.keys(report.links).every(id => ID.test(id)) && [report.gauges, report.zones ?? {}, texts, ...links].every(plain) ? report : null;
+    const texts = [
+      report.condition ?? '',
+      report.committed ?? 0,
+      ...[report.stopped, report.atRisk].flatMap(groups =>
+        groups ? [groups.count, ...groups.first.slice(), ...(groups.failures ?? []).slice()] : [],
+      ),
+    ];
+    return Number.isFinite(report.time) &&
+      links.length <= MAX_LINKS &&
+      Object.keys(report.links).every(id => ID.test(id)) &&
+      [report.gauges, report.zones ?? {}, texts, ...links].every(plain)
+      ? report
+      : null;
   } catch {
     return null;
   }
@@ -193,39 +282,79 @@ export function memberRows({cluster, clusterIds, titleOf}) {
     const own = name => report?.gauges[name];
     const age = cluster.age(id);
     const condition = report?.condition ?? 'running';
-    const silence = age === undefined ? 'has not reported' : `last report ${seconds(Math.round(age / 1000))} ago`;
-    const role = own('host.groups') !== undefined ? `leads ${count(own('host.leaders'))} of ${count(own('host.groups'))}` : cluster.role(id);
+    const silence =
+      age === undefined ? 'has not reported' : `last report ${seconds(Math.round(age / 1000))} ago`;
+    const role =
+      own('host.groups') !== undefined
+        ? `leads ${count(own('host.leaders'))} of ${count(own('host.groups'))}`
+        : cluster.role(id);
     return {
       key: id,
       kind: 'peer',
-      state: cluster.isDown(id) ? 'down' : !report ? 'unknown' : ['ready', 'running'].includes(condition) ? 'connected' : 'not ready',
-      cells: [titleOf(id) + (cluster.zone(id) ? ` (${cluster.zone(id)})` : ''), report ? condition : `${cluster.isDown(id) ? 'down' : 'unknown'}, ${silence}`, cluster.urls(id) ?? '–', role ?? '–', count(cluster.lag(id)), bytes(own('node.disk.free'))],
+      state: cluster.isDown(id)
+        ? 'down'
+        : !report
+          ? 'unknown'
+          : ['ready', 'running'].includes(condition)
+            ? 'connected'
+            : 'not ready',
+      cells: [
+        titleOf(id) + (cluster.zone(id) ? ` (${cluster.zone(id)})` : ''),
+        report ? condition : `${cluster.isDown(id) ? 'down' : 'unknown'}, ${silence}`,
+        cluster.urls(id) ?? '–',
+        role ?? '–',
+        count(cluster.lag(id)),
+        bytes(own('node.disk.free')),
+      ],
     };
   });
 }
 
 /** Returns the rows of the groups that send the most, over all hosts. */
 export function busiestRows({cluster, titleOf}) {
-  const all = cluster.reports.flatMap(({id, gauges}) => Object.keys(gauges).filter(key => key.startsWith('host.busiest.group/send/'))
-    .map(key => ({id, group: gauges[key], rate: gauges[key.replace('group', 'bytes.per.second')]})));
-  return all.filter(({rate}) => rate > 0).sort((a, b) => b.rate - a.rate).slice(0, 10).map(({id, group, rate}, key) => ({key: String(key), cells: [String(group), titleOf(id), bytesPerSecond(rate)]}));
+  const all = cluster.reports.flatMap(({id, gauges}) =>
+    Object.keys(gauges)
+      .filter(key => key.startsWith('host.busiest.group/send/'))
+      .map(key => ({
+        id,
+        group: gauges[key],
+        rate: gauges[key.replace('group', 'bytes.per.second')],
+      })),
+  );
+  return all
+    .filter(({rate}) => rate > 0)
+    .sort((a, b) => b.rate - a.rate)
+    .slice(0, 10)
+    .map(({id, group, rate}, key) => ({
+      key: String(key),
+      cells: [String(group), titleOf(id), bytesPerSecond(rate)],
+    }));
 }
 
 /** Returns the rows of the first moves as this host sees them; those with an obstacle come first. */
 export function moveRows({cluster, titleOf}) {
-  const host = id => id ? titleOf(id) : '–';
-  return (cluster.report(cluster.local)?.moves?.first ?? []).map(({group, from, to, cause, running, obstacle}, key) => ({
-    key: String(key),
-    state: obstacle ? 'blocked' : 'proceeding',
-    cells: [group, running ? 'running' : 'waiting', host(from), host(to), cause, obstacle ?? '–'],
-  }));
+  const host = id => (id ? titleOf(id) : '–');
+  return (cluster.report(cluster.local)?.moves?.first ?? []).map(
+    ({group, from, to, cause, running, obstacle}, key) => ({
+      key: String(key),
+      state: obstacle ? 'blocked' : 'proceeding',
+      cells: [group, running ? 'running' : 'waiting', host(from), host(to), cause, obstacle ?? '–'],
+    }),
+  );
 }
 
 /** Returns what a link carries: its main class now, or in the view by class, the largest totals. */
 function contents(classes, split) {
   return split === 'class'
-    ? classes.sort((a, b) => b.total - a.total).slice(0, MAX_CLASSES).map(({name, total}) => ({name, text: `${name} ${bytes(total).replace(' ', '\u00a0')}`}))
-    : classes.filter(({rate}) => rate > 0).sort((a, b) => b.rate - a.rate).slice(0, 1).map(({name}) => ({name, text: `mostly ${name}`}));
+    ? classes
+        .sort((a, b) => b.total - a.total)
+        .slice(0, MAX_CLASSES)
+        .map(({name, total}) => ({name, text: `${name} ${bytes(total).replace(' ', '\u00a0')}`}))
+    : classes
+        .filter(({rate}) => rate > 0)
+        .sort((a, b) => b.rate - a.rate)
+        .slice(0, 1)
+        .map(({name}) => ({name, text: `mostly ${name}`}));
 }
 
 /** The matrix of who sends what to whom. If its columns do not fit, each sender's cells wrap and name their receivers. */
@@ -235,23 +364,64 @@ export function matrix() {
   return {
     element,
     show({cluster, clusterIds, titleOf, split}) {
-      rows(head, ['', ...clusterIds], id => id, () => make('th', {scope: 'col'}), (cell, id) => set(cell, id ? `to ${titleOf(id)}` : ''));
-      rows(body, clusterIds, id => id, () => make('tr'), (row, from) => rows(row, ['', ...clusterIds], to => to,
-        to => to ? make('td', {}, make('b'), make('span'), make('div')) : make('th', {scope: 'row'}),
-        (cell, to) => {
-          if (!to) return set(cell, `from ${titleOf(from)}`);
-          if (to === from) return;
-          const link = cluster.link(from, to);
-          const {state} = link;
-          const flows = FLOWING.includes(state);
-          cell.dataset.state = state;
-          cell.dataset.to = `to ${titleOf(to)}`;
-          cell.title = EXPLANATIONS[state] ?? '';
-          set(cell.firstChild, flows ? bytesPerSecond(link.rate) : state);
-          set(cell.children[1], !flows ? '' : [state === 'saturated' && state, seconds(link.rtt), link.saved > 0 && `${bytes(link.saved)} saved`].filter(Boolean).join(', '));
-          rows(cell.lastChild, contents(flows ? link.classes : [], split), ({name}) => name, ({name}) => make('span', {title: CLASSES.get(name)}), (line, {text}) => set(line, text));
-        }));
-      element.classList.toggle('wrapped', element.clientWidth < MIN_COLUMN_PIXELS * (split === 'class' ? 1.5 : 1) * (clusterIds.length + 1));
+      rows(
+        head,
+        ['', ...clusterIds],
+        id => id,
+        () => make('th', {scope: 'col'}),
+        (cell, id) => set(cell, id ? `to ${titleOf(id)}` : ''),
+      );
+      rows(
+        body,
+        clusterIds,
+        id => id,
+        () => make('tr'),
+        (row, from) =>
+          rows(
+            row,
+            ['', ...clusterIds],
+            to => to,
+            to =>
+              to
+                ? make('td', {}, make('b'), make('span'), make('div'))
+                : make('th', {scope: 'row'}),
+            (cell, to) => {
+              if (!to) return set(cell, `from ${titleOf(from)}`);
+              if (to === from) return;
+              const link = cluster.link(from, to);
+              const {state} = link;
+              const flows = FLOWING.includes(state);
+              cell.dataset.state = state;
+              cell.dataset.to = `to ${titleOf(to)}`;
+              cell.title = EXPLANATIONS[state] ?? '';
+              set(cell.firstChild, flows ? bytesPerSecond(link.rate) : state);
+              set(
+                cell.children[1],
+                !flows
+                  ? ''
+                  : [
+                      state === 'saturated' && state,
+                      seconds(link.rtt),
+                      link.saved > 0 && `${bytes(link.saved)} saved`,
+                    ]
+                      .filter(Boolean)
+                      .join(', '),
+              );
+              rows(
+                cell.lastChild,
+                contents(flows ? link.classes : [], split),
+                ({name}) => name,
+                ({name}) => make('span', {title: CLASSES.get(name)}),
+                (line, {text}) => set(line, text),
+              );
+            },
+          ),
+      );
+      element.classList.toggle(
+        'wrapped',
+        element.clientWidth <
+          MIN_COLUMN_PIXELS * (split === 'class' ? 1.5 : 1) * (clusterIds.length + 1),
+      );
     },
   };
 }

@@ -6,7 +6,7 @@ const short = new Intl.NumberFormat('en', {maximumSignificantDigits: 3});
 const compact = new Intl.NumberFormat('en', {maximumSignificantDigits: 3, notation: 'compact'});
 
 /** Makes a formatter show a dash for an unknown value. */
-const known = format => value => value == null ? '–' : format(value);
+const known = format => value => (value == null ? '–' : format(value));
 
 export const count = known(value => whole.format(value));
 export const perSecond = known(value => (value < 10_000 ? short : compact).format(value) + '/s');

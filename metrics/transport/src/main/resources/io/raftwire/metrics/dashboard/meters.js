@@ -16,26 +16,32 @@ const OWN_TAGS = ['peer', 'channel', 'direction', 'class', 'reason', 'rank', 'ev
 
 /** Adds a response to the earlier data. Returns null if the two do not overlap, so that the history is needed. */
 export function merge(old, next) {
-  const expand = ({values}) => Array.isArray(values) ? values : next.times.map(() => values);
-  const keyed = new Map(next.series.map(one => [one.name + JSON.stringify(one.tags), {...one, values: expand(one)}]));
+  const expand = ({values}) => (Array.isArray(values) ? values : next.times.map(() => values));
+  const keyed = new Map(
+    next.series.map(one => [one.name + JSON.stringify(one.tags), {...one, values: expand(one)}]),
+  );
   if (!old) return {...next, series: keyed};
   const kept = old.times.indexOf(next.times[0]);
   if (old.run !== next.run || kept < 0) return null;
   const series = new Map();
   for (const [key, one] of [...old.series, ...keyed]) {
     const before = old.series.get(key)?.values.slice(0, kept) ?? Array(kept).fill(null);
-    const values = [...before, ...keyed.get(key)?.values ?? next.times.map(() => null)].slice(-SAMPLES);
+    const values = [...before, ...(keyed.get(key)?.values ?? next.times.map(() => null))].slice(
+      -SAMPLES,
+    );
     if (values.some(value => value !== null)) series.set(key, {...one, values});
   }
   return {
     ...next,
     series,
     times: [...old.times.slice(0, kept), ...next.times].slice(-SAMPLES),
-    changes: [...old.changes.filter(change => change.time < next.times[0]), ...next.changes].slice(-CHANGES),
+    changes: [...old.changes.filter(change => change.time < next.times[0]), ...next.changes].slice(
+      -CHANGES,
+    ),
   };
 }
 
-const add = (one, other) => one === null ? other : one + (other ?? 0);
+const add = (one, other) => (one === null ? other : one + (other ?? 0));
 
 /** Queries over the data. A filter maps tags to the values that they must have, or to predicates; `source` counts as a tag. */
 export class Meters {
@@ -45,17 +51,36 @@ export class Meters {
   /** Several transports or nodes in one registry are sources; they differ in tags that the application has added. */
   constructor(data, source) {
     const all = [...data.series.values()];
-    const traffic = all.filter(one => one.name === 'raftwire.sent.wire.bytes' || one.name === 'raftwire.node.ready');
-    const keys = [...new Set(traffic.flatMap(one => Object.keys(one.tags)))]
-      .filter(key => !OWN_TAGS.includes(key) && new Set(traffic.map(one => one.tags[key]).filter(Boolean)).size > 1);
+    const traffic = all.filter(
+      one => one.name === 'raftwire.sent.wire.bytes' || one.name === 'raftwire.node.ready',
+    );
+    const keys = [...new Set(traffic.flatMap(one => Object.keys(one.tags)))].filter(
+      key =>
+        !OWN_TAGS.includes(key) &&
+        new Set(traffic.map(one => one.tags[key]).filter(Boolean)).size > 1,
+    );
     // The page shows all clients as one link, apart from the other senders that are not peers.
-    const label = one => ({...one, tags: {...one.tags, ...one.tags.channel === 'client' && {peer: 'clients'}, source: keys.filter(key => key in one.tags).map(key => `${key} ${one.tags[key]}`).join(', ')}});
+    const label = one => ({
+      ...one,
+      tags: {
+        ...one.tags,
+        ...(one.tags.channel === 'client' && {peer: 'clients'}),
+        source: keys
+          .filter(key => key in one.tags)
+          .map(key => `${key} ${one.tags[key]}`)
+          .join(', '),
+      },
+    });
     this.data = data;
     this.#sampled = data.times.map((time, i) => all.some(one => one.values[i] !== null));
     this.sources = [...new Set(traffic.map(one => label(one).tags.source))].filter(Boolean).sort();
     // The members and the leader of several nodes cannot be added up.
     this.summable = traffic.filter(one => one.name === 'raftwire.node.ready').length <= 1;
-    this.source = this.sources.includes(source) ? source : this.summable ? '' : this.sources[0] ?? '';
+    this.source = this.sources.includes(source)
+      ? source
+      : this.summable
+        ? ''
+        : (this.sources[0] ?? '');
     const selected = one => !this.source || !one.tags.source || one.tags.source === this.source;
     for (const one of all.map(label).filter(selected)) {
       if (!this.#byName.has(one.name)) this.#byName.set(one.name, []);
@@ -66,14 +91,27 @@ export class Meters {
 
   find(name, filter = {}) {
     const wanted = Object.entries(filter);
-    return (this.#byName.get(name) ?? []).filter(one => wanted.every(([tag, value]) => typeof value === 'function' ? value(one.tags[tag]) : one.tags[tag] === value));
+    return (this.#byName.get(name) ?? []).filter(one =>
+      wanted.every(([tag, value]) =>
+        typeof value === 'function' ? value(one.tags[tag]) : one.tags[tag] === value,
+      ),
+    );
   }
 
   /** Returns the distinct combinations of some tags among the meters that still exist, as filters. */
   groups(names, tags, filter) {
-    const found = new Map(names.flatMap(name => this.find(name, filter)).filter(one => this.#latest(one) !== null)
-      .map(one => [tags.map(tag => one.tags[tag]).join('\n'), Object.fromEntries(tags.map(tag => [tag, one.tags[tag]]))]));
-    return [...found.keys()].sort((a, b) => a.localeCompare(b, 'en', {numeric: true})).map(key => found.get(key));
+    const found = new Map(
+      names
+        .flatMap(name => this.find(name, filter))
+        .filter(one => this.#latest(one) !== null)
+        .map(one => [
+          tags.map(tag => one.tags[tag]).join('\n'),
+          Object.fromEntries(tags.map(tag => [tag, one.tags[tag]])),
+        ]),
+    );
+    return [...found.keys()]
+      .sort((a, b) => a.localeCompare(b, 'en', {numeric: true}))
+      .map(key => found.get(key));
   }
 
   #latest({values}) {
@@ -82,7 +120,9 @@ export class Meters {
 
   /** Returns the current sum, or null if there is no such meter. */
   now(name, filter) {
-    return this.find(name, filter).map(one => this.#latest(one)).reduce(add, null);
+    return this.find(name, filter)
+      .map(one => this.#latest(one))
+      .reduce(add, null);
   }
 
   /** Returns the sum at each sample. */
@@ -92,14 +132,14 @@ export class Meters {
 
   /** Returns the increase of counters per second, at each sample. */
   rates(name, filter) {
-    return this.#sum(this.find(name, filter).map(one => one.rates ??= this.#rates(one.values)));
+    return this.#sum(this.find(name, filter).map(one => (one.rates ??= this.#rates(one.values))));
   }
 
   /** Returns the rates of a log index. A node starts at the index that it has recovered, which is not throughput. */
   advance(name) {
     const values = this.values(name);
     const started = i => !this.data.stepwise && !(values[i - 1] > 0 && values[i] >= values[i - 1]);
-    return this.rates(name).map((rate, i) => rate && started(i) ? null : rate);
+    return this.rates(name).map((rate, i) => (rate && started(i) ? null : rate));
   }
 
   /** Returns the current rate, averaged over three samples so that the number is readable. */
@@ -108,14 +148,16 @@ export class Meters {
   }
 
   current(rates) {
-    const latest = (this.data.stepwise ? rates : rates.slice(-3)).filter(rate => rate !== null).slice(-3);
+    const latest = (this.data.stepwise ? rates : rates.slice(-3))
+      .filter(rate => rate !== null)
+      .slice(-3);
     return latest.length ? latest.reduce(add) / latest.length : null;
   }
 
   /** Returns the mean of the durations that timers recorded in each sample, or null where there were none. */
   means(name, filter) {
     const counts = this.rates(name + '.count', filter);
-    return this.rates(name + '.sum', filter).map((sum, i) => counts[i] ? sum / counts[i] : null);
+    return this.rates(name + '.sum', filter).map((sum, i) => (counts[i] ? sum / counts[i] : null));
   }
 
   #sum(rows) {
@@ -130,12 +172,12 @@ export class Meters {
       if (value === null) return;
       const from = stepwise ? previous : i - 1;
       // A counter that appears, or decreases, has started at 0. After a gap, it is unknown when it has increased.
-      const known = values[from] != null || previous < 0 && this.#sampled[from];
+      const known = values[from] != null || (previous < 0 && this.#sampled[from]);
       const increase = value >= values[from] ? value - values[from] : value;
-      if (known) rates.fill(1000 * increase / (times[i] - times[from]), from + 1, i + 1);
+      if (known) rates.fill((1000 * increase) / (times[i] - times[from]), from + 1, i + 1);
       previous = i;
     });
     // The rate of a step would otherwise cover a gap.
-    return rates.map((rate, i) => this.#sampled[i] ? rate : null);
+    return rates.map((rate, i) => (this.#sampled[i] ? rate : null));
   }
 }

@@ -16,83 +16,140 @@ const NODE_EVENTS = {
   members_changed: ['Membership changed', 'plain'],
 };
 
-const repeated = times => times > 1 ? ` (${count(times)} times)` : '';
+const repeated = times => (times > 1 ? ` (${count(times)} times)` : '');
 
 /** Returns the {time, text, tone} events, newest first. The times are wall times in milliseconds. */
 export function events(view) {
-  return [...reported(view), ...changes(view)].sort((a, b) => b.time - a.time).slice(0, MAX_ROWS)
+  return [...reported(view), ...changes(view)]
+    .sort((a, b) => b.time - a.time)
+    .slice(0, MAX_ROWS)
     .map(event => ({...event, text: event.text[0].toUpperCase() + event.text.slice(1)}));
 }
 
 /** TimelineEvent.java describes the events. Several members may report the same election or snapshot, which is listed once. */
 function reported({cluster, nameOf, isHost}) {
   const all = cluster.events().sort((a, b) => a.time - b.time);
-  const near = (name, {time}) => all.filter(other => other.name === name && Math.abs(other.time - time) < SIMULTANEOUS_MILLIS);
+  const near = (name, {time}) =>
+    all.filter(other => other.name === name && Math.abs(other.time - time) < SIMULTANEOUS_MILLIS);
 
   // A third member's report must not move an election to another time.
-  const firstHand = events => events.find(({reporter, peer}) => reporter === peer) ?? events.find(({reporter}) => reporter === cluster.local) ?? events[0];
+  const firstHand = events =>
+    events.find(({reporter, peer}) => reporter === peer) ??
+    events.find(({reporter}) => reporter === cluster.local) ??
+    events[0];
 
   function describe(event) {
     const {name, amount} = event;
     const [member, peer] = [event.reporter, event.peer].map(nameOf);
     const subject = `${isHost ? 'host' : 'member'} ${member}`;
     const sameTerm = other => other.peer === event.peer && other.amount === amount;
-    const snapshot = (from, to) => name.endsWith('failed') ? [`snapshot from ${from} to ${to} failed${repeated(event.count)}`, 'bad']
-      : [`${event.count > 1 ? count(event.count) + ' snapshots' : 'snapshot'} from ${from} to ${to}: ${bytes(amount)}`, 'plain'];
+    const snapshot = (from, to) =>
+      name.endsWith('failed')
+        ? [`snapshot from ${from} to ${to} failed${repeated(event.count)}`, 'bad']
+        : [
+            `${event.count > 1 ? count(event.count) + ' snapshots' : 'snapshot'} from ${from} to ${to}: ${bytes(amount)}`,
+            'plain',
+          ];
     switch (name) {
       case 'cut':
         return [`${subject}: the link to ${peer} was cut`, 'bad'];
       case 'restored':
         return [`${subject}: the link to ${peer} was restored`, 'plain'];
       case 'saturated':
-        return [`${subject}: the link to ${peer} was saturated for ${seconds(Math.round(event.duration / 1000) + 1)}`, 'warn'];
+        return [
+          `${subject}: the link to ${peer} was saturated for ${seconds(Math.round(event.duration / 1000) + 1)}`,
+          'warn',
+        ];
       case 'elected':
-        return firstHand(all.filter(other => other.name === name && sameTerm(other))) === event && [`election: the leader is ${peer} in term ${count(amount)}`, 'plain'];
+        return (
+          firstHand(all.filter(other => other.name === name && sameTerm(other))) === event && [
+            `election: the leader is ${peer} in term ${count(amount)}`,
+            'plain',
+          ]
+        );
       case 'leader-found':
-        return !near('elected', event).some(sameTerm) && [`${subject} follows the leader ${peer} in term ${count(amount)}`, 'plain'];
+        return (
+          !near('elected', event).some(sameTerm) && [
+            `${subject} follows the leader ${peer} in term ${count(amount)}`,
+            'plain',
+          ]
+        );
       case 'leader-lost':
-        return [event.peer === event.reporter ? `${subject} no longer leads` : `${subject} lost the leader ${peer}`, 'bad'];
+        return [
+          event.peer === event.reporter
+            ? `${subject} no longer leads`
+            : `${subject} lost the leader ${peer}`,
+          'bad',
+        ];
       case 'save-hangs':
       case 'apply-hangs':
         return [`${subject}: the ${name.replace('-', ' stage ')}`, 'bad'];
       case 'group-elected':
-        return [`election: ${subject} became the leader of a group${repeated(event.count)}`, 'plain'];
+        return [
+          `election: ${subject} became the leader of a group${repeated(event.count)}`,
+          'plain',
+        ];
       case 'snapshot-send':
       case 'snapshot-send-failed':
         return snapshot(member, peer);
       case 'snapshot-receive':
       case 'snapshot-receive-failed':
-        return !near(name.replace('receive', 'send'), event).some(sent => sent.reporter === event.peer && sent.peer === event.reporter) && snapshot(peer, member);
+        return (
+          !near(name.replace('receive', 'send'), event).some(
+            sent => sent.reporter === event.peer && sent.peer === event.reporter,
+          ) && snapshot(peer, member)
+        );
       default:
         return false;
     }
   }
 
-  return all.slice(-2 * MAX_ROWS).reverse().flatMap(event => {
-    const [text, tone] = describe(event) || [];
-    return text ? [{time: event.time, text, tone}] : [];
-  });
+  return all
+    .slice(-2 * MAX_ROWS)
+    .reverse()
+    .flatMap(event => {
+      const [text, tone] = describe(event) || [];
+      return text ? [{time: event.time, text, tone}] : [];
+    });
 }
 
 function changes({meters, nameOf, isHost, local}) {
   // At its start, a member learns of all members, including itself.
-  const starts = time => meters.changes.some(other => other.time === time && other.from === null && other.tags.peer === local);
-  const groupsStopped = time => meters.changes.some(other => other.time === time && other.name === 'raftwire.host.stopped.groups' && other.to > 0);
+  const starts = time =>
+    meters.changes.some(
+      other => other.time === time && other.from === null && other.tags.peer === local,
+    );
+  const groupsStopped = time =>
+    meters.changes.some(
+      other => other.time === time && other.name === 'raftwire.host.stopped.groups' && other.to > 0,
+    );
 
   function describe({name, tags, time, from, to}) {
     switch (name) {
       case 'raftwire.member.voter':
         if (to === null) return [`member ${nameOf(tags.peer)} was removed`, 'plain'];
-        return !starts(time) && [`member ${nameOf(tags.peer)} ${from === null ? 'is' : 'became'} a ${to ? 'voter' : 'learner'}`, 'plain'];
+        return (
+          !starts(time) && [
+            `member ${nameOf(tags.peer)} ${from === null ? 'is' : 'became'} a ${to ? 'voter' : 'learner'}`,
+            'plain',
+          ]
+        );
       case 'raftwire.host.failed.groups':
         return to > from && [`an error stopped a group${repeated(to - from)}`, 'bad'];
       case 'raftwire.host.stopped.groups':
-        return to ? [`no quorum in ${to} of the groups`, 'bad'] : to === 0 && from > 0 && ['every group has a quorum', 'plain'];
+        return to
+          ? [`no quorum in ${to} of the groups`, 'bad']
+          : to === 0 && from > 0 && ['every group has a quorum', 'plain'];
       case 'raftwire.host.at.risk.groups':
-        return to ? [`one more failure would stop ${to} of the groups`, 'warn'] : to === 0 && from > 0 && !groupsStopped(time) && ['no running group is at risk', 'plain'];
+        return to
+          ? [`one more failure would stop ${to} of the groups`, 'warn']
+          : to === 0 &&
+              from > 0 &&
+              !groupsStopped(time) && ['no running group is at risk', 'plain'];
       default: {
         // A node's membership changes are listed by member.
-        const [text, tone] = (isHost || tags.event !== 'members_changed') && NODE_EVENTS[tags.event] || [];
+        const [text, tone] =
+          ((isHost || tags.event !== 'members_changed') && NODE_EVENTS[tags.event]) || [];
         return text && to > from && [text + repeated(to - from), tone];
       }
     }

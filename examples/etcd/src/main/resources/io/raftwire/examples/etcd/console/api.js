@@ -12,7 +12,9 @@ export async function post(path, body) {
     body: JSON.stringify(body),
   });
   if (response.status === 404 && !response.headers.get('Content-Type')?.includes('json')) {
-    throw new Error('Keys are not shown, because this member runs with --enable-grpc-gateway=false.');
+    throw new Error(
+      'Keys are not shown, because this member runs with --enable-grpc-gateway=false.',
+    );
   }
   const json = await response.json();
   if (!response.ok) throw new Error(json.message);

@@ -28,13 +28,24 @@ function readable(key) {
   return key.replace(/[^\x20-\x7e\n]+/g, '·');
 }
 
-const link = key => '#' + [...key].map(each => /[\w/.:=-]/.test(each) ? each : '%' + each.charCodeAt(0).toString(16).padStart(2, '0')).join('');
-const prefix = () => location.hash.slice(1).replace(/%([0-9a-f]{2})/gi, (all, hex) => String.fromCharCode(parseInt(hex, 16)));
+const link = key =>
+  '#' +
+  [...key]
+    .map(each =>
+      /[\w/.:=-]/.test(each) ? each : '%' + each.charCodeAt(0).toString(16).padStart(2, '0'),
+    )
+    .join('');
+const prefix = () =>
+  location.hash
+    .slice(1)
+    .replace(/%([0-9a-f]{2})/gi, (all, hex) => String.fromCharCode(parseInt(hex, 16)));
 const parent = key => key.slice(0, key.lastIndexOf('/', key.length - 2) + 1);
 
 function row({name, isKey}) {
   const text = readable(name.slice(prefix().length)) || 'this key itself';
-  const open = isKey ? make('button', {type: 'button', class: 'plain'}, text) : make('a', {href: link(name)}, text);
+  const open = isKey
+    ? make('button', {type: 'button', class: 'plain'}, text)
+    : make('a', {href: link(name)}, text);
   if (isKey) {
     open.addEventListener('click', async () => {
       selected = name;
@@ -42,14 +53,30 @@ function row({name, isKey}) {
       by('value').scrollIntoView({block: 'nearest'});
     });
   }
-  return make('tr', {}, make('th', {scope: 'row'}, open), make('td'), make('td', {class: 'share'}), make('td'));
+  return make(
+    'tr',
+    {},
+    make('th', {scope: 'row'}, open),
+    make('td'),
+    make('td', {class: 'share'}),
+    make('td'),
+  );
 }
 
 async function list() {
   const there = prefix();
-  const {prefixes = [], all_prefixes: all = 0} = await post('page/prefixes', {prefix: btoa(there), since: String(since)});
+  const {prefixes = [], all_prefixes: all = 0} = await post('page/prefixes', {
+    prefix: btoa(there),
+    since: String(since),
+  });
   if (there !== prefix()) return;
-  const found = prefixes.map(one => ({name: atob(one.name), isKey: one.is_key ?? false, keys: one.keys ?? 0, changed: one.changed ?? 0, watches: one.watches ?? 0}));
+  const found = prefixes.map(one => ({
+    name: atob(one.name),
+    isKey: one.is_key ?? false,
+    keys: one.keys ?? 0,
+    changed: one.changed ?? 0,
+    watches: one.watches ?? 0,
+  }));
   if (first && there === '' && found.length === 1 && !found[0].isKey) {
     location.replace(link(found[0].name));
     return;
@@ -57,16 +84,27 @@ async function list() {
   first = false;
   const max = Math.max(1, ...found.map(one => one.changed));
   by('prefixes').hidden = found.length === 0;
-  rows(by('prefixes').tBodies[0], found, one => there + '\n' + one.name + one.isKey, row, (tr, one) => {
-    const [, keys, changed, watches] = tr.cells;
-    tr.classList.toggle('selected', one.isKey && one.name === selected);
-    set(keys, one.isKey ? '' : count(one.keys));
-    set(changed, !one.changed ? '' : one.isKey ? '•' : count(one.changed));
-    changed.style.setProperty('--share', one.isKey ? 0 : one.changed / max);
-    set(watches, one.watches ? count(one.watches) : '');
-  });
+  rows(
+    by('prefixes').tBodies[0],
+    found,
+    one => there + '\n' + one.name + one.isKey,
+    row,
+    (tr, one) => {
+      const [, keys, changed, watches] = tr.cells;
+      tr.classList.toggle('selected', one.isKey && one.name === selected);
+      set(keys, one.isKey ? '' : count(one.keys));
+      set(changed, !one.changed ? '' : one.isKey ? '•' : count(one.changed));
+      changed.style.setProperty('--share', one.isKey ? 0 : one.changed / max);
+      set(watches, one.watches ? count(one.watches) : '');
+    },
+  );
   by('more').hidden = found.length > 0 && all <= found.length;
-  set(by('more'), found.length ? `The ${found.length} busiest of ${count(all)}. Type more of the prefix to see others.` : 'No keys here.');
+  set(
+    by('more'),
+    found.length
+      ? `The ${found.length} busiest of ${count(all)}. Type more of the prefix to see others.`
+      : 'No keys here.',
+  );
 }
 
 async function show() {
@@ -79,10 +117,18 @@ async function show() {
   const [title, facts, value] = box.children;
   set(title, readable(key));
   const content = atob(found?.value ?? '');
-  set(facts, found
-    ? [bytes(content.length), `version ${found.version}`, `created at ${found.create_revision}`, `changed at ${found.mod_revision}`,
-      ...(found.lease ? [`lease ${BigInt.asUintN(64, BigInt(found.lease)).toString(16)}`] : [])].join(' · ')
-    : 'The key was deleted.');
+  set(
+    facts,
+    found
+      ? [
+          bytes(content.length),
+          `version ${found.version}`,
+          `created at ${found.create_revision}`,
+          `changed at ${found.mod_revision}`,
+          ...(found.lease ? [`lease ${BigInt.asUintN(64, BigInt(found.lease)).toString(16)}`] : []),
+        ].join(' · ')
+      : 'The key was deleted.',
+  );
   value.hidden = !found;
   set(value, pretty(readable(content.slice(0, SHOWN))) + (content.length > SHOWN ? ' …' : ''));
 }
@@ -98,7 +144,13 @@ function pretty(text) {
   return text.replace(/"(?:[^"\\]|\\.)*"|\s+|[[{]\s*[\]}]|[[{\]},:]/g, part => {
     if ('[{'.includes(part)) return part + (line += '  ');
     if (']}'.includes(part)) return (line = line.slice(0, -2)) + part;
-    return part === ',' ? part + line : part === ':' ? ': ' : part.startsWith('"') ? part : part.replace(/\s+/g, '');
+    return part === ','
+      ? part + line
+      : part === ':'
+        ? ': '
+        : part.startsWith('"')
+          ? part
+          : part.replace(/\s+/g, '');
   });
 }
 
@@ -161,7 +213,10 @@ by('login').addEventListener('submit', async event => {
   event.preventDefault();
   const {user: name, password} = event.target;
   try {
-    ({token: user.token} = await post('v3/auth/authenticate', {name: name.value, password: password.value}));
+    ({token: user.token} = await post('v3/auth/authenticate', {
+      name: name.value,
+      password: password.value,
+    }));
     password.value = '';
     load();
   } catch (error) {

@@ -24,12 +24,20 @@ const redraw = start({
       row.append(make('td', {}, button));
     }
     set(button, isCut(id) ? 'Heal' : 'Cut');
-    button.setAttribute('aria-label', `${button.textContent} the link to ${status.names[id] || id}`);
+    button.setAttribute(
+      'aria-label',
+      `${button.textContent} the link to ${status.names[id] || id}`,
+    );
   },
 });
 
 async function toggle(id) {
-  const problem = await post('page/link', {member: id, cut: !isCut(id)}).then(load).then(() => '', error => error.message);
+  const problem = await post('page/link', {member: id, cut: !isCut(id)})
+    .then(load)
+    .then(
+      () => '',
+      error => error.message,
+    );
   by('problem').hidden = !problem;
   set(by('problem'), problem);
   if (problem) by('problem').scrollIntoView({block: 'nearest'});
@@ -37,10 +45,14 @@ async function toggle(id) {
 
 async function load() {
   const {token} = user;
-  const response = await fetch('page/status', {headers: token ? {Authorization: token} : {}, signal: AbortSignal.timeout(5000)});
+  const response = await fetch('page/status', {
+    headers: token ? {Authorization: token} : {},
+    signal: AbortSignal.timeout(5000),
+  });
   const json = await response.json();
   if (response.ok) {
-    const changed = JSON.stringify([status.names, status.cut]) !== JSON.stringify([json.names, json.cut]);
+    const changed =
+      JSON.stringify([status.names, status.cut]) !== JSON.stringify([json.names, json.cut]);
     status = json;
     revisions = [...revisions, status.revision].slice(-60);
     set(by('store'), `${count(status.keys)} at revision ${count(status.revision)}`);
