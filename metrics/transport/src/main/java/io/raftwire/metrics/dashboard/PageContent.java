@@ -18,20 +18,14 @@ final class PageContent {
 
   static final List<String> FILES =
       List.of(
-          "index.html",
-          "icon.svg",
-          "dashboard.css",
-          "main.js",
-          "dashboard.js",
-          "chart.js",
-          "cluster.js",
-          "dom.js",
-          "glossary.js",
-          "graph.js",
-          "meters.js",
-          "timeline.js",
-          "uplot.css",
-          "uplot.js");
+          """
+          index.html icon.svg dashboard.css uplot.css uplot.js chart.js clients-section.js
+          cluster-rows.js cluster-section.js cluster.js dashboard.js dom.js format.js
+          glossary.js graph.js host-section.js links-table.js main.js matrix.js meters.js
+          names.js parts.js queues-section.js raft-section.js timeline.js traffic-section.js
+          traffic.js view.js
+          """
+              .split("\\s+"));
 
   static final Response NOT_FOUND = text(404, "not found");
   static final Response CLOSED = text(503, "the dashboard is closed");

@@ -2,7 +2,8 @@
 // A time chart on uPlot. Its legend shows the values under the pointer or the arrow keys, and otherwise the latest.
 
 import uPlot from './uplot.js';
-import {bytes, bytesPerSecond, clock, count, make, rows, set} from './dom.js';
+import {make, rows, set} from './dom.js';
+import {bytes, bytesPerSecond, clock, count, seconds} from './format.js';
 
 const COLORS = 10;
 const RECENT_SAMPLES = 5;

@@ -1,31 +1,16 @@
-// Copyright 2026 The Raftwire Authors
-// SPDX-License-Identifier: Apache-2.0
-//
-// cluster.json is a list of {id, age, arrival, report}; the first is this member's. Reports.java describes a report.
+// Copyright 2026 The Raftwire Authors. SPDX-License-Identifier: Apache-2.0
+// cluster.json is a list of {id, age, arrival, report}; the first is this member's. Reports.java
+// describes a report.
 
-import {bytes, bytesPerSecond, count, make, rows, seconds, set} from './dom.js';
 import {CLASSES} from './glossary.js';
+import {events} from './timeline.js';
 
 const FRESH_MILLIS = 4000;
 const RATE_SAMPLES = 4;
 const MAX_LINKS = 128;
 const MAX_EVENTS = 240;
 const ID = /^[0-9a-f]{1,16}$/;
-const MAX_CLASSES = 3;
-const MIN_COLUMN_PIXELS = 76;
-const FLOWING = ['connected', 'saturated'];
-const EXPLANATIONS = {
-  connected: 'The sender is connected to the receiver.',
-  saturated: 'The load delays messages by 100 ms or more.',
-  'one-way':
-    'The sender cannot connect to the receiver, but the receiver can connect to the sender.',
-  blocked:
-    'The sender can connect, but hosts exchange messages only while each is connected to the other.',
-  cut: 'Neither member can connect to the other.',
-  down: 'No member that reports can connect to this one.',
-  unknown: 'Neither member has reported recently.',
-};
-
+export const FLOWING = ['connected', 'saturated'];
 /** The latest reports of all members. */
 export class Cluster {
   #recent = new Map();
@@ -273,155 +258,4 @@ function parse(text) {
   } catch {
     return null;
   }
-}
-
-/** Returns the rows of the table of members: address, role, readiness, lag and free disk space. */
-export function memberRows({cluster, clusterIds, titleOf}) {
-  return clusterIds.map(id => {
-    const report = cluster.report(id);
-    const own = name => report?.gauges[name];
-    const age = cluster.age(id);
-    const condition = report?.condition ?? 'running';
-    const silence =
-      age === undefined ? 'has not reported' : `last report ${seconds(Math.round(age / 1000))} ago`;
-    const role =
-      own('host.groups') !== undefined
-        ? `leads ${count(own('host.leaders'))} of ${count(own('host.groups'))}`
-        : cluster.role(id);
-    return {
-      key: id,
-      kind: 'peer',
-      state: cluster.isDown(id)
-        ? 'down'
-        : !report
-          ? 'unknown'
-          : ['ready', 'running'].includes(condition)
-            ? 'connected'
-            : 'not ready',
-      cells: [
-        titleOf(id) + (cluster.zone(id) ? ` (${cluster.zone(id)})` : ''),
-        report ? condition : `${cluster.isDown(id) ? 'down' : 'unknown'}, ${silence}`,
-        cluster.urls(id) ?? '–',
-        role ?? '–',
-        count(cluster.lag(id)),
-        bytes(own('node.disk.free')),
-      ],
-    };
-  });
-}
-
-/** Returns the rows of the groups that send the most, over all hosts. */
-export function busiestRows({cluster, titleOf}) {
-  const all = cluster.reports.flatMap(({id, gauges}) =>
-    Object.keys(gauges)
-      .filter(key => key.startsWith('host.busiest.group/send/'))
-      .map(key => ({
-        id,
-        group: gauges[key],
-        rate: gauges[key.replace('group', 'bytes.per.second')],
-      })),
-  );
-  return all
-    .filter(({rate}) => rate > 0)
-    .sort((a, b) => b.rate - a.rate)
-    .slice(0, 10)
-    .map(({id, group, rate}, key) => ({
-      key: String(key),
-      cells: [String(group), titleOf(id), bytesPerSecond(rate)],
-    }));
-}
-
-/** Returns the rows of the first moves as this host sees them; those with an obstacle come first. */
-export function moveRows({cluster, titleOf}) {
-  const host = id => (id ? titleOf(id) : '–');
-  return (cluster.report(cluster.local)?.moves?.first ?? []).map(
-    ({group, from, to, cause, running, obstacle}, key) => ({
-      key: String(key),
-      state: obstacle ? 'blocked' : 'proceeding',
-      cells: [group, running ? 'running' : 'waiting', host(from), host(to), cause, obstacle ?? '–'],
-    }),
-  );
-}
-
-/** Returns what a link carries: its main class now, or in the view by class, the largest totals. */
-function contents(classes, split) {
-  return split === 'class'
-    ? classes
-        .sort((a, b) => b.total - a.total)
-        .slice(0, MAX_CLASSES)
-        .map(({name, total}) => ({name, text: `${name} ${bytes(total).replace(' ', '\u00a0')}`}))
-    : classes
-        .filter(({rate}) => rate > 0)
-        .sort((a, b) => b.rate - a.rate)
-        .slice(0, 1)
-        .map(({name}) => ({name, text: `mostly ${name}`}));
-}
-
-/** The matrix of who sends what to whom. If its columns do not fit, each sender's cells wrap and name their receivers. */
-export function matrix() {
-  const [head, body] = [make('tr'), make('tbody')];
-  const element = make('div', {}, make('table', {id: 'matrix'}, make('thead', {}, head), body));
-  return {
-    element,
-    show({cluster, clusterIds, titleOf, split}) {
-      rows(
-        head,
-        ['', ...clusterIds],
-        id => id,
-        () => make('th', {scope: 'col'}),
-        (cell, id) => set(cell, id ? `to ${titleOf(id)}` : ''),
-      );
-      rows(
-        body,
-        clusterIds,
-        id => id,
-        () => make('tr'),
-        (row, from) =>
-          rows(
-            row,
-            ['', ...clusterIds],
-            to => to,
-            to =>
-              to
-                ? make('td', {}, make('b'), make('span'), make('div'))
-                : make('th', {scope: 'row'}),
-            (cell, to) => {
-              if (!to) return set(cell, `from ${titleOf(from)}`);
-              if (to === from) return;
-              const link = cluster.link(from, to);
-              const {state} = link;
-              const flows = FLOWING.includes(state);
-              cell.dataset.state = state;
-              cell.dataset.to = `to ${titleOf(to)}`;
-              cell.title = EXPLANATIONS[state] ?? '';
-              set(cell.firstChild, flows ? bytesPerSecond(link.rate) : state);
-              set(
-                cell.children[1],
-                !flows
-                  ? ''
-                  : [
-                      state === 'saturated' && state,
-                      seconds(link.rtt),
-                      link.saved > 0 && `${bytes(link.saved)} saved`,
-                    ]
-                      .filter(Boolean)
-                      .join(', '),
-              );
-              rows(
-                cell.lastChild,
-                contents(flows ? link.classes : [], split),
-                ({name}) => name,
-                ({name}) => make('span', {title: CLASSES.get(name)}),
-                (line, {text}) => set(line, text),
-              );
-            },
-          ),
-      );
-      element.classList.toggle(
-        'wrapped',
-        element.clientWidth <
-          MIN_COLUMN_PIXELS * (split === 'class' ? 1.5 : 1) * (clusterIds.length + 1),
-      );
-    },
-  };
 }

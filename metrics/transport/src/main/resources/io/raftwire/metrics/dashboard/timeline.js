@@ -1,7 +1,7 @@
 // Copyright 2026 The Raftwire Authors. SPDX-License-Identifier: Apache-2.0
 // Describes what happened: the events in the members' reports, and the changes of this member's meters.
 
-import {bytes, count, seconds} from './dom.js';
+import {bytes, count, seconds} from './format.js';
 
 const MAX_ROWS = 300;
 // Within this time, the events of two members are taken for the same one.

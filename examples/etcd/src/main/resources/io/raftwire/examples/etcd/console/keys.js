@@ -2,7 +2,8 @@
 // The key browser: keys by prefix, and the selected key's value. A key is a string with one character per byte.
 
 import {post, user} from './api.js';
-import {by, bytes, count, make, rows, set} from './dashboard/dom.js';
+import {by, make, rows, set} from './dashboard/dom.js';
+import {bytes, count} from './dashboard/format.js';
 
 const SHOWN = 64 << 10;
 const PAUSE_MILLIS = 2000;

@@ -3,7 +3,8 @@
 
 import {post, user} from './api.js';
 import {start} from './dashboard/dashboard.js';
-import {by, count, make, set} from './dashboard/dom.js';
+import {by, make, set} from './dashboard/dom.js';
+import {count} from './dashboard/format.js';
 import {showKeys} from './keys.js';
 
 /** The latest response of page/status. It has `cut` only if the member allows faults. */

@@ -1,0 +1,43 @@
+// Copyright 2026 The Raftwire Authors. SPDX-License-Identifier: Apache-2.0
+// The section about the client port.
+
+import {bytes, count, perSecond} from './format.js';
+import {chart, grid, section, tile} from './parts.js';
+
+const REQUESTS = 'raftwire.client.requests';
+export function clients() {
+  const use = (resource, title, format) =>
+    tile('client-' + resource, title, ({meters}) => {
+      const [used, limit] = ['used', 'limit'].map(name =>
+        meters.now('raftwire.client.' + name, {resource}),
+      );
+      return {
+        value: format(used),
+        detail: `of ${format(limit)}`,
+        tone: limit !== null && (used >= limit ? 'bad' : used >= 0.8 * limit && 'warn'),
+      };
+    });
+  // Every status has counters from the start, so only those that have occurred get a line.
+  const statuses = ({meters}) =>
+    [{status: 'ok'}, ...meters.groups([REQUESTS], ['status']).filter(tags => tags.status !== 'ok')]
+      .map(tags => ({label: tags.status, values: meters.rates(REQUESTS, tags)}))
+      .filter((line, i) => i === 0 || line.values.some(rate => rate > 0));
+  return section(
+    'Clients',
+    ({meters}) => meters.now(REQUESTS) !== null,
+    grid(
+      'halves',
+      grid(
+        'quarters',
+        tile('client-requests', 'Requests', ({meters}) => ({
+          value: perSecond(meters.rate(REQUESTS)),
+          detail: `${count(meters.now(REQUESTS) - meters.now(REQUESTS, {status: 'ok'}))} of ${count(meters.now(REQUESTS))} failed`,
+        })),
+        use('connections', 'Connections', count),
+        use('watches', 'Watches', count),
+        use('bytes', 'Pending bytes', bytes),
+      ),
+      chart('Requests by status', perSecond, statuses),
+    ),
+  );
+}
